@@ -25,6 +25,18 @@ export interface FieldType<T> {
 /** The id and type of each member. Ids are append-only, and unique within the struct. */
 export type Fields<T> = { readonly [Name in keyof T]-?: readonly [id: number, type: FieldType<T[Name]>] };
 
+/** The fields of an object whose type follows from them. */
+type Table = Readonly<Record<string, readonly [id: number, type: FieldType<unknown>]>>;
+
+/** What a field or message of this type holds. */
+export type Decoded<Type> =
+  Type extends FieldType<infer T> ? T : Type extends MessageType<infer T> ? T : never;
+
+/** The object that a table describes. Its `optional` members may be left out. */
+type Shape<T extends Table> = {
+  -readonly [Name in keyof T as undefined extends Decoded<T[Name][1]> ? never : Name]: Decoded<T[Name][1]>;
+} & { -readonly [Name in keyof T]?: Decoded<T[Name][1]> };
+
 /** A non-negative safe integer; others are written as 0. */
 export const uint: FieldType<number> = {
   absent: 0,
@@ -132,6 +144,11 @@ export function struct<T extends object>(fields: Fields<T>, empty?: () => T): Fi
   };
 }
 
+/** A {@link struct} whose type follows from its fields. */
+export function shape<T extends Table>(fields: T, empty?: () => Shape<T>): FieldType<Shape<T>> {
+  return struct<object>(fields, empty) as FieldType<Shape<T>>;
+}
+
 /** A kind of message. */
 export interface MessageType<T> {
   write(value: T): void;
@@ -145,13 +162,15 @@ export function record<T extends object>(fields: Fields<T>, empty?: () => T): Me
 }
 
 /** The id and fields of each kind of message. Ids are append-only. */
-export type Kinds<T extends { kind: string }> = {
-  readonly [K in T['kind']]: readonly [id: number, fields: Fields<Omit<Extract<T, { kind: K }>, 'kind'>>];
-};
+type Kinds = Readonly<Record<string, readonly [id: number, fields: Table]>>;
+
+/** A message of any of these kinds. */
+type OneOfKinds<T extends Kinds> = { [K in keyof T & string]: { kind: K } & Shape<T[K][1]> }[keyof T &
+  string];
 
 /** Messages of several kinds, which their member `kind` distinguishes. */
-export function union<T extends { kind: string }>(kinds: Kinds<T>): MessageType<T> {
-  const entries = Object.entries<readonly [number, Fields<object>]>(kinds).map(([kind, [id, fields]]) => ({
+export function union<T extends Kinds>(kinds: T): MessageType<OneOfKinds<T>> {
+  const entries = Object.entries(kinds).map(([kind, [id, fields]]) => ({
     id,
     kind,
     body: new StructBody<object>(fields, { kind }),
@@ -164,7 +183,7 @@ export function union<T extends { kind: string }>(kinds: Kinds<T>): MessageType<
       writer.number(entry?.id ?? 0);
       entry?.body.write(value);
     },
-    read: (reader) => byId.get(reader.number())?.read(reader) as T | undefined,
+    read: (reader) => byId.get(reader.number())?.read(reader) as OneOfKinds<T> | undefined,
   };
 }
 

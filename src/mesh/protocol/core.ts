@@ -5,8 +5,8 @@ import { copyFrame, encodeFrame, nextSequence } from './frame.ts';
 import type { DatagramMessage, Position, StreamMessage } from './message.ts';
 import { meshMessage } from './message-codec.ts';
 import { compileTuning, type MeshSettings, type MeshTuning, type Role, type ShardConfig } from './options.ts';
-import { newPeer, type Peer } from './peer.ts';
-import { newShard, type ShardState } from './shard-state.ts';
+import { Peer } from './peer.ts';
+import { ShardState } from './shard-state.ts';
 
 const MAX_GUESTS = 16;
 /** With lists, a guest that has stayed this long makes room for a new one, which may bring the list of a site. */
@@ -214,14 +214,14 @@ export class MeshCore {
     this.guests.delete(pod);
     this.placementVersion++;
     if (known !== undefined) known.role = role;
-    else if (pod !== this.pod) this.peers.set(pod, newPeer(pod, role, this.awakeMs));
+    else if (pod !== this.pod) this.peers.set(pod, new Peer(pod, role, this.awakeMs));
   }
 
   /** The peer with that name, or a guest; undefined if there are too many guests. */
   admit(pod: string): Peer | undefined {
     const known = this.peers.get(pod) ?? this.guests.get(pod);
     if (known !== undefined || !this.#makeRoomForGuest()) return known;
-    const guest = newPeer(pod, 'proxy', this.awakeMs);
+    const guest = new Peer(pod, 'proxy', this.awakeMs);
     this.guests.set(pod, guest);
     return guest;
   }
@@ -295,7 +295,7 @@ export class MeshCore {
     const known = this.shards.get(name);
     if (known !== undefined || name === '' || this.shards.size >= MAX_KNOWN_SHARDS) return known;
     if (this.#removedShards.has(name)) return undefined;
-    const state = newShard(name, this.#configured, this.nowMs);
+    const state = new ShardState(name, this.#configured, this.nowMs);
     this.shards.set(name, state);
     return state;
   }

@@ -14,7 +14,7 @@ import {
   type ShardConfig,
 } from './options.ts';
 import type { Owner } from './owner.ts';
-import { newLink, type Peer } from './peer.ts';
+import { PeerLink, type Peer } from './peer.ts';
 import type { ForwardedRecord, RecordChange } from './record-inputs.ts';
 import { logChange } from './repair.ts';
 import { reportMesh, type MeshReport } from './report.ts';
@@ -109,7 +109,7 @@ export class Mesh {
     }
     this.#parts.streams.disconnected(pod);
     peer.closedAtMs = -Infinity;
-    peer.link = newLink();
+    peer.link = new PeerLink();
     this.#core.sendHello(peer, this.#parts.memory.voterId);
     sendForgotten(this.#core, peer, this.#core.shards.values());
     this.#core.sendFrame(peer, this.#parts.roster.frame());

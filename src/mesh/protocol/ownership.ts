@@ -9,7 +9,7 @@ import { sameOwner, type Owner } from './owner.ts';
 import type { Peer } from './peer.ts';
 import type { Repairs } from './repair.ts';
 import type { Roster } from './roster.ts';
-import { newTenure, type Attempt, type ShardState, type Tenure } from './shard-state.ts';
+import { Tenure, type Attempt, type ShardState } from './shard-state.ts';
 import type { SiteWaits } from './site-waits.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
@@ -97,7 +97,7 @@ export class Ownership {
     if (!store.isCurrent(this.#core.nowMs)) store.markAllDoubtful();
     const former = state.tenure;
     const peers = [...this.#core.peers.values()].filter((peer) => peer.role === 'proxy');
-    state.tenure = newTenure(state, attempt, new Set(peers.map((peer) => peer.pod)), this.#core.nowMs);
+    state.tenure = new Tenure(state, attempt, new Set(peers.map((peer) => peer.pod)), this.#core.nowMs);
     if (former !== undefined && former.remote.inSync > 0)
       this.#core.emit({ kind: 'remoteCopies', shard: state.shard, ...state.tenure.remote, rttMs: 0 });
     if (former !== undefined && former.inSyncReported > 0)
@@ -311,9 +311,9 @@ export class Ownership {
   }
 
   /** Whether the pods whose copies are missing are enough to have been the owner and all its standbys, or to have held a lease. */
-  #awaitsAbsentPods({ electedAtMs, gather, inSync }: Tenure): boolean {
+  #awaitsAbsentPods({ electedAtMs, gather, takeover }: Tenure): boolean {
     const deadlineMs = electedAtMs + ABSENT_PODS_MS;
-    if (!this.#hasRestored || inSync || this.#core.nowMs >= deadlineMs) return false;
+    if (!this.#hasRestored || takeover.inSync || this.#core.nowMs >= deadlineMs) return false;
     const { evidence, roster } = this.#parts;
     // A pod that this process has seen dying is not waited for.
     const absent = [...gather].filter((pod) => this.#core.peers.get(pod)?.boot === '' || evidence.alive(pod));
@@ -349,22 +349,19 @@ export class Ownership {
         });
     }
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
-    const { epoch, firstEpoch, reason, previous, why } = tenure;
+    const { previousSite, ...takeover } = tenure.takeover;
     // No message has waited for a copy in another site, so only a handover makes it complete.
-    const inSync = tenure.inSync && (reason !== 'dead' || tenure.previousSite === this.#core.site);
+    const inSync = takeover.inSync && (takeover.reason !== 'dead' || previousSite === this.#core.site);
     const { history, isEmpty } = state.store;
-    const restored = history.isRestored || (previous === undefined && !isEmpty);
+    const restored = history.isRestored || (takeover.previous === undefined && !isEmpty);
     history.isRestored = false;
     this.#core.emit({
       kind: 'takenOver',
       shard: state.shard,
-      epoch,
-      firstEpoch,
-      reason,
-      previous,
+      epoch: tenure.epoch,
+      ...takeover,
       inSync,
       restored,
-      why,
       records,
     });
     this.#core.wakeAt(this.#core.nowMs);

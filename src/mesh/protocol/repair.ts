@@ -2,10 +2,9 @@ import { NO_BYTES } from '../../common/codec-reader.ts';
 import { hasRoomForBulk, sendBulk, sendBulkNow } from './bulk.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
-import type { Tenure, Repair, ShardState } from './shard-state.ts';
+import { Repair, type ShardState, type Tenure } from './shard-state.ts';
 import { isNewer } from './copy-store.ts';
 import { Bits } from './digest.ts';
-import { EndedKeys } from './ended-keys.ts';
 import type { CompareMode, Inventory, RecordItem, Records } from './message.ts';
 import { endItem, readChunk } from './record-reader.ts';
 import { sendForgotten } from './restored-copies.ts';
@@ -27,7 +26,7 @@ export class Repairs {
     const { tenure } = state;
     if (tenure === undefined) return;
     const round = this.#core.nextNonce();
-    tenure.repairs.set(peer.pod, newRepair(mode, round));
+    tenure.repairs.set(peer.pod, new Repair(mode, round));
     if (mode !== 'check' && state.store.history.forgotten.epoch > 0) sendForgotten(this.#core, peer, [state]);
     this.#core.sendFrame(peer, {
       kind: 'compare',
@@ -89,7 +88,7 @@ export class Repairs {
     if (tenure === undefined) return;
     if (tenure.phase === 'gathering') {
       // `takenOver` will contain live records, but not ends, and the program of an owner that renews still has the live record.
-      if (ended && tenure.reason === 'renew') this.#emitMerged(state, item, true);
+      if (ended && tenure.takeover.reason === 'renew') this.#emitMerged(state, item, true);
       return;
     }
     logChange(this.#core, tenure, item.key, false);
@@ -213,18 +212,4 @@ export function logChange(core: MeshCore, tenure: Tenure, key: string, prompt: b
   if (tenure.flushed === tenure.log.sequence) tenure.dirtySinceMs = core.nowMs;
   if (prompt) tenure.prompt = true;
   return tenure.log.append(key);
-}
-
-function newRepair(mode: CompareMode, round: number): Repair {
-  return {
-    mode,
-    round,
-    theirs: new Map(),
-    theirEnds: new EndedKeys(),
-    sendKeys: [],
-    sendEnds: [],
-    fetchKeys: [],
-    fetching: false,
-    listed: false,
-  };
 }

@@ -1,8 +1,8 @@
 import { ChangeLog } from './change-log.ts';
 import { CopyStore } from './copy-store.ts';
-import type { EndedKeys } from './ended-keys.ts';
+import { EndedKeys } from './ended-keys.ts';
 import { Lease } from './lease.ts';
-import type { Claim, VoteAnswer } from './message.ts';
+import type { Claim, CompareMode, VoteAnswer } from './message.ts';
 import type { ClaimReason, Owner } from './owner.ts';
 
 /** Changes kept for standbys that reconnect. */
@@ -55,28 +55,31 @@ export interface StandbyStream {
 }
 
 /** A comparison between the copies of the owner and of one peer (protocol §6). */
-export interface Repair {
+export class Repair {
   /** Distinguishes it from earlier comparisons with the same peer. */
   round: number;
-  mode: 'gather' | 'attach' | 'check';
+  mode: CompareMode;
   /** Versions that the peer has in the buckets that differ. */
-  theirs: Map<string, { epoch: number; version: number }>;
-  theirEnds: EndedKeys;
+  theirs = new Map<string, { epoch: number; version: number }>();
+  theirEnds = new EndedKeys();
   /** Records that the peer lacks. */
-  sendKeys: string[];
+  sendKeys: string[] = [];
   /** Encoded ends that the peer lacks, one part for each frame. */
-  sendEnds: Uint8Array[];
+  sendEnds: Uint8Array[] = [];
   /** Records that the owner lacks. */
-  fetchKeys: string[];
-  fetching: boolean;
+  fetchKeys: string[] = [];
+  fetching = false;
   /** Whether the peer's inventory is complete. */
-  listed: boolean;
+  listed = false;
+
+  constructor(mode: CompareMode, round: number) {
+    this.mode = mode;
+    this.round = round;
+  }
 }
 
-/** This pod's state as the owner of a shard in one epoch. */
-export interface Tenure {
-  epoch: number;
-  /** See `TakenOver`. */
+/** How this pod has got a shard; see `TakenOver`. */
+interface Takeover {
   firstEpoch: number;
   reason: ClaimReason;
   previous: Owner | undefined;
@@ -84,44 +87,70 @@ export interface Tenure {
   previousSite: string;
   inSync: boolean;
   why: string;
-  phase: 'gathering' | 'active' | 'paused';
+}
+
+/** This pod's state as the owner of a shard in one epoch. */
+export class Tenure {
+  epoch: number;
+  readonly takeover: Takeover;
+  phase: 'gathering' | 'active' | 'paused' = 'gathering';
   electedAtMs: number;
   /** Pods whose copies have not been fetched yet. Dead ones stay here in case they come back in time. */
   gather: Set<string>;
-  lease: Lease;
-  leaseReported: boolean;
+  lease = new Lease();
+  leaseReported = false;
   /** When to claim a new epoch because a voter no longer renews the lease; Infinity if not needed. */
-  renewAtMs: number;
-  pausedAtMs: number;
+  renewAtMs = Infinity;
+  pausedAtMs = Infinity;
   /** Handovers in a row that the receiver did not complete in time. */
   expiredHandovers: number;
   /** The receiver of a planned move, which needs a copy first. */
   nextOwner: string | undefined;
   log: ChangeLog;
   /** Lowest sequence at which a standby can resume; earlier changes may be missing from the log. */
-  resumeFrom: number;
+  resumeFrom = 0;
   /** Sequence of the last change that was put into a frame. */
   flushed: number;
   /** Whether a pending change must be sent at once. */
-  prompt: boolean;
+  prompt = false;
   /** When the oldest pending change was made. */
   dirtySinceMs: number;
   /** In the order in which they would succeed this pod. */
   standbys: string[];
-  streams: Map<string, StandbyStream>;
-  repairs: Map<string, Repair>;
+  streams = new Map<string, StandbyStream>();
+  repairs = new Map<string, Repair>();
   /** Highest sequence that a standby in sync has acknowledged. */
   acknowledged: number;
-  inSyncReported: number;
+  inSyncReported = 0;
   /** The last `remoteCopies` effect. */
-  remote: { inSync: number; acknowledged: number };
-  heartbeatAtMs: number;
+  remote: { inSync: number; acknowledged: number } = { inSync: 0, acknowledged: 0 };
+  heartbeatAtMs = -Infinity;
   /** When a heartbeat last went to all pods, and not only to the standbys. */
-  announcedAtMs: number;
+  announcedAtMs = -Infinity;
+
+  /** The new owner still has to fetch the copies of the pods in `gather`. */
+  constructor(state: ShardState, attempt: Attempt, gather: Set<string>, nowMs: number) {
+    const { tenure: former, copy, owner: previous, ownerSite: previousSite } = state;
+    const { epoch, inSync, reason, why } = attempt;
+    this.epoch = epoch;
+    // An owner that renews before it has acted still has to report its takeover.
+    this.takeover =
+      former?.phase === 'gathering'
+        ? former.takeover
+        : { firstEpoch: epoch, reason, previous, previousSite, inSync, why };
+    this.electedAtMs = nowMs;
+    this.gather = gather;
+    this.expiredHandovers = former?.expiredHandovers ?? 0;
+    this.flushed = Math.max(former?.log.sequence ?? 0, copy.sequence);
+    this.log = new ChangeLog(this.flushed, LOG_LIMIT);
+    this.dirtySinceMs = nowMs;
+    this.standbys = former?.standbys ?? [];
+    this.acknowledged = former?.acknowledged ?? 0;
+  }
 }
 
 /** Everything that this pod knows about a shard. */
-export interface ShardState {
+export class ShardState {
   shard: string;
   /** The pod that should own it at first, followed by preferred standbys; undefined if the shard is not configured. */
   placement: readonly string[] | undefined;
@@ -129,103 +158,42 @@ export interface ShardState {
   home: string | undefined;
   /** Whether the shard is no longer configured: it is dropped when it has no records. */
   removed: boolean;
-  store: CopyStore;
+  store = new CopyStore();
   /** The newest known owner, dead or alive. */
   owner: Owner | undefined;
   ownerSinceMs: number;
   /** Its site, which is remembered when it stops being a peer; '' if unknown. */
-  ownerSite: string;
+  ownerSite = '';
   /** The owner's standbys in order, from its last heartbeat. */
-  standbys: string[];
-  heartbeatAtMs: number;
-  heartbeatSequence: number;
+  standbys: string[] = [];
+  heartbeatAtMs = -Infinity;
+  heartbeatSequence = 0;
   /** Awake time since which the owner has reported that it hears nobody; Infinity while it does not. */
-  deafSinceAwakeMs: number;
+  deafSinceAwakeMs = Infinity;
   /** When the owner last asked for its lease. */
   leaseAskedAtMs: number;
   /** Since when there has been no living owner; Infinity while there is one. */
   orphanSinceMs: number;
   /** The owner's permission to take the shard over (protocol §5). */
   release: { epoch: number; to: string; sequence: number } | undefined;
-  copy: StandbyCopy;
+  copy: StandbyCopy = { epoch: 0, sequence: 0, synced: false };
   /** When this voter last granted the shard, or repeated that grant. */
-  grantedAtMs: number;
+  grantedAtMs = -Infinity;
   /** Highest epoch that a voter has reported as granted to another process. */
-  highestGrantSeen: number;
+  highestGrantSeen = 0;
   attempt: Attempt | undefined;
   nextAttemptMs: number;
   /** Why the last claim failed, so that each reason is logged once. */
-  claimFailure: string;
+  claimFailure = '';
   /** Undefined if this pod does not own the shard. */
   tenure: Tenure | undefined;
-}
 
-/** A shard that nothing is known about yet. */
-export function newShard(shard: string, removed: boolean, nowMs: number): ShardState {
-  return {
-    shard,
-    placement: undefined,
-    home: undefined,
-    removed,
-    store: new CopyStore(),
-    owner: undefined,
-    ownerSinceMs: nowMs,
-    ownerSite: '',
-    standbys: [],
-    heartbeatAtMs: -Infinity,
-    heartbeatSequence: 0,
-    deafSinceAwakeMs: Infinity,
-    leaseAskedAtMs: nowMs,
-    orphanSinceMs: nowMs,
-    release: undefined,
-    copy: { epoch: 0, sequence: 0, synced: false },
-    grantedAtMs: -Infinity,
-    highestGrantSeen: 0,
-    attempt: undefined,
-    nextAttemptMs: nowMs,
-    claimFailure: '',
-    tenure: undefined,
-  };
-}
-
-/** The state of a new owner, which still has to fetch the copies of the pods in `gather`. */
-export function newTenure(state: ShardState, attempt: Attempt, gather: Set<string>, nowMs: number): Tenure {
-  const { tenure: former, copy, owner, ownerSite } = state;
-  // An owner that renews before it has acted still has to report its takeover.
-  const { firstEpoch, reason, previous, previousSite, inSync, why } =
-    former?.phase === 'gathering'
-      ? former
-      : { ...attempt, firstEpoch: attempt.epoch, previous: owner, previousSite: ownerSite };
-  const sequence = Math.max(former?.log.sequence ?? 0, copy.sequence);
-  return {
-    epoch: attempt.epoch,
-    firstEpoch,
-    reason,
-    previous,
-    previousSite,
-    inSync,
-    why,
-    phase: 'gathering',
-    electedAtMs: nowMs,
-    gather,
-    lease: new Lease(),
-    leaseReported: false,
-    renewAtMs: Infinity,
-    pausedAtMs: Infinity,
-    expiredHandovers: former?.expiredHandovers ?? 0,
-    nextOwner: undefined,
-    log: new ChangeLog(sequence, LOG_LIMIT),
-    resumeFrom: 0,
-    flushed: sequence,
-    prompt: false,
-    dirtySinceMs: nowMs,
-    standbys: former?.standbys ?? [],
-    streams: new Map(),
-    repairs: new Map(),
-    acknowledged: former?.acknowledged ?? 0,
-    inSyncReported: 0,
-    remote: { inSync: 0, acknowledged: 0 },
-    heartbeatAtMs: -Infinity,
-    announcedAtMs: -Infinity,
-  };
+  constructor(shard: string, removed: boolean, nowMs: number) {
+    this.shard = shard;
+    this.removed = removed;
+    this.ownerSinceMs = nowMs;
+    this.leaseAskedAtMs = nowMs;
+    this.orphanSinceMs = nowMs;
+    this.nextAttemptMs = nowMs;
+  }
 }

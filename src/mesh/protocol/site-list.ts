@@ -1,35 +1,10 @@
-import { list, struct, text, uint, type FieldType } from '../../common/codec.ts';
+import { list, shape, text, uint, type Decoded } from '../../common/codec.ts';
 import { fnv1a } from '../../common/fnv.ts';
 
 /** The number of a list. Only those of one site and origin are compared. */
 export interface ListNumber {
   term: number;
   revision: number;
-}
-
-/** The pods and shards of one site, as its operator has numbered them (protocol §11). */
-export interface SiteList extends ListNumber {
-  site: string;
-  /** Identifies the SipCluster that the list comes from. */
-  origin: string;
-  pods: ListedPod[];
-  shards: ListedShard[];
-}
-
-/** A proxy of a site. */
-export interface ListedPod {
-  pod: string;
-  /** host:port of its mesh listener. */
-  mesh: string;
-  node: string;
-  zone: string;
-}
-
-/** A shard whose home is the site. */
-export interface ListedShard {
-  shard: string;
-  group: string;
-  placement: string[];
 }
 
 /** The frame with a list that the sender has in force. */
@@ -57,15 +32,29 @@ const MAX_SHARDS_OF_ALL = 3072;
 const MAX_CHARACTERS = 512 * 1024;
 const MAX_TEXT_LENGTH = 300;
 
-/** A list in frames and on disk. */
-export const siteList: FieldType<SiteList> = struct<SiteList>({
+/** A proxy of a site. */
+const listedPod = shape({
+  pod: [1, text],
+  /** host:port of its mesh listener. */
+  mesh: [2, text],
+  node: [3, text],
+  zone: [4, text],
+});
+
+/** A shard whose home is the site. */
+const listedShard = shape({ shard: [1, text], group: [2, text], placement: [3, list(text)] });
+
+/** The pods and shards of one site, as its operator has numbered them (protocol §11). */
+export const siteList = shape({
   site: [1, text],
+  /** Identifies the SipCluster that the list comes from. */
   origin: [2, text],
   term: [3, uint],
   revision: [4, uint],
-  pods: [5, list(struct<ListedPod>({ pod: [1, text], mesh: [2, text], node: [3, text], zone: [4, text] }))],
-  shards: [6, list(struct<ListedShard>({ shard: [1, text], group: [2, text], placement: [3, list(text)] }))],
+  pods: [5, list(listedPod)],
+  shards: [6, list(listedShard)],
 });
+export type SiteList = Decoded<typeof siteList>;
 
 /** Positive if `a` is the newer one. */
 export function compareLists(a: ListNumber, b: ListNumber): number {

@@ -1,8 +1,8 @@
 import { decode, list, record, struct, text, uint, type MessageType } from '../../common/codec.ts';
 import { decodeFirstLayout, isFirstLayout } from '../../compat/stored/first-voter-file.ts';
 import { contentOf, encodeCheckedFile } from './checked-file.ts';
-import type { LostMember, RosterFrameMember, ShardEpoch } from './message.ts';
-import { lostMember, rosterMember, shardEpoch } from './message-codec.ts';
+import type { LostMember, ShardEpoch } from './message.ts';
+import { lostMember, rosterMember, shardEpoch, type RosterFrameMember } from './message-codec.ts';
 import type { Owner } from './owner.ts';
 
 /** What a voter must not forget (protocol §1). */

@@ -1,4 +1,4 @@
-import { clockReading, type ClockReading } from '../../common/clock-reading.ts';
+import { clockReading } from '../../common/clock-reading.ts';
 import {
   bytes,
   decode,
@@ -7,40 +7,99 @@ import {
   list,
   oneOf,
   optional,
+  shape,
   struct,
   text,
   uint,
   union,
+  type Decoded,
   type FieldType,
-  type MessageType,
 } from '../../common/codec.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
 import { ownText } from './own-text.ts';
-import {
-  relayCommandFields,
-  relayNotesFields,
-  relayReplyFields,
-  type RelayCommand,
-  type RelayNote,
-  type RelayReply,
-} from './relay-messages.ts';
-import {
-  drainAnswer,
-  keyPlace,
-  serverNote,
-  serverSelector,
-  triedServer,
-  type DrainAnswer,
-  type KeyPlace,
-  type ServerNote,
-  type ServerSelector,
-  type TriedServer,
-  type TurnAnswer,
-  type TurnQuestion,
-} from './server-messages.ts';
-import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
+import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from './server-messages.ts';
+import { siteStandingFields } from '../../sites/standing.ts';
+
+/** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
+export const MESSAGE_LEVEL = 3;
+/** Pods of a lower level drop the replacement of a server from a record. */
+export const REPLACEMENT_LEVEL = 2;
+/** From this level on, a pod goes on with transfers, and with the replacement of a caller. */
+export const EITHER_LEG_LEVEL = 3;
+/** Pods of a lower level answer no `turnQuestion`. */
+export const BALANCE_LEVEL = 2;
+/** Pods of a lower level deliver no CDRs, and take no history of ended calls. */
+export const CDR_LEVEL = 3;
+
+/** What a pod without an operator announces about itself. */
+export interface Standing {
+  /** The digest of its orders. */
+  orders: string;
+  /** Whether it is ready, has finished its takeovers, and finds the cluster steady. */
+  mayRebalance: boolean;
+  /** The id of the move of calls for which it has nothing left to do; '' if there is none. */
+  doneMove: string;
+}
+
+export const flowType: FieldType<Flow> = struct<
+  Omit<Flow, 'orTcp' | 'orUdp' | 'others' | 'otherwise' | 'site'>
+>({
+  listener: [1, ownText],
+  transport: [2, oneOf(...TRANSPORTS)],
+  address: [3, ownText],
+  port: [4, uint],
+  via: [5, optional(ownText)],
+  target: [6, optional(ownText)],
+  serverName: [7, optional(ownText)],
+});
+
+/** How a gateway sends a message of another site's pod. */
+const gatewayOrder = shape({
+  written: [1, text],
+  mayConnect: [2, flag],
+});
+export type GatewayOrder = Decoded<typeof gatewayOrder>;
+
+/** An encoded dialog record, and the version that decides merges. */
+const record = shape({
+  shard: [1, text],
+  id: [2, text],
+  epoch: [3, uint],
+  version: [4, uint],
+  bytes: [5, bytes],
+});
+export type RecordCopy = Decoded<typeof record>;
+
+const order: FieldType<Order> = struct<Order>({
+  kind: [1, ownText],
+  name: [2, ownText],
+  value: [3, optional(ownText)],
+  version: [4, uint],
+});
+
+/** The host:port of a pod, and how long ago that pod sent it, in ms. */
+const heardAddress = shape({ address: [1, text], ageMs: [2, uint] });
+export type HeardAddress = Decoded<typeof heardAddress>;
+
+/** How many calls of a route or target a pod has. */
+const callCount = shape({
+  /** Name of the target, or `routeKey`. */
+  key: [1, text],
+  calls: [2, uint],
+});
+export type CallCount = Decoded<typeof callCount>;
+
+/** A media relay that works, in the site of the pod that says so. */
+const relayNote = shape({
+  target: [1, text],
+  address: [2, text],
+  port: [3, uint],
+  /** The external address of its node. */
+  external: [4, optional(text)],
+});
+export type RelayNote = Decoded<typeof relayNote>;
 
 /**
  * Messages between the proxies of two pods.
@@ -84,7 +143,9 @@ import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
  * - `keyPlaces`: where the sender, a pod of another site, has the calls with these `keys` now.
  * - `challenged`: the last of these servers has asked for credentials, or had the call when its pod died. The receiver may get the request again.
  * - `relays`: the working media relays in the site of the sender.
- * - `relayCommand`: the receiver gives this to a media relay that the sender must not send to, and answers `relayReply`.
+ * - `relayCommand`: the receiver gives this to a media relay that the sender must not send to, and answers `relayReply`. `text` has no cookie;
+ *   `ping` is the command that goes ahead of it, '' for none.
+ * - `relayReply`: without `text` if the relay has not answered. `wasWorking`: it has answered the ping.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
@@ -97,151 +158,7 @@ import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
  * - `tables`: whether the sender waits for a number table. It repeats this while it does.
  * - `leaving`: the sender is stopping and takes nothing over any more. It needs the receiver's vote while it still has calls.
  */
-export type PodMessage =
-  | {
-      kind: 'handle';
-      flow: Flow;
-      text: string;
-      record?: RecordCopy;
-      binding?: Uint8Array;
-      isResumed?: boolean;
-      isLate?: boolean;
-    }
-  | { kind: 'offer'; offerId: number; flow: Flow; text: string }
-  | { kind: 'find'; offerId: number; replaces: string }
-  | { kind: 'party'; offerId: number; invite: string }
-  | { kind: 'needed'; offerId: number }
-  | { kind: 'accept'; offerId: number; replaces?: string; record?: Uint8Array }
-  | { kind: 'decline'; offerId: number }
-  | { kind: 'emit'; flow: Flow; text: string; gateway?: GatewayOrder }
-  | { kind: 'unsent'; key: string }
-  | { kind: 'connected'; flow: Flow }
-  | { kind: 'copied'; key: string }
-  | { kind: 'reconnected'; aor: string; from: Flow; to: Flow }
-  | { kind: 'findPhone'; aor: string; contact: string; flow: Flow }
-  | { kind: 'openNat'; contact: string; flow: Flow }
-  | { kind: 'adopt'; record: RecordCopy }
-  | { kind: 'carried'; record: Uint8Array; mayHaveEnded: boolean }
-  | { kind: 'carriedTaken'; id: string }
-  | { kind: 'moved'; shard: string; record: Uint8Array }
-  | { kind: 'ended'; shard: string; id: string; line: string }
-  | { kind: 'cannotVote' }
-  | { kind: 'tables'; areMissing: boolean }
-  | ({ kind: 'standing' } & Standing)
-  | ({ kind: 'siteStanding' } & SiteStanding)
-  | { kind: 'orders'; orders: Order[] }
-  | {
-      kind: 'registered';
-      target: string;
-      account: string;
-      address: string;
-      port: number;
-      serviceRoute: string[];
-      leftMs: number;
-    }
-  | { kind: 'written'; id: string; isRefused: boolean }
-  | { kind: 'history'; id: string; lastMs: number; count: number; bytes: Uint8Array }
-  | { kind: 'historyTaken'; id: string }
-  | { kind: 'claim'; key: string; isRinging: boolean }
-  | { kind: 'claimed'; key: string; isTaken: boolean }
-  | { kind: 'catchUp'; question: number }
-  | { kind: 'caughtUp'; question: number }
-  | { kind: 'leaving'; hasCalls: boolean }
-  | { kind: 'addresses'; addresses: string[]; others: HeardAddress[]; clock?: ClockReading; level?: number }
-  | { kind: 'servers'; notes: ServerNote[]; shards: string[] }
-  | { kind: 'drainQuestion'; question: number; selectors: ServerSelector[] }
-  | { kind: 'drainAnswer'; question: number; answer: DrainAnswer }
-  | ({ kind: 'turnQuestion' } & TurnQuestion)
-  | ({ kind: 'turnAnswer' } & TurnAnswer)
-  | { kind: 'keyPlaces'; keys: string[]; places: KeyPlace[] }
-  | { kind: 'challenged'; key: string; tried: TriedServer[] }
-  | { kind: 'relays'; notes: RelayNote[] }
-  | ({ kind: 'relayCommand' } & RelayCommand)
-  | ({ kind: 'relayReply' } & RelayReply)
-  | { kind: 'limitedCalls'; counts: CallCount[] };
-
-/** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
-export const MESSAGE_LEVEL = 3;
-/** Pods of a lower level drop the replacement of a server from a record. */
-export const REPLACEMENT_LEVEL = 2;
-/** From this level on, a pod goes on with transfers, and with the replacement of a caller. */
-export const EITHER_LEG_LEVEL = 3;
-/** Pods of a lower level answer no `turnQuestion`. */
-export const BALANCE_LEVEL = 2;
-/** Pods of a lower level deliver no CDRs, and take no history of ended calls. */
-export const CDR_LEVEL = 3;
-
-/** What a pod without an operator announces about itself. */
-export interface Standing {
-  /** The digest of its orders. */
-  orders: string;
-  /** Whether it is ready, has finished its takeovers, and finds the cluster steady. */
-  mayRebalance: boolean;
-  /** The id of the move of calls for which it has nothing left to do; '' if there is none. */
-  doneMove: string;
-}
-
-/** How a gateway sends a message of another site's pod. */
-export interface GatewayOrder {
-  written: string;
-  mayConnect: boolean;
-}
-
-/** The host:port of a pod, and how long ago that pod sent it, in ms. */
-export interface HeardAddress {
-  address: string;
-  ageMs: number;
-}
-
-/** How many calls of a route or target a pod has. */
-export interface CallCount {
-  /** Name of the target, or `routeKey`. */
-  key: string;
-  calls: number;
-}
-
-/** An encoded dialog record, and the version that decides merges. */
-export interface RecordCopy {
-  shard: string;
-  id: string;
-  epoch: number;
-  version: number;
-  bytes: Uint8Array;
-}
-
-export const flowType: FieldType<Flow> = struct<
-  Omit<Flow, 'orTcp' | 'orUdp' | 'others' | 'otherwise' | 'site'>
->({
-  listener: [1, ownText],
-  transport: [2, oneOf(...TRANSPORTS)],
-  address: [3, ownText],
-  port: [4, uint],
-  via: [5, optional(ownText)],
-  target: [6, optional(ownText)],
-  serverName: [7, optional(ownText)],
-});
-
-const gatewayOrder: FieldType<GatewayOrder> = struct<GatewayOrder>({
-  written: [1, text],
-  mayConnect: [2, flag],
-});
-
-const record: FieldType<RecordCopy> = struct<RecordCopy>({
-  shard: [1, text],
-  id: [2, text],
-  epoch: [3, uint],
-  version: [4, uint],
-  bytes: [5, bytes],
-});
-
-const order: FieldType<Order> = struct<Order>({
-  kind: [1, ownText],
-  name: [2, ownText],
-  value: [3, optional(ownText)],
-  version: [4, uint],
-});
-
-const podMessage: MessageType<PodMessage> = union<PodMessage>({
+const podMessage = union({
   handle: [
     1,
     {
@@ -263,7 +180,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
     8,
     {
       addresses: [1, list(text)],
-      others: [2, list(struct<HeardAddress>({ address: [1, text], ageMs: [2, uint] }))],
+      others: [2, list(heardAddress)],
       clock: [3, optional(clockReading)],
       level: [4, optional(uint)],
     },
@@ -272,7 +189,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   party: [100, { offerId: [1, uint], invite: [2, text] }],
   find: [10, { offerId: [1, uint], replaces: [2, text] }],
   unsent: [11, { key: [1, text] }],
-  limitedCalls: [12, { counts: [1, list(struct<CallCount>({ key: [1, text], calls: [2, uint] }))] }],
+  limitedCalls: [12, { counts: [1, list(callCount)] }],
   reconnected: [13, { aor: [1, text], from: [2, flowType], to: [3, flowType] }],
   copied: [14, { key: [1, text] }],
   connected: [15, { flow: [1, flowType] }],
@@ -293,9 +210,12 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   servers: [40, { notes: [1, list(serverNote)], shards: [2, list(ownText)] }],
   turnQuestion: [43, { turn: [1, uint], keys: [2, list(text)] }],
   turnAnswer: [44, { turn: [1, uint], places: [2, list(keyPlace)], shards: [3, list(text)] }],
-  relayCommand: [55, relayCommandFields],
-  relayReply: [56, relayReplyFields],
-  relays: [58, relayNotesFields],
+  relayCommand: [
+    55,
+    { question: [1, uint], address: [2, text], port: [3, uint], text: [4, text], ping: [5, text] },
+  ],
+  relayReply: [56, { question: [1, uint], text: [2, optional(text)], wasWorking: [3, flag] }],
+  relays: [58, { notes: [1, list(relayNote)] }],
   keyPlaces: [57, { keys: [1, list(ownText)], places: [2, list(keyPlace)] }],
   standing: [50, { orders: [1, ownText], mayRebalance: [2, flag], doneMove: [3, ownText] }],
   siteStanding: [60, siteStandingFields],
@@ -316,6 +236,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
     },
   ],
 });
+export type PodMessage = Decoded<typeof podMessage>;
 
 /** Encodes a message for `Mesh.send`. */
 export function encodePodMessage(message: PodMessage): Uint8Array {

@@ -1,9 +1,12 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RelayCommand, RelayReply } from '../cluster/relay-messages.ts';
+import type { PodMessage } from '../cluster/pod-message.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
+
+type RelayCommand = Omit<PodMessage & { kind: 'relayCommand' }, 'kind'>;
+type RelayReply = PodMessage & { kind: 'relayReply' };
 
 /** How long to wait for the other pod, in ms: it waits a second for the relay. */
 const REPLY_MS = 1_500;

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RelayNote } from '../cluster/relay-messages.ts';
+import type { RelayNote } from '../cluster/pod-message.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 

@@ -5,7 +5,7 @@ import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/
 import { ABROAD, distanceOf, nearestFirst } from '../../sites/distance.ts';
 import { NO_SITE, type Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RelayNote } from '../cluster/relay-messages.ts';
+import type { RelayNote } from '../cluster/pod-message.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';

@@ -1,6 +1,7 @@
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import { RecentIds } from '../base/recent-ids.ts';
+import type { PodMessage } from '../cluster/pod-message.ts';
 import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -23,7 +24,7 @@ export class RequestMarks {
     this.#parts = parts;
   }
 
-  add(request: SipMessage, { isLate, isResumed }: { isLate?: boolean; isResumed?: boolean }): void {
+  add(request: SipMessage, { isLate, isResumed }: Partial<PodMessage & { kind: 'handle' }>): void {
     if (isResumed === true) this.#resumed.add(request);
     if (isLate === true) this.#late.add(request);
   }

@@ -221,8 +221,7 @@ describe('struct', () => {
 });
 
 describe('union', () => {
-  type Animal = { kind: 'cat'; lives: number } | { kind: 'dog'; name: string };
-  const animal = union<Animal>({ cat: [1, { lives: [1, uint] }], dog: [2, { name: [1, text] }] });
+  const animal = union({ cat: [1, { lives: [1, uint] }], dog: [2, { name: [1, text] }] });
 
   test.each<Animal>([
     { kind: 'cat', lives: 9 },
@@ -232,7 +231,7 @@ describe('union', () => {
   });
 
   test('reports a kind of a newer version', () => {
-    const newer = union<Animal | { kind: 'fish' }>({
+    const newer = union({
       cat: [1, { lives: [1, uint] }],
       dog: [2, { name: [1, text] }],
       fish: [3, {}],

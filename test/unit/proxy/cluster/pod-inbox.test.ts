@@ -7,7 +7,8 @@ test('a pod has a handler for every kind of pod message', () => {
     new URL('../../../../src/proxy/cluster/pod-message.ts', import.meta.url),
     'utf8',
   );
-  const declared = [...source.matchAll(/\bkind: '(\w+)'/g)].map(([, kind]) => kind);
+  const table = source.slice(source.indexOf('union({'));
+  const declared = [...table.matchAll(/^ {2}(\w+): \[/gm)].map(([, kind]) => kind);
   expect(new TestPod().pod.inbox.kinds.sort()).toEqual(declared.sort());
 });
 
