@@ -1,20 +1,8 @@
 import type { MeshCore } from './core.ts';
 import type { Evidence } from './evidence.ts';
-import type { ClaimReason } from './owner.ts';
 import { placeShards, ringOrder } from './placement.ts';
-import type { ShardState, SiteTerms } from './shard-state.ts';
+import type { Candidacy, ShardState } from './shard-state.ts';
 import type { LocalTurn, SiteWaits } from './site-waits.ts';
-
-/** This pod's candidacy for a shard. */
-export interface Candidacy {
-  reason: ClaimReason;
-  /** The candidate with the lowest rank wins. */
-  rank: number;
-  dueAtMs: number;
-  inSync: boolean;
-  why: string;
-  terms?: SiteTerms | undefined;
-}
 
 /** A standby is in sync only if the owner's last heartbeat is younger than this (protocol §1). */
 export const HEARTBEAT_VALID_MS = 3000;

@@ -1,14 +1,11 @@
 import { EPOCHS_PER_RESET } from '../../common/epoch.ts';
-import { VACANT_MS, type Candidacy, type Candidates } from './candidates.ts';
+import { VACANT_MS } from './candidates.ts';
 import { ClaimQueue } from './claim-queue.ts';
 import type { MeshCore } from './core.ts';
 import type { Claim, Vote, VoteAnswer, VoteRequest, VoteResponse } from './message.ts';
-import type { Ownership } from './ownership.ts';
 import type { Peer } from './peer.ts';
-import type { Roster } from './roster.ts';
-import type { Attempt, ShardState } from './shard-state.ts';
-import type { VoterMemory } from './voter-memory.ts';
-import type { Voter } from './voter.ts';
+import type { Attempt, Candidacy, ShardState } from './shard-state.ts';
+import type { Voter, VoterParts } from './voter.ts';
 
 /** An attempt lasts a random 1 to 2 x (300 ms + 3 round trips): voters may be busy, and write to disk (protocol §3). */
 const ATTEMPT_BASE_MS = 300;
@@ -29,13 +26,8 @@ const VACANT_PAUSE_MS = 10;
 const CLAIMS_PER_REQUEST = 8;
 
 /** Dependencies of the claimant. */
-export interface ClaimsParts {
-  core: MeshCore;
-  roster: Roster;
-  memory: VoterMemory;
-  ownership: Ownership;
+export interface ClaimsParts extends VoterParts {
   voter: Voter;
-  candidates: Candidates;
 }
 
 /** Claims shards for this pod: a pre-vote, a vote, and another attempt if no majority grants it (protocol §3). */
@@ -182,16 +174,12 @@ export class Claims {
     else this.#startPreVote(state, candidacy);
   }
 
-  #startPreVote(state: ShardState, { reason, rank, why, inSync, terms }: Candidacy): void {
+  #startPreVote(state: ShardState, candidacy: Candidacy): void {
     const attempt: Attempt = {
+      ...candidacy,
       number: ++this.#attempts,
       epoch: this.#nextEpoch(state),
-      reason,
-      rank,
-      why,
       preVote: true,
-      inSync,
-      terms,
       roster: this.#parts.roster.number,
       deadlineMs: this.#deadline(),
       grantedBy: new Set(),

@@ -2,6 +2,7 @@ import { flat } from '../../common/flat.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import { CopyHistory } from './copy-history.ts';
 import { bucketOf, hashText, SetDigest, type Bits } from './digest.ts';
+import type { ReplicatedRecord } from './effects.ts';
 import { EndedKeys, keepNewEndMs } from './ended-keys.ts';
 import type { InventoryItem, RecordItem } from './message.ts';
 import type { UnsavedChanges } from './unsaved-changes.ts';
@@ -153,6 +154,14 @@ export class CopyStore {
 
   keys(): string[] {
     return [...this.#copies.keys()];
+  }
+
+  /** The records that this pod's program does not hold. */
+  records(): ReplicatedRecord[] {
+    const records: ReplicatedRecord[] = [];
+    for (const [key, { epoch, version, bytes, doubtful }] of this.#copies)
+      if (bytes !== undefined) records.push({ key, epoch, version, bytes, doubtful });
+    return records;
   }
 
   /** Whether the copy has been complete recently enough to be trusted. */

@@ -1,16 +1,10 @@
+import { Tally } from '../../common/tally.ts';
 import type { MeshCore } from './core.ts';
 import type { Directory } from './directory.ts';
 import type { Evidence } from './evidence.ts';
 import { ringOrder } from './placement.ts';
 import type { ShardState, Tenure } from './shard-state.ts';
 import { chooseAcrossSites, type StandbyCandidate } from './standby-choice.ts';
-
-/** Dependencies of `DesiredStandbys`. */
-export interface DesiredStandbysParts {
-  core: MeshCore;
-  evidence: Evidence;
-  directory: Directory;
-}
 
 /** The standbys that each shard of this pod should have (protocol §6). They are chosen again only after the cluster has changed. */
 export class DesiredStandbys {
@@ -24,11 +18,11 @@ export class DesiredStandbys {
   /** Number of shards that this pod owns. */
   #owned = 0;
 
-  constructor(parts: DesiredStandbysParts) {
-    this.#core = parts.core;
-    this.#evidence = parts.evidence;
-    this.#directory = parts.directory;
-    this.#successors = new Successors(parts.core);
+  constructor(core: MeshCore, evidence: Evidence, directory: Directory) {
+    this.#core = core;
+    this.#evidence = evidence;
+    this.#directory = directory;
+    this.#successors = new Successors(core);
   }
 
   /**
@@ -80,7 +74,7 @@ export class DesiredStandbys {
     const ring = ringOrder(state.shard, [...available]);
     const holders = ring.filter((pod) => this.#holds(pod, state.shard));
     const shares = this.#successors.before(state);
-    const byShare = (a: string, b: string): number => (shares.get(a) ?? 0) - (shares.get(b) ?? 0);
+    const byShare = (a: string, b: string): number => shares.countOf(a) - shares.countOf(b);
     const order = new Set([
       ...placement,
       ...[before, holders, ring].flatMap((pods) => pods.toSorted(byShare)),
@@ -102,9 +96,9 @@ export class DesiredStandbys {
   }
 
   /** Puts the pods of other sites last that have their share already. With one remote copy, no change of the order could even that out. */
-  #spread(remote: readonly StandbyCandidate[], shares: ReadonlyMap<string, number>): StandbyCandidate[] {
+  #spread(remote: readonly StandbyCandidate[], shares: Tally): StandbyCandidate[] {
     const isFull = ({ pod }: StandbyCandidate): number =>
-      Number((shares.get(pod) ?? 0) >= this.#owned / remote.length);
+      Number(shares.countOf(pod) >= this.#owned / remote.length);
     return remote.toSorted((a, b) => isFull(a) - isFull(b));
   }
 
@@ -117,7 +111,7 @@ export class DesiredStandbys {
 class Successors {
   readonly #core: MeshCore;
   readonly #shards: Iterator<ShardState, undefined>;
-  readonly #shares = new Map<string, number>();
+  readonly #shares = new Tally();
   #next: ShardState | undefined;
 
   constructor(core: MeshCore) {
@@ -127,7 +121,7 @@ class Successors {
   }
 
   /** How many of the shards that precede this one each pod would take over from this pod. */
-  before(state: ShardState): ReadonlyMap<string, number> {
+  before(state: ShardState): Tally {
     while (this.#next !== undefined && this.#next !== state) {
       const standbys = this.#next.tenure?.standbys ?? [];
       const remote = standbys.find((pod) => this.#core.isRemote(pod));
@@ -139,6 +133,6 @@ class Successors {
   }
 
   #count(pod: string | undefined): void {
-    if (pod !== undefined) this.#shares.set(pod, (this.#shares.get(pod) ?? 0) + 1);
+    if (pod !== undefined) this.#shares.add(pod, 1);
   }
 }

@@ -1,35 +1,12 @@
 import { decode } from '../../common/codec.ts';
 import { receiveBulkRead } from './bulk.ts';
-import type { Claims } from './claims.ts';
 import type { MeshCore } from './core.ts';
 import type { BrokenCode } from './frame.ts';
-import type { Guests } from './guests.ts';
-import type { Membership } from './membership.ts';
+import { Guests } from './guests.ts';
+import type { MeshParts } from './mesh-parts.ts';
 import type { Hello, Message, StreamMessage, Table } from './message.ts';
 import { meshMessage } from './message-codec.ts';
-import type { Ownership } from './ownership.ts';
 import type { Peer } from './peer.ts';
-import type { Repairs } from './repair.ts';
-import type { ReplicationStreams } from './replication-stream.ts';
-import type { Roster } from './roster.ts';
-import type { SiteLists } from './site-lists.ts';
-import type { Standby } from './standby.ts';
-import type { Voter } from './voter.ts';
-
-/** The parts that receive messages. */
-export interface DispatchParts {
-  core: MeshCore;
-  guests: Guests;
-  lists: SiteLists | undefined;
-  roster: Roster;
-  ownership: Ownership;
-  membership: Membership;
-  voter: Voter;
-  claims: Claims;
-  repairs: Repairs;
-  streams: ReplicationStreams;
-  standby: Standby;
-}
 
 /** A message about the copies of one shard. */
 type CopyMessage = Extract<StreamMessage, { shard: string }>;
@@ -37,18 +14,22 @@ type CopyMessage = Extract<StreamMessage, { shard: string }>;
 /** Passes each message to the part that handles it. */
 export class Dispatch {
   readonly #core: MeshCore;
-  readonly #parts: DispatchParts;
+  readonly #parts: MeshParts;
+  readonly #guests: Guests;
 
-  constructor(parts: DispatchParts) {
+  constructor(parts: MeshParts) {
     this.#core = parts.core;
     this.#parts = parts;
+    this.#guests = new Guests(parts);
   }
 
   /** Handles a datagram. */
-  receiveDatagram(peer: Peer, bytes: Uint8Array): void {
+  receiveDatagram(pod: string, bytes: Uint8Array): void {
     const message = decode(meshMessage, bytes);
-    if (typeof message !== 'string') this.#receiveProbeMessage(peer, message);
-    else if (message !== 'kind') this.#core.note('probe-broken', { pod: peer.pod }, message);
+    const peer = this.#core.peers.get(pod);
+    if (peer === undefined) this.#guests.receiveDatagram(pod, message);
+    else if (typeof message !== 'string') this.#receiveProbeMessage(peer, message);
+    else if (message !== 'kind') this.#core.note('probe-broken', { pod }, message);
   }
 
   #receiveProbeMessage(peer: Peer, message: Message): void {
@@ -80,7 +61,7 @@ export class Dispatch {
     this.#controlFlow(peer, message);
     if (message.kind !== 'hello' && peer.link?.greeted !== true) return undefined;
     if (message.kind === 'siteList') this.#parts.lists?.receive(peer, message);
-    else if (this.#core.guests.has(peer.pod)) this.#parts.guests.receive(peer, message);
+    else if (this.#core.guests.has(peer.pod)) this.#guests.receive(peer, message);
     else if (message.kind === 'hello') this.#receiveHello(peer, message);
     else this.#receiveMessage(peer, message);
     return undefined;
@@ -150,30 +131,12 @@ export class Dispatch {
     const { ownership, repairs, standby, streams } = this.#parts;
     const state = this.#core.shards.get(message.shard);
     switch (message.kind) {
-      case 'changes':
-        standby.changes(peer, message);
-        break;
-      case 'compare':
-        standby.compare(peer, message);
-        break;
-      case 'fetch':
-        standby.fetch(peer, message);
-        break;
       case 'records':
         if (state?.tenure?.epoch === message.epoch) repairs.receiveRecords(state, peer, message);
-        else standby.records(peer, message);
+        else standby.receive(peer, message);
         break;
       case 'inventory':
         if (state !== undefined) repairs.receiveInventory(state, peer, message);
-        break;
-      case 'synced':
-        standby.synced(peer, message);
-        break;
-      case 'release':
-        standby.release(peer, message);
-        break;
-      case 'dropCopy':
-        standby.dropCopy(peer, message);
         break;
       case 'reject':
         if (state !== undefined) ownership.receiveReject(state, peer, message);
@@ -181,6 +144,8 @@ export class Dispatch {
       case 'resync':
         if (state?.tenure?.epoch === message.epoch) streams.receiveResync(state, peer);
         break;
+      default:
+        standby.receive(peer, message);
     }
   }
 }

@@ -1,17 +1,8 @@
-import { decode } from '../../common/codec.ts';
+import type { DecodeFailure } from '../../common/codec.ts';
 import type { MeshCore } from './core.ts';
-import type { Membership } from './membership.ts';
+import type { MeshParts } from './mesh-parts.ts';
 import type { Message } from './message.ts';
-import { meshMessage } from './message-codec.ts';
 import type { Peer } from './peer.ts';
-import type { Repairs } from './repair.ts';
-
-/** Dependencies of the guests. */
-export interface GuestsParts {
-  core: MeshCore;
-  membership: Membership;
-  repairs: Repairs;
-}
 
 /**
  * Handles what guests send (protocol §7): processes with a valid key that are neither members nor configured peers. Most are former
@@ -20,16 +11,15 @@ export interface GuestsParts {
  */
 export class Guests {
   readonly #core: MeshCore;
-  readonly #parts: GuestsParts;
+  readonly #parts: MeshParts;
 
-  constructor(parts: GuestsParts) {
+  constructor(parts: MeshParts) {
     this.#core = parts.core;
     this.#parts = parts;
   }
 
   /** Answers probes, and ignores claims. */
-  receiveDatagram(pod: string, bytes: Uint8Array): void {
-    const message = decode(meshMessage, bytes);
+  receiveDatagram(pod: string, message: Message | DecodeFailure): void {
     if (typeof message === 'string' || message.kind === 'voteRequest')
       this.#core.note('probe-stranger', { pod }, `${pod} is not a member`);
     else if (message.kind === 'probe') this.#parts.membership.answerStranger(pod, message);

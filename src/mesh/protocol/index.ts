@@ -2,8 +2,7 @@ export { STALL_LIMIT_MS } from './evidence.ts';
 export { isNewer } from './copy-store.ts';
 export { Bits } from './digest.ts';
 export { LONGEST_OUTAGE_MS } from './ended-keys.ts';
-export { Mesh } from './mesh.ts';
-export type { ForwardedRecord, RecordChange } from './record-inputs.ts';
+export { Mesh, type ForwardedRecord, type RecordChange } from './mesh.ts';
 export type {
   Member,
   MeshOptions,

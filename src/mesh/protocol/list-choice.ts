@@ -1,8 +1,9 @@
 import type { MeshCore } from './core.ts';
 import type { Evidence } from './evidence.ts';
 import type { ListExchange } from './list-exchange.ts';
+import type { ListOffer } from './message.ts';
 import type { Peer } from './peer.ts';
-import { compareLists, hasSameContent, namesPod, type ListOffer, type SiteList } from './site-list.ts';
+import { compareLists, hasSameContent, namesPod, type SiteList } from './site-list.ts';
 
 /** Dependencies of `ListChoice`. */
 export interface ListChoiceParts {

@@ -1,7 +1,8 @@
 import { MAX_SITES } from '../../common/mesh-limits.ts';
 import type { MeshCore } from './core.ts';
+import type { ListOffer } from './message.ts';
 import type { Peer, PeerLink } from './peer.ts';
-import { compareLists, faultOf, type ListOffer, type SiteList } from './site-list.ts';
+import { compareLists, faultOf, type SiteList } from './site-list.ts';
 
 /** What has passed over one stream, by site. It ends with the stream, so a process that is gone leaves no dispute behind. */
 interface Exchanged {

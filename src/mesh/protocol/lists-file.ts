@@ -1,26 +1,17 @@
-import { decode, list, record, struct, text, type MessageType } from '../../common/codec.ts';
+import { decode, list, record, shape, text, type Decoded } from '../../common/codec.ts';
 import { contentOf, encodeCheckedFile } from './checked-file.ts';
-import { siteList, type SiteList } from './site-list.ts';
-
-/** Where this process reaches a fixed voter. */
-export interface VoterAddress {
-  pod: string;
-  mesh: string;
-}
-
-/** What a process needs to find all others without an operator. */
-export interface StoredLists {
-  lists: SiteList[];
-  voters: VoterAddress[];
-}
+import { siteList } from './site-list.ts';
 
 /** "RHSL". The message after it has the version of the codec. */
 const MAGIC = 0x5248_534c;
 
-const storedLists: MessageType<StoredLists> = record<StoredLists>({
-  lists: [1, list(siteList)],
-  voters: [2, list(struct<VoterAddress>({ pod: [1, text], mesh: [2, text] }))],
-});
+/** Where this process reaches a fixed voter. */
+const voterAddress = shape({ pod: [1, text], mesh: [2, text] });
+export type VoterAddress = Decoded<typeof voterAddress>;
+
+/** What a process needs to find all others without an operator. */
+const storedLists = record({ lists: [1, list(siteList)], voters: [2, list(voterAddress)] });
+type StoredLists = Decoded<typeof storedLists>;
 
 /** Encodes the content of a lists file. */
 export function encodeListsFile(stored: StoredLists): Uint8Array {

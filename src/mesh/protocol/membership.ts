@@ -1,13 +1,10 @@
 import { MAX_LEASE_SHARE } from '../../common/mesh-limits.ts';
 import { flat } from '../../common/flat.ts';
 import type { MeshCore } from './core.ts';
+import type { ShardParts } from './ownership.ts';
 import type { Peer } from './peer.ts';
-import type { Evidence } from './evidence.ts';
 import type { Probe, ProbeResponse, ShardOwner } from './message.ts';
-import type { Ownership } from './ownership.ts';
 import type { Prober } from './prober.ts';
-import type { Roster } from './roster.ts';
-import type { SiteWaits } from './site-waits.ts';
 
 /** A refused connection proves that a process has ended only this soon after it closed its stream (protocol §2). */
 const REFUSED_AFTER_CLOSE_MS = 1000;
@@ -22,13 +19,8 @@ const MAX_NAMED_OWNERS = 12;
 const MAX_OLD_BOOTS = 16;
 
 /** Dependencies of the membership. */
-export interface MembershipParts {
-  core: MeshCore;
-  evidence: Evidence;
-  roster: Roster;
+export interface MembershipParts extends ShardParts {
   prober: Prober;
-  ownership: Ownership;
-  waits: SiteWaits;
 }
 
 /** Takes probes and their answers, which show who is alive and renew leases (protocol §2, §4). */

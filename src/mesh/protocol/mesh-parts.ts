@@ -3,13 +3,10 @@ import { Claims } from './claims.ts';
 import type { MeshCore } from './core.ts';
 import { DesiredStandbys } from './desired-standbys.ts';
 import { Directory } from './directory.ts';
-import { Dispatch } from './dispatch.ts';
 import { Evidence } from './evidence.ts';
-import { Guests } from './guests.ts';
-import { Handover } from './handover.ts';
 import { Membership } from './membership.ts';
 import type { MeshOptions } from './options.ts';
-import { Ownership } from './ownership.ts';
+import { Ownership, type ShardParts } from './ownership.ts';
 import { Prober } from './prober.ts';
 import { Repairs } from './repair.ts';
 import { ReplicationStreams } from './replication-stream.ts';
@@ -22,22 +19,16 @@ import { decodeVoterFile } from './voter-file.ts';
 import { VoterMemory } from './voter-memory.ts';
 
 /** The parts of one member of the mesh. */
-export interface MeshParts {
+export interface MeshParts extends ShardParts {
   readonly claims: Claims;
   readonly desired: DesiredStandbys;
   readonly directory: Directory;
-  readonly dispatch: Dispatch;
-  readonly evidence: Evidence;
-  readonly guests: Guests;
-  readonly handover: Handover;
   readonly lists: SiteLists | undefined;
   readonly membership: Membership;
-  readonly memory: VoterMemory;
-  readonly ownership: Ownership;
   readonly prober: Prober;
-  readonly roster: Roster;
   readonly standby: Standby;
   readonly streams: ReplicationStreams;
+  voter: Voter;
 }
 
 /** Builds the parts, with what the files say. */
@@ -64,17 +55,14 @@ export function newMeshParts(
   const waits = new SiteWaits({ core, evidence, roster });
   const ownership = new Ownership({ core, evidence, roster, memory, repairs, waits });
   const candidates = new Candidates(core, evidence, waits);
-  const voter = new Voter({ core, evidence, roster, memory, ownership, candidates, waits });
-  const prober = new Prober({ core, evidence, roster, memory, ownership });
-  const membership = new Membership({ core, evidence, roster, ownership, prober, waits });
-  const claims = new Claims({ core, roster, memory, ownership, voter, candidates });
-  const desired = new DesiredStandbys({ core, evidence, directory });
-  const streams: ReplicationStreams = new ReplicationStreams({ core, evidence, repairs, desired });
+  const base = { core, evidence, memory, ownership, repairs, roster, waits };
+  const voter = new Voter({ ...base, candidates });
+  const prober = new Prober(base);
+  const membership = new Membership({ ...base, prober });
+  const claims = new Claims({ ...base, candidates, voter });
+  const desired = new DesiredStandbys(core, evidence, directory);
+  const streams: ReplicationStreams = new ReplicationStreams(core, evidence, repairs, desired);
   const standby = new Standby(core, ownership, memory);
-  const handover = new Handover({ core, evidence, ownership, streams });
-  const guests = new Guests({ core, repairs, membership });
   const lists = siteLists && new SiteLists({ core, directory, evidence, roster }, siteLists.file);
-  const shared = { claims, guests, lists, membership, ownership, roster, standby, streams };
-  const dispatch = new Dispatch({ ...shared, core, repairs, voter });
-  return { ...shared, desired, directory, dispatch, evidence, handover, memory, prober };
+  return { ...base, claims, desired, directory, lists, membership, prober, standby, streams, voter };
 }

@@ -1,7 +1,9 @@
 import { HEARTBEAT_VALID_MS } from './candidates.ts';
 import { MeshCore } from './core.ts';
-import type { MeshEffect } from './effects.ts';
+import { Dispatch } from './dispatch.ts';
+import type { MeshEffect, ReplicatedRecord } from './effects.ts';
 import { keepNewEndMs } from './ended-keys.ts';
+import { beginHandover, watchHandover } from './handover.ts';
 import { Journal, withJournal } from './journal.ts';
 import type { VoterAddress } from './lists-file.ts';
 import { newMeshParts, type MeshParts } from './mesh-parts.ts';
@@ -15,7 +17,6 @@ import {
 } from './options.ts';
 import type { Owner } from './owner.ts';
 import { PeerLink, type Peer } from './peer.ts';
-import type { ForwardedRecord, RecordChange } from './record-inputs.ts';
 import { logChange } from './repair.ts';
 import { reportMesh, type MeshReport } from './report.ts';
 import { Restore } from './restore.ts';
@@ -25,6 +26,19 @@ import type { SiteList } from './site-list.ts';
 
 /** How long after a pause a process may not know yet what others have decided meanwhile. */
 const SETTLE_MS = 1000;
+/** A new version of a record that the program holds. */
+export interface RecordChange {
+  shard: string;
+  key: string;
+  /** Grows with every change of the record. */
+  version: number;
+  /** Whether to replicate it at once because a message waits for the acknowledgement; others are batched for some milliseconds. */
+  prompt: boolean;
+}
+
+/** A record that another pod sent along with a forwarded message. */
+export type ForwardedRecord = Omit<ReplicatedRecord, 'doubtful'> & { shard: string };
+
 /** Maximum length of a payload for `send`. */
 export const MAX_PAYLOAD_LENGTH = 1_048_576;
 
@@ -37,6 +51,7 @@ export class Mesh {
   readonly journal: Journal;
   readonly #core: MeshCore;
   readonly #parts: MeshParts;
+  readonly #dispatch: Dispatch;
   /** Shards with changes that have not been sent yet. */
   readonly #dirty = new Set<ShardState>();
   /** When the first of them are due. */
@@ -50,6 +65,7 @@ export class Mesh {
     this.#core = core;
     this.journal = new Journal(core);
     this.#parts = newMeshParts(core, voterFile, options.siteLists);
+    this.#dispatch = new Dispatch(this.#parts);
     this.#rosterNumber = this.#parts.roster.number;
   }
 
@@ -81,9 +97,7 @@ export class Mesh {
   /** Takes a datagram from a member. The caller has authenticated the sender. */
   receiveProbe(from: string, bytes: Uint8Array, nowMs: number): void {
     this.#advance(nowMs);
-    const peer = this.#core.peers.get(from);
-    if (peer === undefined) this.#parts.guests.receiveDatagram(from, bytes);
-    else this.#parts.dispatch.receiveDatagram(peer, bytes);
+    this.#dispatch.receiveDatagram(from, bytes);
   }
 
   /** Takes bytes from the stream with a peer. */
@@ -92,7 +106,7 @@ export class Mesh {
     const peer = this.#find(from);
     const link = peer?.link;
     if (peer === undefined || link === undefined) return;
-    const broken = link.decoder.feed(bytes, (frame) => this.#parts.dispatch.receiveFrame(peer, frame));
+    const broken = link.decoder.feed(bytes, (frame) => this.#dispatch.receiveFrame(peer, frame));
     if (broken === undefined) return;
     this.#core.note('frame-broken', { pod: from }, broken);
     this.#core.emit({ kind: 'closeStream', to: from, code: broken });
@@ -179,7 +193,7 @@ export class Mesh {
   handOver(shard: string, pod: string, nowMs: number): string | undefined {
     this.#advance(nowMs);
     const state = this.#core.shards.get(shard);
-    return state === undefined ? 'there is no such shard' : this.#parts.handover.begin(state, pod);
+    return state === undefined ? 'there is no such shard' : beginHandover(this.#parts, state, pod);
   }
 
   /** Makes `pod` a further standby of a shard, as a placement would, until this pod's epoch ends or `pod` is undefined. */
@@ -324,7 +338,7 @@ export class Mesh {
       }
       this.journal.watch(state);
       this.#parts.ownership.tick(state);
-      this.#parts.handover.tick(state);
+      watchHandover(this.#parts, state);
       this.#parts.claims.tick(state);
       this.#parts.streams.maintain(state);
       if (state.tenure?.flushed !== state.tenure?.log.sequence) this.#dirty.add(state);

@@ -13,7 +13,6 @@ import {
   type Fields,
   type FieldType,
 } from '../../common/codec.ts';
-import type { Role } from './options.ts';
 import type { Owner } from './owner.ts';
 import { siteList } from './site-list.ts';
 
@@ -33,26 +32,17 @@ export const position = shape({
 /** An epoch of a shard. */
 export const shardEpoch = shape({ shard: [1, text], epoch: [2, uint] });
 
-/** A member as the sender of a roster knows it. */
-export interface RosterFrameMember {
-  pod: string;
-  role: Role;
-  /** host:port of its mesh listener; '' if unknown. */
-  mesh: string;
-  /** The voter id that the sender has bound to this name; '' if none. */
-  voterId: string;
-  /** Whether the voter id differs from the one in an older roster. */
-  replaced: boolean;
-}
-
 /** Fields of a roster's member, in messages and in the voter file, which has field 6 of its own. */
-export const rosterMember: Fields<RosterFrameMember> = {
+export const rosterMember = {
   pod: [1, text],
   role: [2, oneOf('proxy', 'witness')],
+  /** host:port of its mesh listener; '' if unknown. */
   mesh: [3, text],
+  /** The voter id that the sender has bound to this name; '' if none. */
   voterId: [4, text],
+  /** Whether the voter id differs from the one in an older roster. */
   replaced: [5, flag],
-};
+} as const;
 
 /** A former member that a reset of the roster has left out. Its process may still run, cut off from the others. */
 export const lostMember = shape({
@@ -188,7 +178,7 @@ export const meshMessage = union({
     {
       number: [1, uint],
       resets: [5, uint],
-      members: [2, list(struct<RosterFrameMember>(rosterMember))],
+      members: [2, list(shape(rosterMember))],
       floor: [3, list(shardEpoch)],
       granted: [4, list(shardEpoch)],
       lost: [6, list(lostMember)],
@@ -284,6 +274,7 @@ export const meshMessage = union({
   payload: [17, { bytes: [1, bytes] }],
   /** For each shard, the position up to which the sender may have forgotten ends; `synced` is not used (protocol §6). */
   forgotten: [18, { positions: [1, list(position)] }],
+  /** A list that the sender has in force. `isHeard`: the sender itself hears a pod that follows the list's origin. */
   siteList: [19, { list: [1, siteList], isHeard: [2, flag] }],
   /** Asks a peer whether it is alive, and to renew the sender's leases. */
   probe: [32, { ...introduction, owned: [7, list(ownedShard)] }],

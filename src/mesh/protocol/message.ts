@@ -20,6 +20,7 @@ export type Reject = OfKind<'reject'>;
 export type Heartbeat = OfKind<'heartbeat'>;
 export type Release = OfKind<'release'>;
 export type DropCopy = OfKind<'dropCopy'>;
+export type ListOffer = OfKind<'siteList'>;
 export type Probe = OfKind<'probe'>;
 export type ProbeResponse = OfKind<'probeResponse'>;
 export type VoteRequest = OfKind<'voteRequest'>;

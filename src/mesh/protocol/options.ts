@@ -49,7 +49,7 @@ export interface RecordSource {
 }
 
 /** Options of the mesh. */
-export interface MeshOptions {
+export interface MeshOptions extends MeshTuning {
   /** `bootId` is random, new at each start of the process, and has at most 64 characters. */
   self: { pod: string; bootId: string; role?: Role; node?: string; zone?: string; site?: string };
   /** The configured roster; number 0 without members if there is none yet. */
@@ -63,6 +63,10 @@ export interface MeshOptions {
   siteLists?: { file: Uint8Array | undefined } | undefined;
   suspectAfterMs?: number;
   isolationAfterMs?: number;
+}
+
+/** The options that may change while the mesh runs. No lease depends on them. */
+export interface MeshTuning {
   /** Number of copies besides the owner's. */
   replicationFactor?: number;
   /** Whether a stream closed by the peer, followed by a refused connection, proves that its process has ended. */
@@ -76,17 +80,6 @@ export interface MeshOptions {
   /** How long an owner in another site must have been missed before its shards are claimed. */
   takeoverAfterMs?: number | undefined;
 }
-
-/** The options that may change while the mesh runs. No lease depends on them. */
-export type MeshTuning = Pick<
-  MeshOptions,
-  | 'failoverDelayMs'
-  | 'protectTimeoutMs'
-  | 'remoteCopies'
-  | 'replicationFactor'
-  | 'takeoverAfterMs'
-  | 'trustReset'
->;
 
 /** Options with all defaults. */
 export interface MeshSettings extends Required<

@@ -1,16 +1,13 @@
 import { MAX_EPOCH, resetsOf } from '../../common/epoch.ts';
 import type { MeshCore } from './core.ts';
 import { hashText } from './digest.ts';
-import type { ReplicatedRecord } from './effects.ts';
-import type { Evidence } from './evidence.ts';
 import { noteProgress } from './journal.ts';
 import type { LeaseAnswer, OwnedShard, Reject } from './message.ts';
 import { sameOwner, type Owner } from './owner.ts';
 import type { Peer } from './peer.ts';
 import type { Repairs } from './repair.ts';
-import type { Roster } from './roster.ts';
 import { Tenure, type Attempt, type ShardState } from './shard-state.ts';
-import type { SiteWaits } from './site-waits.ts';
+import type { SiteWaits, SiteWaitsParts } from './site-waits.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
 /** How long a new owner waits for the copies of a living pod (protocol §3). */
@@ -25,13 +22,15 @@ const UNOWNED_AFTER_MS = 10_000;
 const RENEW_MS = 100;
 
 /** Dependencies of the ownership. */
-export interface OwnershipParts {
-  core: MeshCore;
-  evidence: Evidence;
-  roster: Roster;
+export interface OwnershipParts extends SiteWaitsParts {
   memory: VoterMemory;
   repairs: Repairs;
   waits: SiteWaits;
+}
+
+/** What the parts need that act on the owners of shards. */
+export interface ShardParts extends OwnershipParts {
+  ownership: Ownership;
 }
 
 /** Tracks the owner of each shard, and runs the shards that this pod owns (protocol §1, §3, §4). */
@@ -335,19 +334,7 @@ export class Ownership {
           `${pod} is alive but did not send its copies in time`,
         );
     tenure.repairs.clear();
-    const records: ReplicatedRecord[] = [];
-    for (const key of state.store.keys()) {
-      const version = state.store.version(key);
-      const bytes = state.store.bytes(key);
-      if (version !== undefined && bytes !== undefined)
-        records.push({
-          key,
-          epoch: version.epoch,
-          version: version.version,
-          bytes,
-          doubtful: state.store.doubtful(key),
-        });
-    }
+    const records = state.store.records();
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
     const { previousSite, ...takeover } = tenure.takeover;
     // No message has waited for a copy in another site, so only a handover makes it complete.

@@ -1,19 +1,9 @@
 import type { MeshCore } from './core.ts';
-import type { Evidence } from './evidence.ts';
-import type { Ownership } from './ownership.ts';
+import type { ShardParts } from './ownership.ts';
 import { isUnanswered, type Peer } from './peer.ts';
-import type { Roster } from './roster.ts';
 
 /** Every peer is probed at least this often: a voter drops a removed shard if nobody has asked for its lease for 10 s. */
 const MAX_SPARED_MS = 8000;
-
-/** Dependencies of the ring. */
-export interface ProbeRingParts {
-  core: MeshCore;
-  evidence: Evidence;
-  ownership: Ownership;
-  roster: Roster;
-}
 
 /**
  * Halves the probes of a large cluster at rest (protocol §2). The members form a ring in the order of their names. Each probes those that
@@ -21,12 +11,12 @@ export interface ProbeRingParts {
  */
 export class ProbeRing {
   readonly #core: MeshCore;
-  readonly #parts: ProbeRingParts;
+  readonly #parts: ShardParts;
   /** Only peers that have answered a later probe may be spared. */
   #changedAtMs = -Infinity;
   #tableDigest = 0;
 
-  constructor(parts: ProbeRingParts) {
+  constructor(parts: ShardParts) {
     this.#core = parts.core;
     this.#parts = parts;
   }

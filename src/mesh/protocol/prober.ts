@@ -1,11 +1,8 @@
 import type { MeshCore } from './core.ts';
-import type { Evidence } from './evidence.ts';
 import type { OwnedShard, Probe } from './message.ts';
-import type { Ownership } from './ownership.ts';
+import type { ShardParts } from './ownership.ts';
 import { isUnanswered, type Peer, type SentProbe } from './peer.ts';
 import { ProbeRing } from './probe-ring.ts';
-import type { Roster } from './roster.ts';
-import type { VoterMemory } from './voter-memory.ts';
 
 /** An unanswered probe is repeated after this share of the interval between probes (protocol §2). */
 const REPEAT_SHARE = 0.2;
@@ -32,19 +29,10 @@ const EXTRA_ROUND_PAUSE = { eachMs: 8, shards: 12, free: 8 };
 const LOST_PROBE_MS = 1000;
 const LOST_PROBED_FOR_MS = 86_400_000;
 
-/** Dependencies of the prober. */
-export interface ProberParts {
-  core: MeshCore;
-  evidence: Evidence;
-  roster: Roster;
-  memory: VoterMemory;
-  ownership: Ownership;
-}
-
 /** Decides which peers are probed when, and sends the probes (protocol §2). */
 export class Prober {
   readonly #core: MeshCore;
-  readonly #parts: ProberParts;
+  readonly #parts: ShardParts;
   readonly #ring: ProbeRing;
   /** When the first unanswered probe is repeated; Infinity if there is none. */
   #repeatAtMs = Infinity;
@@ -62,7 +50,7 @@ export class Prober {
   #doubtedAtMs = -Infinity;
   #lostProbeAtMs = 0;
 
-  constructor(parts: ProberParts) {
+  constructor(parts: ShardParts) {
     this.#core = parts.core;
     this.#parts = parts;
     this.#ring = new ProbeRing(parts);

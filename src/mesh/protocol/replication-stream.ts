@@ -31,14 +31,6 @@ const PROMPT_ABOVE_BYTES = 524_288;
 /** How many missed records a standby gets at once when it reconnects, in equal shares for all shards. More might overflow its stream. */
 const MAX_RESUMED_KEYS = 500;
 
-/** Dependencies of the streams. */
-export interface StreamsParts {
-  core: MeshCore;
-  evidence: Evidence;
-  repairs: Repairs;
-  desired: DesiredStandbys;
-}
-
 /** The owner's ordered streams to its standbys (protocol §6). */
 export class ReplicationStreams {
   readonly #core: MeshCore;
@@ -48,13 +40,13 @@ export class ReplicationStreams {
   readonly #emptyHeartbeatMs: number;
   #nextBatchAtMs = -Infinity;
 
-  constructor(parts: StreamsParts) {
-    this.#core = parts.core;
-    this.#evidence = parts.evidence;
-    this.#repairs = parts.repairs;
-    this.#desired = parts.desired;
+  constructor(core: MeshCore, evidence: Evidence, repairs: Repairs, desired: DesiredStandbys) {
+    this.#core = core;
+    this.#evidence = evidence;
+    this.#repairs = repairs;
+    this.#desired = desired;
     // The last heartbeat must still be valid when the standbys notice that the owner is silent (protocol §6).
-    const spareMs = HEARTBEAT_VALID_MS - parts.core.settings.suspectAfterMs - HEARTBEAT_MS;
+    const spareMs = HEARTBEAT_VALID_MS - core.settings.suspectAfterMs - HEARTBEAT_MS;
     this.#emptyHeartbeatMs = Math.min(Math.max(HEARTBEAT_MS, spareMs), MAX_EMPTY_HEARTBEAT_MS);
   }
 

@@ -1,13 +1,10 @@
 import { inSyncAt } from './candidates.ts';
 import type { MeshCore } from './core.ts';
-import type { Evidence } from './evidence.ts';
+import type { MeshParts } from './mesh-parts.ts';
 import type { ShardState } from './shard-state.ts';
-import type { ListsReport, SiteLists } from './site-lists.ts';
+import type { ListsReport } from './site-lists.ts';
 import type { Owner } from './owner.ts';
 import type { Role } from './options.ts';
-import type { Ownership } from './ownership.ts';
-import type { Roster } from './roster.ts';
-import type { VoterMemory } from './voter-memory.ts';
 
 /** A peer in this pod's view. */
 export interface MemberReport {
@@ -75,20 +72,10 @@ export interface MeshReport {
   granted: ReadonlyMap<string, number>;
 }
 
-/** What the report needs besides the core. */
-export interface ReportParts {
-  readonly evidence: Evidence;
-  readonly lists: SiteLists | undefined;
-  readonly memory: VoterMemory;
-  readonly ownership: Ownership;
-  readonly roster: Roster;
-}
-
 /** Describes the current state of the mesh, with all shards or only with this one. */
-export function reportMesh(core: MeshCore, parts: ReportParts, shard?: string): MeshReport {
+export function reportMesh(core: MeshCore, parts: MeshParts, shard?: string): MeshReport {
   const { evidence, memory, roster } = parts;
   const { adoptedAtMs, conflict, majority, members, number } = roster;
-  const alive = members.filter(({ pod }) => evidence.alive(pod)).length;
   const states = shard === undefined ? [...core.shards.values()] : [core.shards.get(shard)];
   return {
     pod: core.pod,
@@ -99,7 +86,7 @@ export function reportMesh(core: MeshCore, parts: ReportParts, shard?: string): 
     voterId: memory.voterId,
     voter: roster.selfVotes,
     settled: core.settled,
-    majorityAlive: alive >= majority,
+    majorityAlive: evidence.hearsMajority(roster),
     lists: parts.lists?.report(),
     members: [...core.peers.values()].map((peer) => ({
       pod: peer.pod,
@@ -114,7 +101,7 @@ export function reportMesh(core: MeshCore, parts: ReportParts, shard?: string): 
   };
 }
 
-function reportShard(core: MeshCore, state: ShardState, parts: ReportParts): ShardReport {
+function reportShard(core: MeshCore, state: ShardState, parts: MeshParts): ShardReport {
   const { tenure, store } = state;
   const streams = [...(tenure?.streams ?? [])];
   const standbysInSync = streams.filter(([, stream]) => stream.state === 'synced').map(([pod]) => pod);
@@ -142,7 +129,7 @@ function roleOf(core: MeshCore, state: ShardState): ShardReport['role'] {
   return state.store.size > 0 ? 'holder' : 'none';
 }
 
-function phaseOf(state: ShardState, parts: ReportParts): ShardReport['phase'] {
+function phaseOf(state: ShardState, parts: MeshParts): ShardReport['phase'] {
   if (state.tenure === undefined) return 'none';
   if (state.tenure.phase !== 'active') return state.tenure.phase;
   return parts.ownership.mayAct(state) ? 'active' : 'isolated';

@@ -1,36 +1,32 @@
 import { ChangeLog } from './change-log.ts';
 import { CopyStore } from './copy-store.ts';
+import type { TakenOver } from './effects.ts';
 import { EndedKeys } from './ended-keys.ts';
 import { Lease } from './lease.ts';
-import type { Claim, CompareMode, VoteAnswer } from './message.ts';
+import type { Claim, CompareMode, Position, VoteAnswer } from './message.ts';
 import type { ClaimReason, Owner } from './owner.ts';
 
 /** Changes kept for standbys that reconnect. */
 const LOG_LIMIT = 10_000;
 
-/** How far this pod's copy is as a standby. */
-export interface StandbyCopy {
-  epoch: number;
-  sequence: number;
-  /** Whether it is complete up to `sequence`. */
-  synced: boolean;
+/** This pod's candidacy for a shard. */
+export interface Candidacy {
+  reason: ClaimReason;
+  /** The candidate with the lowest rank wins. */
+  rank: number;
+  dueAtMs: number;
+  inSync: boolean;
+  why: string;
+  /** What the claim tells voters in a cluster with sites. */
+  terms?: Pick<Claim, 'hasExited' | 'waitMs'> | undefined;
 }
 
-/** The parts of a claim that concern sites. */
-export type SiteTerms = Pick<Claim, 'hasExited' | 'waitMs'>;
-
 /** An attempt to become the owner of a shard. */
-export interface Attempt {
+export interface Attempt extends Candidacy {
   /** Distinguishes it from earlier attempts, whose votes must not count. */
   number: number;
   epoch: number;
-  reason: ClaimReason;
-  rank: number;
-  why: string;
   preVote: boolean;
-  inSync: boolean;
-  /** What the claim tells voters in a cluster with sites. */
-  terms: SiteTerms | undefined;
   roster: number;
   deadlineMs: number;
   grantedBy: Set<string>;
@@ -78,15 +74,10 @@ export class Repair {
   }
 }
 
-/** How this pod has got a shard; see `TakenOver`. */
-interface Takeover {
-  firstEpoch: number;
-  reason: ClaimReason;
-  previous: Owner | undefined;
+/** How this pod has got a shard. */
+interface Takeover extends Pick<TakenOver, 'firstEpoch' | 'inSync' | 'previous' | 'reason' | 'why'> {
   /** The site of `previous`; '' if unknown. */
   previousSite: string;
-  inSync: boolean;
-  why: string;
 }
 
 /** This pod's state as the owner of a shard in one epoch. */
@@ -123,7 +114,7 @@ export class Tenure {
   acknowledged: number;
   inSyncReported = 0;
   /** The last `remoteCopies` effect. */
-  remote: { inSync: number; acknowledged: number } = { inSync: 0, acknowledged: 0 };
+  remote = { inSync: 0, acknowledged: 0 };
   heartbeatAtMs = -Infinity;
   /** When a heartbeat last went to all pods, and not only to the standbys. */
   announcedAtMs = -Infinity;
@@ -176,7 +167,8 @@ export class ShardState {
   orphanSinceMs: number;
   /** The owner's permission to take the shard over (protocol §5). */
   release: { epoch: number; to: string; sequence: number } | undefined;
-  copy: StandbyCopy = { epoch: 0, sequence: 0, synced: false };
+  /** How far this pod's copy is as a standby. */
+  copy: Omit<Position, 'shard'> = { epoch: 0, sequence: 0, synced: false };
   /** When this voter last granted the shard, or repeated that grant. */
   grantedAtMs = -Infinity;
   /** Highest epoch that a voter has reported as granted to another process. */

@@ -7,14 +7,6 @@ export interface ListNumber {
   revision: number;
 }
 
-/** The frame with a list that the sender has in force. */
-export interface ListOffer {
-  kind: 'siteList';
-  list: SiteList;
-  /** Whether the sender itself hears a pod that follows the list's origin. */
-  isHeard: boolean;
-}
-
 /** Why a list is not in force, or what else is wrong with a site. */
 export interface SiteProblem {
   site: string;

@@ -2,13 +2,12 @@ import { MAX_SITES } from '../../common/mesh-limits.ts';
 import { siteOfVoter } from '../../common/voter-names.ts';
 import type { MeshCore } from './core.ts';
 import type { Directory } from './directory.ts';
-import type { Evidence } from './evidence.ts';
 import { ListChoice } from './list-choice.ts';
 import { ListExchange } from './list-exchange.ts';
 import { decodeListsFile, encodeListsFile, type VoterAddress } from './lists-file.ts';
-import type { PeerConfig, ShardConfig } from './options.ts';
+import type { ListOffer } from './message.ts';
+import type { PeerConfig } from './options.ts';
 import type { Peer } from './peer.ts';
-import type { Roster } from './roster.ts';
 import {
   collisionOf,
   compareLists,
@@ -17,17 +16,14 @@ import {
   MAX_PLACEMENT,
   namesPod,
   type ListNumber,
-  type ListOffer,
   type SiteList,
   type SiteProblem,
 } from './site-list.ts';
+import type { SiteWaitsParts } from './site-waits.ts';
 
 /** Dependencies of the lists. */
-export interface SiteListsParts {
-  core: MeshCore;
+export interface SiteListsParts extends SiteWaitsParts {
   directory: Directory;
-  evidence: Evidence;
-  roster: Roster;
 }
 
 /** The lists in one process's view. */
@@ -210,7 +206,7 @@ export class SiteLists {
       listed.map((each): PeerConfig => ({ ...each, role: 'proxy', site })),
     );
     directory.setPeers([...pods, ...voters]);
-    this.#core.setShards(this.#shardsOf(lists));
+    this.#core.setShards(lists.flatMap(({ site, shards }) => shards.map((each) => ({ ...each, site }))));
     this.#core.wakeAt(this.#core.nowMs);
   }
 
@@ -224,11 +220,5 @@ export class SiteLists {
       this.#hasJoined = false;
       this.#core.emit({ kind: 'removed', by: pod, roster: number });
     }
-  }
-
-  #shardsOf(lists: readonly SiteList[]): ShardConfig[] {
-    return lists.flatMap(({ site, shards }) =>
-      shards.map(({ shard, placement }) => ({ shard, placement, site })),
-    );
   }
 }

@@ -1,4 +1,5 @@
 import { NO_BYTES } from '../../common/codec-reader.ts';
+import { groupBy } from '../../common/group-by.ts';
 import { dropBulk, sendBulk } from './bulk.ts';
 import type { CopyStore } from './copy-store.ts';
 import type { MeshCore } from './core.ts';
@@ -49,10 +50,38 @@ export class Standby {
     return this.#ackAtMs;
   }
 
-  /** Answers a comparison with an inventory of the buckets that differ. `attach` makes this pod a standby. */
-  compare(peer: Peer, message: Compare): void {
+  /** Takes a message that only the owner of its shard may send. */
+  receive(peer: Peer, message: Changes | Compare | DropCopy | Fetch | Records | Release | Synced): void {
     const state = this.#fence(peer, message);
     if (state === undefined) return;
+    switch (message.kind) {
+      case 'changes':
+        this.#changes(state, peer, message);
+        break;
+      case 'compare':
+        this.#compare(state, peer, message);
+        break;
+      case 'fetch':
+        this.#fetch(state, peer, message);
+        break;
+      case 'synced':
+        this.#synced(state, peer, message);
+        break;
+      case 'dropCopy':
+        this.#dropCopy(state, peer);
+        break;
+      case 'records':
+        for (const item of message.items) state.store.merge(item, this.#core.nowMs);
+        state.store.endAll([message.ended], this.#core.nowMs);
+        break;
+      case 'release':
+        state.release = { epoch: message.epoch, to: message.to, sequence: message.sequence };
+        this.#core.wakeAt(this.#core.nowMs);
+    }
+  }
+
+  /** Answers a comparison with an inventory of the buckets that differ. `attach` makes this pod a standby. */
+  #compare(state: ShardState, peer: Peer, message: Compare): void {
     const { store } = state;
     const isTrusted = store.isCurrent(this.#core.nowMs) || (store.history.isRestored && this.#tells(peer));
     if (message.mode !== 'check' && !isTrusted && !store.isEmpty) store.keepOwnChanges();
@@ -73,9 +102,7 @@ export class Standby {
   }
 
   /** Sends the requested records. */
-  fetch(peer: Peer, message: Fetch): void {
-    const state = this.#fence(peer, message);
-    if (state === undefined) return;
+  #fetch(state: ShardState, peer: Peer, message: Fetch): void {
     const { shard, epoch, round, keys } = message;
     do {
       const items = readChunk(this.#core, state, keys);
@@ -84,27 +111,16 @@ export class Standby {
     } while (keys.length > 0);
   }
 
-  /** Merges records that this copy lacked. */
-  records(peer: Peer, message: Records): void {
-    const state = this.#fence(peer, message);
-    if (state === undefined) return;
-    for (const item of message.items) state.store.merge(item, this.#core.nowMs);
-    state.store.endAll([message.ended], this.#core.nowMs);
-  }
-
   /** The owner has sent everything that this copy lacked. */
-  synced(peer: Peer, message: Synced): void {
-    const state = this.#fence(peer, message);
-    if (state?.copy.epoch !== message.epoch || state.copy.sequence < message.sequence) return;
+  #synced(state: ShardState, peer: Peer, message: Synced): void {
+    if (state.copy.epoch !== message.epoch || state.copy.sequence < message.sequence) return;
     state.copy.synced = true;
     if (!this.#tells(peer)) state.store.history.forget(message);
     this.#acknowledge(peer, [position(state)]);
   }
 
   /** Applies the next changes of the owner's stream, or asks to be compared if some are missing. */
-  changes(peer: Peer, message: Changes): void {
-    const state = this.#fence(peer, message);
-    if (state === undefined) return;
+  #changes(state: ShardState, peer: Peer, message: Changes): void {
     const { copy, store } = state;
     if (copy.epoch !== message.epoch || message.from > copy.sequence) {
       if (copy.epoch !== 0)
@@ -136,19 +152,8 @@ export class Standby {
     }
   }
 
-  /** The owner permits a pod to take the shard over. */
-  release(peer: Peer, message: Release): void {
-    const state = this.#fence(peer, message);
-    if (state === undefined) return;
-    const { epoch, to, sequence } = message;
-    state.release = { epoch, to, sequence };
-    this.#core.wakeAt(this.#core.nowMs);
-  }
-
   /** Deletes a copy that is no longer needed. */
-  dropCopy(peer: Peer, message: DropCopy): void {
-    const state = this.#fence(peer, message);
-    if (state === undefined) return;
+  #dropCopy(state: ShardState, peer: Peer): void {
     state.store.clear();
     state.copy = { epoch: 0, sequence: 0, synced: false };
     this.#core.note(
@@ -173,18 +178,11 @@ export class Standby {
   acknowledgeDue(): void {
     if (this.#core.nowMs < this.#ackAtMs) return;
     this.#ackAtMs = Infinity;
-    const due = new Map<string, Position[]>();
-    for (const shard of this.#unacknowledged) {
-      const state = this.#core.shards.get(shard);
-      if (state === undefined) continue;
-      const positions = due.get(state.owner?.pod ?? '') ?? [];
-      positions.push(position(state));
-      due.set(state.owner?.pod ?? '', positions);
-    }
+    const due = [...this.#unacknowledged].flatMap((shard) => this.#core.shards.get(shard) ?? []);
     this.#unacknowledged.clear();
-    for (const [pod, positions] of due) {
+    for (const [pod, states] of groupBy(due, ({ owner }) => owner?.pod ?? '')) {
       const peer = this.#core.peers.get(pod);
-      if (peer !== undefined) this.#acknowledge(peer, positions);
+      if (peer !== undefined) this.#acknowledge(peer, states.map(position));
     }
   }
 

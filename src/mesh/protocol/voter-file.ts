@@ -1,60 +1,35 @@
-import { decode, list, record, struct, text, uint, type MessageType } from '../../common/codec.ts';
+import { decode, list, record, shape, text, uint, type Decoded } from '../../common/codec.ts';
 import { decodeFirstLayout, isFirstLayout } from '../../compat/stored/first-voter-file.ts';
 import { contentOf, encodeCheckedFile } from './checked-file.ts';
-import type { LostMember, ShardEpoch } from './message.ts';
-import { lostMember, rosterMember, shardEpoch, type RosterFrameMember } from './message-codec.ts';
-import type { Owner } from './owner.ts';
-
-/** What a voter must not forget (protocol §1). */
-export interface VoterState {
-  /** Random, created together with the file: a voter that has lost its file is a new voter. */
-  voterId: string;
-  roster: StoredRoster;
-  /** The highest grant for each shard. */
-  grants: ShardGrant[];
-  /** For each shard, the epoch up to which nothing may be granted. */
-  floor: ShardEpoch[];
-}
-
-/** A roster with its bindings of voter ids to names. */
-export interface StoredRoster {
-  number: number;
-  resets: number;
-  members: StoredMember[];
-  lost: LostMember[];
-}
-
-/** A member with its voter ids. */
-export interface StoredMember extends RosterFrameMember {
-  /** The voter id that an older roster has bound to this name; '' if none. */
-  formerId: string;
-}
-
-/** The process that a shard's epoch was granted to. */
-export interface ShardGrant extends Owner {
-  shard: string;
-}
+import { lostMember, rosterMember, shardEpoch } from './message-codec.ts';
 
 /** "RHVF" */
 const MAGIC = 0x5248_5646;
 
-const voterState: MessageType<VoterState> = record<VoterState>({
+/** A member with its voter ids. `formerId` is the one that an older roster has bound to this name; '' if none. */
+const storedMember = shape({ ...rosterMember, formerId: [6, text] });
+export type StoredMember = Decoded<typeof storedMember>;
+
+/** A roster with its bindings of voter ids to names. */
+const storedRoster = shape({
+  number: [1, uint],
+  members: [2, list(storedMember)],
+  resets: [3, uint],
+  lost: [4, list(lostMember)],
+});
+export type StoredRoster = Decoded<typeof storedRoster>;
+
+/** What a voter must not forget (protocol §1). */
+const voterState = record({
+  /** Random, created together with the file: a voter that has lost its file is a new voter. */
   voterId: [1, text],
-  roster: [
-    2,
-    struct<StoredRoster>({
-      number: [1, uint],
-      members: [2, list(struct<StoredMember>({ ...rosterMember, formerId: [6, text] }))],
-      resets: [3, uint],
-      lost: [4, list(lostMember)],
-    }),
-  ],
-  grants: [
-    3,
-    list(struct<ShardGrant>({ shard: [1, text], epoch: [2, uint], pod: [3, text], boot: [4, text] })),
-  ],
+  roster: [2, storedRoster],
+  /** The highest grant for each shard, and the process that got it. */
+  grants: [3, list(shape({ shard: [1, text], epoch: [2, uint], pod: [3, text], boot: [4, text] }))],
+  /** For each shard, the epoch up to which nothing may be granted. */
   floor: [4, list(shardEpoch)],
 });
+export type VoterState = Decoded<typeof voterState>;
 
 /** Encodes the content of a voter file. */
 export function encodeVoterFile(state: VoterState): Uint8Array {

@@ -1,7 +1,7 @@
 import type { MeshCore } from './core.ts';
 import type { Owner } from './owner.ts';
 import type { ShardState } from './shard-state.ts';
-import { encodeVoterFile, type ShardGrant, type StoredRoster, type VoterState } from './voter-file.ts';
+import { encodeVoterFile, type StoredRoster, type VoterState } from './voter-file.ts';
 
 /** A voter id has five groups of five random digits in base 36. */
 const VOTER_ID_GROUPS = 5;
@@ -103,7 +103,7 @@ export class VoterMemory {
     const bytes = encodeVoterFile({
       voterId: this.voterId,
       roster,
-      grants: [...this.#grants].map(([shard, owner]): ShardGrant => ({ shard, ...owner })),
+      grants: [...this.#grants].map(([shard, owner]) => ({ shard, ...owner })),
       floor: [...this.#floor].map(([shard, epoch]) => ({ shard, epoch })),
     });
     this.#core.emit({ kind: 'save', token: this.#token, bytes });

@@ -1,15 +1,11 @@
 import { MAX_EPOCH, resetsOf } from '../../common/epoch.ts';
 import { VACANT_MS, type Candidates } from './candidates.ts';
 import type { MeshCore } from './core.ts';
-import type { Evidence } from './evidence.ts';
 import { type Claim, type Vote, type VoteAnswer, type VoteRequest, type VoteResponse } from './message.ts';
 import { sameOwner, type ClaimReason, type Owner } from './owner.ts';
-import type { Ownership } from './ownership.ts';
+import type { ShardParts } from './ownership.ts';
 import type { Peer } from './peer.ts';
-import type { Roster } from './roster.ts';
 import type { ShardState } from './shard-state.ts';
-import type { SiteWaits } from './site-waits.ts';
-import type { VoterMemory } from './voter-memory.ts';
 
 /** How long a better candidate blocks a worse one without winning itself. */
 const YIELD_MS = 1000;
@@ -19,14 +15,8 @@ const ELECTION_MS = 200;
 const DISK_WAIT_MS = 2000;
 
 /** Dependencies of the voter. */
-export interface VoterParts {
-  core: MeshCore;
-  evidence: Evidence;
-  roster: Roster;
-  memory: VoterMemory;
-  ownership: Ownership;
+export interface VoterParts extends ShardParts {
   candidates: Candidates;
-  waits: SiteWaits;
 }
 
 /** A process that asks for votes. */
