@@ -3,11 +3,8 @@ import { scopeOf } from '../../common/ip-address.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { TransportLayer } from '../transport/layer.ts';
-import type { Peers } from './peers.ts';
+import type { PeerParts } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
-import type { Ways } from './ways.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -18,19 +15,12 @@ const NAMED_MS = 3_600_000;
 
 type Announcement = PodMessage & { kind: 'addresses' };
 
-/** Dependencies of `ClusterAddresses`. */
-export interface ClusterAddressParts extends TransportLayer {
-  readonly peers: Peers;
-  readonly ways: Ways;
-}
-
 /**
  * The SIP addresses of all pods of the cluster. Each pod sends the others its own, and those that it knows, so that a pod that has
  * just started recognises those of pods that died before.
  */
 export class ClusterAddresses {
-  readonly #runtime: Runtime;
-  readonly #parts: ClusterAddressParts;
+  readonly #parts: PeerParts;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
   /** The same for private addresses that may mean any other host here. */
@@ -38,14 +28,13 @@ export class ClusterAddresses {
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
 
-  constructor(runtime: Runtime, parts: ClusterAddressParts) {
-    this.#runtime = runtime;
+  constructor(parts: PeerParts) {
     this.#parts = parts;
   }
 
   /** Sends all known addresses to the other pods, now and at intervals. */
   start(): void {
-    this.#runtime.wheel.set(ANNOUNCE_MS, () => {
+    this.#parts.wheel.set(ANNOUNCE_MS, () => {
       this.start();
     });
     this.announce();
@@ -53,10 +42,10 @@ export class ClusterAddresses {
 
   /** Sends all known addresses to the other pods now, and the time, by which they convert this pod's records. */
   announce(): void {
-    const nowMs = this.#runtime.monotonicMs();
+    const nowMs = this.#parts.monotonicMs();
     // Rounded up, so that no address lives longer by being passed on.
     const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
-    const clock = this.#runtime.clock.read();
+    const clock = this.#parts.runtime.clock.read();
     this.#parts.peers.broadcast({
       kind: 'addresses',
       addresses: this.#own,
@@ -78,8 +67,8 @@ export class ClusterAddresses {
 
   /** Stores the addresses and the time that another pod has sent. */
   learn(from: string, { addresses, clock, others }: Omit<Announcement, 'kind'>): void {
-    if (clock) this.#runtime.clock.compare(clock);
-    const nowMs = this.#runtime.monotonicMs();
+    if (clock) this.#parts.runtime.clock.compare(clock);
+    const nowMs = this.#parts.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others]) {
       const known = this.#isAbroad(address, from) ? this.#abroad : this.#heard;
       known.set(address, Math.max(nowMs - ageMs, known.get(address) ?? -Infinity));
@@ -152,6 +141,6 @@ export class ClusterAddresses {
     const address = hostPortKey(host, port);
     const { knownTargets, listeners } = this.#parts;
     if (listeners.addresses.has(address) || knownTargets.hasContact(address)) return 0;
-    return this.#runtime.monotonicMs() - (this.#heard.get(address) ?? -Infinity);
+    return this.#parts.monotonicMs() - (this.#heard.get(address) ?? -Infinity);
   }
 }

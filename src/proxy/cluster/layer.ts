@@ -5,7 +5,7 @@ import { Gateways } from './gateways.ts';
 import { LeavingPods } from './leaving-pods.ts';
 import type { MeshView } from './mesh-view.ts';
 import { MissingTables } from './missing-tables.ts';
-import { Peers } from './peers.ts';
+import { Peers, type PeerParts } from './peers.ts';
 import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
 import { Reconnections } from './reconnections.ts';
@@ -19,15 +19,13 @@ import { UnwritablePods } from './unwritable-pods.ts';
 import { Ways } from './ways.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
-export interface ClusterLayer extends TransportLayer {
+export interface ClusterLayer extends PeerParts {
   readonly addresses: ClusterAddresses;
   readonly ends: RecordEnds;
   readonly gateways: Gateways;
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
-  readonly mesh: MeshView;
   readonly missingTables: MissingTables;
-  readonly peers: Peers;
   readonly placement: NewCallPlacement;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
@@ -37,7 +35,6 @@ export interface ClusterLayer extends TransportLayer {
   readonly sharedConnections: SharedConnections;
   readonly stalled: StalledPods;
   readonly unwritable: UnwritablePods;
-  readonly ways: Ways;
 }
 
 export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterLayer {
@@ -48,32 +45,30 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
     shards.replace(groupedShards(changed));
   });
   const leaving = new LeavingPods(monotonicMs);
-  const missingTables = new MissingTables(runtime, peers);
+  const ways = new Ways(below, mesh);
+  const parts = { ...below, mesh, peers, ways };
+  const missingTables = new MissingTables(parts);
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
   });
-  const ways = new Ways(below, mesh);
   const gateways = new Gateways({ ...below, leaving, mesh });
   const layer: ClusterLayer = {
-    ...below,
-    addresses: new ClusterAddresses(runtime, { ...below, peers, ways }),
-    ends: new RecordEnds({ mesh, monotonicMs, ways }),
+    ...parts,
+    addresses: new ClusterAddresses(parts),
+    ends: new RecordEnds(parts),
     gateways,
     inbox: new PodInbox(runtime),
     leaving,
-    mesh,
     missingTables,
-    peers,
     placement: new NewCallPlacement({ mesh, missingTables, shards, ways }, monotonicMs),
-    reconnections: new Reconnections({ gateways, mesh, peers }, monotonicMs),
+    reconnections: new Reconnections(parts, gateways),
     records: new RecordKinds(),
-    registered: new RegisteredServers({ mesh, monotonicMs, peers }),
+    registered: new RegisteredServers(parts),
     remote: new RemoteTransactions(monotonicMs, mesh),
     shards,
-    sharedConnections: new SharedConnections({ ...below, peers }, runtime),
-    stalled: new StalledPods(runtime, { mesh, peers }),
+    sharedConnections: new SharedConnections(parts),
+    stalled: new StalledPods(parts),
     unwritable: new UnwritablePods(monotonicMs),
-    ways,
   };
   handlePodMessages(layer);
   return layer;

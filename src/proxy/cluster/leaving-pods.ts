@@ -1,36 +1,32 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
+
 /** How long the announcement of a leaving pod is valid, in ms; the pod repeats it more often. */
 const LEAVING_TTL_MS = 5_000;
 
 /** The other pods that are shutting down, as they announced it themselves. */
 export class LeavingPods {
-  readonly #pods = new Map<string, { announcedMs: number; hasCalls: boolean }>();
-  readonly #monotonicMs: () => number;
+  readonly #haveCalls: BoundedMap<string, boolean>;
 
   constructor(monotonicMs: () => number) {
-    this.#monotonicMs = monotonicMs;
+    this.#haveCalls = new BoundedMap({ age: { ms: LEAVING_TTL_MS, nowMs: monotonicMs } });
   }
 
   /** `hasCalls`: the pod still has calls, and needs the votes of others to act for them. */
   add(pod: string, hasCalls: boolean): void {
-    this.#pods.set(pod, { announcedMs: this.#monotonicMs(), hasCalls });
+    this.#haveCalls.set(pod, hasCalls);
   }
 
   /** The pod died; its next process has announced nothing. */
   remove(pod: string): void {
-    this.#pods.delete(pod);
+    this.#haveCalls.delete(pod);
   }
 
   has(pod: string): boolean {
-    return this.#current().some(([name]) => name === pod);
+    return this.#haveCalls.has(pod);
   }
 
   /** Whether any of them still has calls. */
   haveCalls(): boolean {
-    return this.#current().some(([, { hasCalls }]) => hasCalls);
-  }
-
-  #current(): [string, { hasCalls: boolean }][] {
-    const nowMs = this.#monotonicMs();
-    return [...this.#pods].filter(([, { announcedMs }]) => nowMs - announcedMs < LEAVING_TTL_MS);
+    return [...this.#haveCalls].some(([, hasCalls]) => hasCalls);
   }
 }

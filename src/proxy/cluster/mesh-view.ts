@@ -59,8 +59,6 @@ export class MeshView {
     switch (effect.kind) {
       // `setReady` follows when the calls are taken over.
       case 'takenOver':
-        this.#ready.delete(effect.shard);
-        return;
       case 'paused':
         this.#ready.delete(effect.shard);
         return;

@@ -1,8 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { lacksTable } from '../../schema/routing/number-settings.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { Peers } from './peers.ts';
+import type { PeerParts } from './peers.ts';
 
 const ANNOUNCE_INTERVAL_MS = 250;
 /** How long an announcement is valid, in ms: as long as its pod may stall. */
@@ -12,18 +11,16 @@ const NEW_POD_MS = 1_000;
 
 /** The pods that cannot route new calls yet, because they wait for a number table. */
 export class MissingTables {
-  readonly #peers: Pick<Peers, 'broadcast'>;
-  readonly #monotonicMs: Runtime['monotonicMs'];
+  readonly #parts: PeerParts;
   readonly #announcements: RepeatedTask;
   /** Until when each of the other ones counts as waiting. */
   readonly #untilMs = new Map<string, number>();
   #areUsed = false;
   #areMissingHere = false;
 
-  constructor({ monotonicMs, wheel }: Runtime, peers: Pick<Peers, 'broadcast'>) {
-    this.#peers = peers;
-    this.#monotonicMs = monotonicMs;
-    this.#announcements = new RepeatedTask(wheel, ANNOUNCE_INTERVAL_MS, () => {
+  constructor(parts: PeerParts) {
+    this.#parts = parts;
+    this.#announcements = new RepeatedTask(parts.wheel, ANNOUNCE_INTERVAL_MS, () => {
       this.#announce();
       return this.#areMissingHere;
     });
@@ -39,25 +36,25 @@ export class MissingTables {
   }
 
   #announce(): void {
-    this.#peers.broadcast({ kind: 'tables', areMissing: this.#areMissingHere });
+    this.#parts.peers.broadcast({ kind: 'tables', areMissing: this.#areMissingHere });
   }
 
   /** Another pod has announced this. */
   learn(pod: string, areMissing: boolean): void {
-    if (areMissing) this.#untilMs.set(pod, this.#monotonicMs() + TTL_MS);
+    if (areMissing) this.#untilMs.set(pod, this.#parts.monotonicMs() + TTL_MS);
     else this.#untilMs.delete(pod);
   }
 
   /** Another pod has appeared or died. */
   noteMember(pod: string, isAlive: boolean): void {
-    if (isAlive && this.#areUsed) this.#untilMs.set(pod, this.#monotonicMs() + NEW_POD_MS);
+    if (isAlive && this.#areUsed) this.#untilMs.set(pod, this.#parts.monotonicMs() + NEW_POD_MS);
     else this.#untilMs.delete(pod);
   }
 
   /** Whether another pod is one of them. */
   at(pod: string): boolean {
     const untilMs = this.#untilMs.get(pod);
-    return untilMs !== undefined && this.#monotonicMs() < untilMs;
+    return untilMs !== undefined && this.#parts.monotonicMs() < untilMs;
   }
 
   /** Whether another pod would refuse calls that this one can route. */

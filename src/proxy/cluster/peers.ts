@@ -2,7 +2,10 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { buildRequest, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import type { MeshView } from './mesh-view.ts';
 import { encodePodMessage, MESSAGE_LEVEL, type GatewayOrder, type PodMessage } from './pod-message.ts';
+import type { Ways } from './ways.ts';
 
 /** How long to wait until a pod takes an offered request, or all decline it, in ms. */
 const OFFER_TIMEOUT_MS = 500;
@@ -36,16 +39,16 @@ interface Question {
   timer: TimerEntry;
 }
 
-/** The connections to the other pods. */
-export interface MeshLinks {
-  alivePods(): string[];
-  /** False if that pod cannot be reached now. */
-  send(pod: string, payload: Uint8Array): boolean;
+/** What the services need that talk to other pods. */
+export interface PeerParts extends TransportLayer {
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly ways: Ways;
 }
 
 /** Sends messages to the other pods. */
 export class Peers {
-  readonly #mesh: MeshLinks;
+  readonly #mesh: MeshView;
   readonly #wheel: Runtime['wheel'];
   readonly #questions = new Map<number, Question>();
   /** The levels of pods of earlier releases; 0 if their messages have none. */
@@ -53,7 +56,7 @@ export class Peers {
   #lastOffer = 0;
   #offersThisSecond = 0;
 
-  constructor(mesh: MeshLinks, wheel: Runtime['wheel']) {
+  constructor(mesh: MeshView, wheel: Runtime['wheel']) {
     this.#mesh = mesh;
     this.#wheel = wheel;
   }

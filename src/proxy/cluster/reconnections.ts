@@ -3,8 +3,7 @@ import type { Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Gateways } from './gateways.ts';
-import type { MeshView } from './mesh-view.ts';
-import type { Peers } from './peers.ts';
+import type { PeerParts } from './peers.ts';
 
 /** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
 const TTL_MS = 600_000;
@@ -25,34 +24,27 @@ export interface Reconnection {
  * accepted gets the requests of its calls over another connection.
  */
 export class Reconnections {
-  readonly #mesh: MeshView;
-  readonly #peers: Peers;
+  readonly #parts: PeerParts;
   readonly #gateways: Gateways;
-  readonly #monotonicMs: () => number;
   /** By the old connection; the oldest come first. */
   readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
 
-  constructor(
-    { gateways, mesh, peers }: { gateways: Gateways; mesh: MeshView; peers: Peers },
-    monotonicMs: () => number,
-  ) {
-    this.#mesh = mesh;
-    this.#peers = peers;
+  constructor(parts: PeerParts, gateways: Gateways) {
+    this.#parts = parts;
     this.#gateways = gateways;
-    this.#monotonicMs = monotonicMs;
   }
 
   /** A phone has registered here over another connection; all pods learn that. */
   announce(reconnection: Reconnection): void {
     this.learn(reconnection);
-    this.#peers.broadcast({ kind: 'reconnected', ...reconnection });
+    this.#parts.peers.broadcast({ kind: 'reconnected', ...reconnection });
   }
 
   /** A phone has another connection, to whichever pod. */
   learn({ aor, from, to }: Reconnection): void {
-    const nowMs = this.#monotonicMs();
+    const nowMs = this.#parts.monotonicMs();
     for (const flow of [from, to]) this.#forget(keyOf(flow));
     this.#known.set(keyOf(from), { aor, from, to, untilMs: nowMs + TTL_MS });
     this.#byAddress.add(from.address, 1);
@@ -89,7 +81,7 @@ export class Reconnections {
     // Behind a NAT, another phone may have got the port of the old connection.
     if (next.aor !== aorOf(leg) || next.to.listener !== leg.listener) return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
-    const isLost = leg.transport === 'UDP' && !this.#mesh.isUp(next.to.via);
+    const isLost = leg.transport === 'UDP' && !this.#parts.mesh.isUp(next.to.via);
     return isThere || isLost ? undefined : next.to;
   }
 

@@ -1,24 +1,16 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
-import type { MeshView } from './mesh-view.ts';
-import type { Ways } from './ways.ts';
+import type { PeerParts } from './peers.ts';
 
 /** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
 export const MAX_PROLONGED_ENDS = 200_000;
 
-/** Dependencies of `RecordEnds`. */
-export interface RecordEndParts {
-  readonly mesh: Pick<MeshView, 'end'>;
-  readonly monotonicMs: () => number;
-  readonly ways: Pick<Ways, 'awaitedFor'>;
-}
-
 /** Ends the records of dialogs. A pod beyond a network partition may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
 export class RecordEnds {
-  readonly #parts: RecordEndParts;
+  readonly #parts: PeerParts;
   #prolonged = { count: 0, sinceMs: -Infinity };
 
-  constructor(parts: RecordEndParts) {
+  constructor(parts: PeerParts) {
     this.#parts = parts;
   }
 

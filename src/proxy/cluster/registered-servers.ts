@@ -1,5 +1,5 @@
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { MeshLinks, Peers } from './peers.ts';
+import type { PeerParts } from './peers.ts';
 import type { PodMessage } from './pod-message.ts';
 
 /** An account at a target. */
@@ -21,24 +21,17 @@ interface Registration extends TargetAccount, RegisteredServer {
   readonly untilMs: number;
 }
 
-/** Dependencies of `RegisteredServers`. */
-export interface RegisteredServerParts {
-  readonly mesh: Pick<MeshLinks, 'alivePods'>;
-  readonly monotonicMs: () => number;
-  readonly peers: Peers;
-}
-
 /**
  * The servers at which the cluster is registered. One pod registers at a target and all send calls there, so it tells the
  * others. They keep what it has said until the registration expires, even if that pod dies.
  */
 export class RegisteredServers {
-  readonly #parts: RegisteredServerParts;
+  readonly #parts: PeerParts;
   /** By target: those that this pod keeps up, and those of other pods. */
   readonly #own = new Map<string, Registration>();
   readonly #heard = new Map<string, Registration>();
 
-  constructor(parts: RegisteredServerParts) {
+  constructor(parts: PeerParts) {
     this.#parts = parts;
   }
 

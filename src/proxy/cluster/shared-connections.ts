@@ -1,11 +1,8 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, type SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { SipConnections } from '../transport/sockets.ts';
-import type { Wire } from '../transport/wire.ts';
-import type { Peers } from './peers.ts';
+import type { PeerParts } from './peers.ts';
 import { keyOf } from './reconnections.ts';
 
 /** How long a response may take, in ms: a re-INVITE may wait for someone to accept video. */
@@ -19,26 +16,18 @@ export const ABSENT_MS = 300_000;
 /** Maximum number of ended connections that other pods wait for. */
 const MAX_ENDED = 20_000;
 
-/** Dependencies of `SharedConnections`. */
-export interface SharedConnectionParts {
-  readonly connections: SipConnections;
-  readonly peers: Peers;
-  readonly wire: Wire;
-}
-
 /** The connections of this pod over which other pods send requests: only the endpoint can open another one (design §4). */
 export class SharedConnections {
-  readonly #parts: SharedConnectionParts;
-  readonly #monotonicMs: () => number;
+  readonly #parts: PeerParts;
   /** The pods that wait for responses, by the keys of their client transactions. */
   readonly #open: BoundedMap<string, string>;
   /** Ended connections that another pod needed. */
   readonly #ended = new Map<string, { pod: string; flow: Flow; untilMs: number }>();
   readonly #checks: RepeatedTask;
 
-  constructor(parts: SharedConnectionParts, { monotonicMs, wheel }: Runtime) {
+  constructor(parts: PeerParts) {
+    const { monotonicMs, wheel } = parts;
     this.#parts = parts;
-    this.#monotonicMs = monotonicMs;
     this.#open = new BoundedMap({ count: MAX_OPEN, age: { ms: ANSWERED_WITHIN_MS, nowMs: monotonicMs } });
     this.#checks = new RepeatedTask(wheel, RECONNECT_CHECK_MS, () => {
       for (const [key, ended] of this.#ended) if (this.#isOver(ended)) this.#ended.delete(key);
@@ -72,7 +61,7 @@ export class SharedConnections {
   /** Tells the pod as soon as the endpoint has opened this connection again, from the same address and port. */
   #await(pod: string, flow: Flow): void {
     if (this.#ended.size >= MAX_ENDED) return;
-    this.#ended.set(`${pod} ${keyOf(flow)}`, { pod, flow, untilMs: this.#monotonicMs() + ABSENT_MS });
+    this.#ended.set(`${pod} ${keyOf(flow)}`, { pod, flow, untilMs: this.#parts.monotonicMs() + ABSENT_MS });
     this.#checks.wake();
   }
 
@@ -80,6 +69,6 @@ export class SharedConnections {
     const { connections, peers } = this.#parts;
     const isBack = connections.hasConnection(flow);
     if (isBack) peers.send(pod, { kind: 'connected', flow });
-    return isBack || this.#monotonicMs() >= untilMs;
+    return isBack || this.#parts.monotonicMs() >= untilMs;
   }
 }

@@ -1,8 +1,6 @@
 import { STALL_LIMIT_MS, type Owner } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from './mesh-view.ts';
-import type { Peers } from './peers.ts';
+import type { PeerParts } from './peers.ts';
 
 /** How long a living pod may take to catch up, in ms. */
 const CATCH_UP_LIMIT_MS = 16_000;
@@ -21,16 +19,9 @@ interface Waiter {
   leftMs: number;
 }
 
-/** Dependencies of `StalledPods`. */
-export interface StalledPodParts {
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-}
-
 /** Tells pods that have only stalled from those that are gone. What a pod has begun is left to it until that is known (protocol §4). */
 export class StalledPods {
-  readonly #runtime: Runtime;
-  readonly #parts: StalledPodParts;
+  readonly #parts: PeerParts;
   /** The pods that have fallen silent lately: since when each counts as dead, and how much time it has left. */
   readonly #silent = new Map<string, { diedMs: number; leftMs: number }>();
   /** The process from which this pod has got each of its shards, and when. */
@@ -41,32 +32,31 @@ export class StalledPods {
   /** When there last was a pod that might come back. */
   #doubtedMs = -Infinity;
 
-  constructor(runtime: Runtime, parts: StalledPodParts) {
-    this.#runtime = runtime;
+  constructor(parts: PeerParts) {
     this.#parts = parts;
-    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => this.#round());
   }
 
   /** A pod counts as dead from now on. */
   podDied(pod: string): void {
-    this.#silent.set(pod, { diedMs: this.#runtime.monotonicMs(), leftMs: STALL_LIMIT_MS });
-    if (this.has(pod)) this.#doubtedMs = this.#runtime.monotonicMs();
+    this.#silent.set(pod, { diedMs: this.#parts.monotonicMs(), leftMs: STALL_LIMIT_MS });
+    if (this.has(pod)) this.#doubtedMs = this.#parts.monotonicMs();
     this.#rounds.wake();
   }
 
   tookOver(shard: string, owner: Owner | undefined): void {
-    this.#formerOwners.set(shard, { owner, atMs: this.#runtime.monotonicMs() });
+    this.#formerOwners.set(shard, { owner, atMs: this.#parts.monotonicMs() });
   }
 
   /** Whether the former owner of a shard may still finish a transaction that takes up to `longestMs`. */
   mayStillFinish(shard: string, longestMs: number): boolean {
     const { owner, atMs = 0 } = this.#formerOwners.get(shard) ?? {};
-    return owner !== undefined && this.#runtime.monotonicMs() - atMs < longestMs && this.isThere(owner);
+    return owner !== undefined && this.#parts.monotonicMs() - atMs < longestMs && this.isThere(owner);
   }
 
   /** Whether a silent pod may have a ringing call that no living one knows: it may still come back, or others are taking its calls over. */
   get areCallsInDoubt(): boolean {
-    return this.#runtime.monotonicMs() - this.#doubtedMs < STALL_LIMIT_MS;
+    return this.#parts.monotonicMs() - this.#doubtedMs < STALL_LIMIT_MS;
   }
 
   /** The pods that have counted as dead since `sinceMs` or later, but may still come back. */
@@ -101,7 +91,7 @@ export class StalledPods {
 
   /** Another pod waits for this one. */
   asked(from: string, question: number): void {
-    this.#runtime.lag.afterInput(() => this.#parts.peers.send(from, { kind: 'caughtUp', question }));
+    this.#parts.runtime.lag.afterInput(() => this.#parts.peers.send(from, { kind: 'caughtUp', question }));
   }
 
   caughtUp(pod: string, question: number): void {
@@ -132,7 +122,7 @@ export class StalledPods {
     for (const [pod, silence] of this.#silent)
       if (silence.leftMs <= 0 || mesh.isAlive(pod)) this.#silent.delete(pod);
       else silence.leftMs -= ROUND_MS;
-    if (this.since(-Infinity).length > 0) this.#doubtedMs = this.#runtime.monotonicMs();
+    if (this.since(-Infinity).length > 0) this.#doubtedMs = this.#parts.monotonicMs();
   }
 
   #finish(waiter: Waiter, isBack: boolean): void {

@@ -9,7 +9,7 @@ type Parts = RoutesLayer & { readonly media: MediaSessions };
 
 /** Ends the session of a call at a relay, unless the call is there or belongs to another pod. */
 export function leaveRelay({ media, mesh }: Parts, { record }: MediaCall, relay: RelayAddress): void {
-  if (!media.isAt(record, relay) && mesh.mayAct(record.shard)) media.endAt(relay, record);
+  if (!media.isAt(record, relay) && mesh.mayAct(record.shard)) media.commands.end(record, relay);
 }
 
 /** The same, when no more media is on its way there. */

@@ -1,5 +1,4 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
@@ -34,14 +33,12 @@ interface Question {
 
 /** Carries commands to media relays: directly, or through a pod near the relay if this one must not send there (protocol §11). */
 export class GatewayChannel implements RelayChannel {
-  readonly #runtime: Runtime;
   readonly #parts: GatewayChannelParts;
   readonly #open = new Map<number, Question>();
   #questions = 0;
   #passed = 0;
 
-  constructor(runtime: Runtime, parts: GatewayChannelParts) {
-    this.#runtime = runtime;
+  constructor(parts: GatewayChannelParts) {
     this.#parts = parts;
   }
 
@@ -93,7 +90,7 @@ export class GatewayChannel implements RelayChannel {
     const question = ++this.#questions;
     const message = { kind: 'relayCommand', question, ...command } as const;
     const pod = ways.podsAt(relay).find((each) => peers.send(each, message));
-    const timer = this.#runtime.wheel.set(pod === undefined ? 0 : REPLY_MS, () => {
+    const timer = this.#parts.wheel.set(pod === undefined ? 0 : REPLY_MS, () => {
       this.#settle(question);
     });
     this.#open.set(question, { pod: pod ?? '', timer, settle });
@@ -103,7 +100,7 @@ export class GatewayChannel implements RelayChannel {
     const open = this.#open.get(question);
     if (!open) return;
     this.#open.delete(question);
-    this.#runtime.wheel.clear(open.timer);
+    this.#parts.wheel.clear(open.timer);
     open.settle(reply);
   }
 }

@@ -15,7 +15,7 @@ export interface MediaLayer extends RoutesLayer {
 
 export function newMediaLayer(below: RoutesLayer, direct: RelayChannel): MediaLayer {
   const { inbox, live, runtime } = below;
-  const client = new GatewayChannel(runtime, { ...below, direct });
+  const client = new GatewayChannel({ ...below, direct });
   inbox.on('relayCommand', client.pass.bind(client));
   inbox.on('relayReply', client.replied.bind(client));
   const abroad = new RelaysAbroad(below);

@@ -17,8 +17,7 @@ import type { Description } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
-import type { MediaRelays } from './relays.ts';
-import { SessionCommands, type SessionCommandParts } from './session-commands.ts';
+import { SessionCommands, type SessionParts } from './session-commands.ts';
 
 /** A call as its media session sees it. */
 export interface MediaCall extends RelayedCall {
@@ -27,11 +26,6 @@ export interface MediaCall extends RelayedCall {
   hasLostMedia: boolean;
   /** The offer that the relay has, until it is answered. */
   relayedOffer: Offer | undefined;
-}
-
-/** Dependencies of `MediaSessions`. */
-export interface MediaSessionParts extends SessionCommandParts {
-  readonly relays: MediaRelays;
 }
 
 /** The relay that a call had last, and what it has measured; undefined if it did not answer. */
@@ -54,16 +48,16 @@ interface Offer {
  */
 export class MediaSessions {
   readonly #runtime: Runtime;
-  readonly #parts: MediaSessionParts;
-  readonly #commands: SessionCommands;
+  readonly #parts: SessionParts;
+  readonly commands: SessionCommands;
   readonly #attempts: RelayAttempts;
   #losses = 0;
 
-  constructor(runtime: Runtime, parts: MediaSessionParts) {
+  constructor(runtime: Runtime, parts: SessionParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#commands = new SessionCommands(parts);
-    this.#attempts = new RelayAttempts(this.#commands);
+    this.commands = new SessionCommands(parts);
+    this.#attempts = new RelayAttempts(this.commands);
   }
 
   /**
@@ -90,7 +84,7 @@ export class MediaSessions {
       use(invite);
       return;
     }
-    this.#attempts.ask(call, attempts, ([sdp], relay) => {
+    this.#attempts.ask(call, attempts, ({ relay, sdps: [sdp] }) => {
       if (sdp !== undefined && relay) {
         record.media = relays.sessionAt(target, relay);
         metrics.mediaSessions.inc({ result: 'relayed' });
@@ -140,7 +134,7 @@ export class MediaSessions {
       return;
     }
     const description = { from, role, sdp: original, offer: open?.original };
-    this.#attempts.ask(call, this.#attemptsFor(call, description), (sdps, relay) => {
+    this.#attempts.ask(call, this.#attemptsFor(call, description), ({ relay, sdps }) => {
       const sdp = sdps.at(-1);
       this.#note(call, description, message);
       // The result of an offer that was only repeated reaches no endpoint.
@@ -149,7 +143,7 @@ export class MediaSessions {
       if (!relay || !this.isAt(record, relay)) {
         this.noteLost(call);
         // This one has only translated the description.
-        if (relay) this.#commands.end(record, relay);
+        if (relay) this.commands.end(record, relay);
       }
       // Until another relay has the call, the media stays as it is.
       const known = leg.sdpReceived || original;
@@ -204,18 +198,13 @@ export class MediaSessions {
     use: (sdps: readonly string[]) => void,
     at?: MediaSession,
   ): void {
-    const { outbox, record } = call;
-    const media = at ?? record.media;
-    if (outbox.isWaiting) {
-      outbox.add(() => {
-        this.exchange(call, descriptions, use, at);
+    call.outbox.add(() => {
+      const media = at ?? call.record.media;
+      const relay = media && this.#parts.relays.isUsable(media.target, relayOf(media)) && relayOf(media);
+      this.#attempts.ask(call, relay ? [{ relay, descriptions, isNew: false }] : [], ({ sdps }) => {
+        if (sdps.length === 0 && !at) this.noteLost(call);
+        use(sdps);
       });
-      return;
-    }
-    const relay = media && this.#parts.relays.isUsable(media.target, relayOf(media)) && relayOf(media);
-    this.#attempts.ask(call, relay ? [{ relay, descriptions, isNew: false }] : [], (sdps) => {
-      if (sdps.length === 0 && !at) this.noteLost(call);
-      use(sdps);
     });
   }
 
@@ -239,7 +228,7 @@ export class MediaSessions {
       });
     } else if (this.#parts.relays.isUsable(media.target, relayOf(media))) {
       const attempt = { relay: relayOf(media), descriptions: exchangeOf(record), isNew: false };
-      this.#attempts.ask(call, [attempt], (sdps) => {
+      this.#attempts.ask(call, [attempt], ({ sdps }) => {
         const isMoved = legs.some(({ sdpReceived }, index) => movesPorts(sdps[index], sdpReceived));
         if (sdps.length === 0 || isMoved) this.noteLost(call);
       });
@@ -252,7 +241,7 @@ export class MediaSessions {
     relay: RelayAddress,
     use: (descriptions: readonly [string, string] | undefined) => void,
   ): void {
-    this.#commands.describe(record, relay, exchangeOf(record), (sdps) => {
+    this.commands.describe(record, relay, exchangeOf(record), (sdps) => {
       const [forCallee, forCaller] = sdps ?? [];
       use(forCaller === undefined || forCallee === undefined ? undefined : [forCaller, forCallee]);
     });
@@ -265,7 +254,7 @@ export class MediaSessions {
       settled(undefined);
       return;
     }
-    this.#commands.end(record, relay, (quality) => {
+    this.commands.end(record, relay, (quality) => {
       if (quality && quality.mos > 0) this.#runtime.metrics.mediaMos.observe(quality.mos);
       settled({ relay: nameOfRelay(relay), quality });
     });
@@ -273,7 +262,7 @@ export class MediaSessions {
 
   /** Has the relay of a call send a key in the place of the endpoint of leg `from`; later messages of the call wait. */
   play({ outbox, record }: MediaCall, from: LegIndex, key: KeyPress, use: (isPlayed: boolean) => void): void {
-    outbox.after(this.#commands.play.bind(this.#commands, record, from, key), use);
+    outbox.after(this.commands.play.bind(this.commands, record, from, key), use);
   }
 
   /** Whether a call has its media at this relay. */
@@ -290,16 +279,6 @@ export class MediaSessions {
   /** How often {@link noteLost} was called. */
   get losses(): number {
     return this.#losses;
-  }
-
-  /** Calls `use` with false if a relay has no session for a call. */
-  find(record: DialogRecord, relay: RelayAddress, use: (isThere: boolean) => void): void {
-    this.#commands.find(record, relay, use);
-  }
-
-  /** Ends the session that a relay has for a call, wherever the call is by now. */
-  endAt(relay: RelayAddress, record: DialogRecord): void {
-    this.#commands.end(record, relay);
   }
 
   /**

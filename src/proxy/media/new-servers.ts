@@ -140,10 +140,12 @@ export class NewServers {
       return;
     }
     record.continuedSession = sessionToContinue(record, leg);
-    const sdpSent = flat(offer);
     const answer = flat(fittedTo(record, otherLeg(leg), given));
+    const connected = (sdpSent: string, forOther: string, sdpOriginal: string): void => {
+      use({ sdpSent, sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), forOther), sdpOriginal });
+    };
     if (!record.media) {
-      use({ sdpSent, sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), answer), sdpOriginal: '' });
+      connected(flat(offer), answer, '');
       return;
     }
     const ofOther = originalFor(record, leg);
@@ -153,26 +155,15 @@ export class NewServers {
     ];
     if (next) {
       const answered = ([relayed]: readonly string[]): void => {
-        use(
-          relayed === undefined
-            ? undefined
-            : {
-                sdpSent: next.offer,
-                sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), relayed),
-                sdpOriginal: answer,
-              },
-        );
+        if (relayed === undefined) use(undefined);
+        else connected(next.offer, relayed, answer);
       };
       this.#sessions.exchange(call, exchange.slice(1), answered, next.media);
       return;
     }
     // If the relay fails, the other endpoint keeps what it has until another one has the call.
     this.#sessions.exchange(call, exchange, ([, relayed = record.legs[otherLeg(leg)].sdpSent]) => {
-      use({
-        sdpSent,
-        sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), relayed),
-        sdpOriginal: answer,
-      });
+      connected(flat(offer), relayed, answer);
     });
   }
 }

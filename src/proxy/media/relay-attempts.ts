@@ -35,14 +35,8 @@ export class RelayAttempts {
    * Gives descriptions of a call to the first relay that takes them, and holds the later messages of the call until then. `use` gets
    * them as the other endpoint needs each, and none if all relays fail.
    */
-  ask(
-    call: RelayedCall,
-    attempts: readonly Attempt[],
-    use: (sdps: readonly string[], relay: RelayAddress | undefined) => void,
-  ): void {
-    call.outbox.after<Translated>(this.#try.bind(this, call.record, attempts), ({ relay, sdps }) => {
-      use(sdps, relay);
-    });
+  ask(call: RelayedCall, attempts: readonly Attempt[], use: (result: Translated) => void): void {
+    call.outbox.after<Translated>(this.#try.bind(this, call.record, attempts), use);
   }
 
   #try(

@@ -1,9 +1,9 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
+import { fnv1a } from '../../common/fnv.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
-import type { KnownTargets } from '../transport/known-targets.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type {
   Description,
@@ -15,22 +15,22 @@ import type {
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
-import { SuspectDescriptions } from './suspect-descriptions.ts';
 
-/** Dependencies of `SessionCommands`. */
-export interface SessionCommandParts {
-  readonly knownTargets: KnownTargets;
-  readonly limitReports: LimitReports;
-  readonly listeners: Listeners;
+/** Each failure of a relay adds about one, so these last for longer than calls do. */
+const MAX_SUSPECTS = 256;
+
+/** What the sessions of calls need. */
+export interface SessionParts extends RoutesLayer {
   readonly relays: MediaRelays;
 }
 
 /** Tells media relays about the sessions of calls. */
 export class SessionCommands {
-  readonly #parts: SessionCommandParts;
-  readonly #suspects = new SuspectDescriptions();
+  readonly #parts: SessionParts;
+  /** Session descriptions that may have crashed a relay, and would do the same to the next one. */
+  readonly #suspects = new BoundedMap<string, true>({ count: MAX_SUSPECTS });
 
-  constructor(parts: SessionCommandParts) {
+  constructor(parts: SessionParts) {
     this.#parts = parts;
   }
 
@@ -44,7 +44,8 @@ export class SessionCommands {
     descriptions: readonly Description[],
     use: (sdps: readonly string[] | undefined) => void,
   ): void {
-    if (descriptions.some(({ sdp }) => this.#suspects.has(record.id, sdp))) {
+    const isSuspect = ({ sdp }: Description): boolean => this.#suspects.has(suspectKey(record.id, sdp));
+    if (this.#suspects.size > 0 && descriptions.some(isSuspect)) {
       use(undefined);
       return;
     }
@@ -110,7 +111,7 @@ export class SessionCommands {
   #noteFailure(record: DialogRecord, relay: RelayAddress, given: Description, failure: RelayFailure): void {
     const { limitReports, relays } = this.#parts;
     if (failure.kind === 'suspect') {
-      this.#suspects.add(record.id, given.sdp);
+      this.#suspects.set(suspectKey(record.id, given.sdp), true);
       limitReports.suspectDescription(nameOfRelay(relay), record.legs[given.from]);
       return;
     }
@@ -153,4 +154,9 @@ function sideAt({ mediaName }: DialogRecord, leg: LegIndex): LegIndex {
 
 function turned(quality: MediaQuality): MediaQuality {
   return { ...quality, callerPackets: quality.calleePackets, calleePackets: quality.callerPackets };
+}
+
+/** Other calls are not affected, since the relay may have failed by chance. An endpoint repeats its description with a new version. */
+function suspectKey(call: string, sdp: string): string {
+  return `${call} ${fnv1a(sdp.replace(/\no=.*/, ''))}`;
 }

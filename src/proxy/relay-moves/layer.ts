@@ -7,8 +7,8 @@ export interface RelayMovesLayer extends RehomingLayer {
 }
 
 export function newRelayMovesLayer(below: RehomingLayer): RelayMovesLayer {
-  const { placement, relays, runtime } = below;
-  const mediaMoves = new MediaMoves(runtime, below);
+  const { placement, relays } = below;
+  const mediaMoves = new MediaMoves(below);
   relays.onChecked(() => {
     mediaMoves.check(placement.isHandingOver());
   });

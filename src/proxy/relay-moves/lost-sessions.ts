@@ -38,7 +38,7 @@ export class LostSessions {
     if (!session || !isDescribed || phase.name !== 'up' || call.hasLostMedia) return;
     const relay = relayOf(session);
     if (!relays.isUsable(session.target, relay)) return;
-    media.find(record, relay, (isThere) => {
+    media.commands.find(record, relay, (isThere) => {
       // A replacement may delete the session and begin it again.
       if (isThere || call.record.media !== session || call.slot.current?.kind === 'replacement') return;
       media.noteLost(call);

@@ -1,7 +1,6 @@
 import { descriptionFor } from '../../dialog/continued-session.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { asOffer } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { leaveRelay, leaveRelayLater } from '../media/former-relays.ts';
@@ -49,7 +48,6 @@ const SEARCH_MS = 5_000;
  * the pods near it are gone or drained.
  */
 export class MediaMoves {
-  readonly #runtime: Runtime;
   readonly #parts: RehomingLayer;
   /** The number of calls that are being described to a relay. */
   #open = 0;
@@ -63,8 +61,7 @@ export class MediaMoves {
   #changesSeen = 0;
   #nextSearchMs = -Infinity;
 
-  constructor(runtime: Runtime, parts: RehomingLayer) {
-    this.#runtime = runtime;
+  constructor(parts: RehomingLayer) {
     this.#parts = parts;
     this.#lost = new LostSessions(parts);
   }
@@ -110,7 +107,7 @@ export class MediaMoves {
   #search(): void {
     const { calls, media, relays } = this.#parts;
     const changes = relays.changes + media.losses;
-    const nowMs = this.#runtime.monotonicMs();
+    const nowMs = this.#parts.monotonicMs();
     if (changes === this.#changesSeen && nowMs < this.#nextSearchMs) return;
     this.#changesSeen = changes;
     this.#nextSearchMs = nowMs + SEARCH_MS;
@@ -150,12 +147,12 @@ export class MediaMoves {
     const isRemoved = media !== undefined && !this.#parts.relays.isListed(media.target, relayOf(media));
     if (this.#isHandingOver && isRemoved && !call.hasLostMedia) return false;
     const isNeeded = this.#lacksRelay(call) || this.#isLeftBehind(call);
-    const isPaused = call.slot.isPaused('relayMove', this.#runtime.monotonicMs());
+    const isPaused = call.slot.isPaused('relayMove', this.#parts.monotonicMs());
     return isNeeded && !isPaused && this.mayMove(call) && !this.#isStranded(call);
   }
 
   #pause(call: Call): void {
-    const nowMs = this.#runtime.monotonicMs();
+    const nowMs = this.#parts.monotonicMs();
     const last = call.slot.lastPause('relayMove');
     const isFurther = last !== undefined && nowMs < last.untilMs + FORGOTTEN_MS;
     const lengthMs = isFurther ? Math.min(PAUSE_MS.longest, 2 * last.lengthMs) : PAUSE_MS.first;
@@ -255,7 +252,7 @@ export class MediaMoves {
       callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
       changed.media = this.#parts.relays.sessionAt(target, relay);
     });
-    this.#runtime.decisions.aboutCall(
+    this.#parts.runtime.decisions.aboutCall(
       record,
       'relay',
       `offers the endpoints media relay ${nameOfRelay(relay)}`,
@@ -282,7 +279,9 @@ export class MediaMoves {
     return {
       leg: (call, effect) => {
         if (this.#parts.relays.isSame(relay, former.relay)) return;
-        this.#runtime.metrics.mediaMoves.inc({ result: effect.type === 'home' ? 'accepted' : 'refused' });
+        this.#parts.runtime.metrics.mediaMoves.inc({
+          result: effect.type === 'home' ? 'accepted' : 'refused',
+        });
         if (effect.type === 'home') {
           if (effect.by !== 'endpoint') accepted.add(effect.leg);
           return;

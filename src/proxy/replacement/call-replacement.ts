@@ -10,15 +10,12 @@ import type { Intent } from '../calls/operation-rules.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
 import { placeOfServer, policyOf } from './policy-of.ts';
-import { ServerSearch, type ServerSearchParts } from './server-search.ts';
-import { ServerSwitch, type ServerSwitchParts } from './server-switch.ts';
+import { ServerSearch, type ReplacementParts } from './server-search.ts';
+import { ServerSwitch } from './server-switch.ts';
 import { standIn } from './stand-in.ts';
 
 /** How often a replacement looks whether it can go on, in ms. */
 const STEP_MS = 50;
-
-/** Dependencies of `CallReplacement`. */
-export interface ReplacementParts extends ServerSearchParts, ServerSwitchParts {}
 
 /** How a replacement has ended. `interrupted`: the call has ended, or another pod acts for it. */
 export type ReplacementResult = 'replaced' | 'interrupted' | Failure;
@@ -84,7 +81,7 @@ export class CallReplacement implements Operation {
     const { cause, isStranded = false, wanted } = this.#request;
     const call = this.#call;
     const search = newSearch(this.leg, cause, policyOf(call, this.leg), this.#parts.monotonicMs());
-    this.#stage = new ServerSearch(this.#parts.runtime, this.#parts, {
+    this.#stage = new ServerSearch(this.#parts, {
       call,
       search,
       wanted,
@@ -118,7 +115,7 @@ export class CallReplacement implements Operation {
       this.#fail(cause, failure);
     };
     const patienceMs = policyOf(call, this.leg).giveUpAfterMs;
-    this.#stage = new ServerSwitch(this.#parts.runtime, this.#parts, {
+    this.#stage = new ServerSwitch(this.#parts, {
       call,
       leg: this.leg,
       cause,

@@ -5,21 +5,15 @@ import { consentIn, hasLongKey, hasToWait, noteConsent, STATE_HEADER } from '../
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
-import type { ReplacementNotes } from './replacement-notes.ts';
-
-/** Dependencies of `Consents`. */
-export interface ConsentParts extends RehomingLayer {
-  readonly notes: ReplacementNotes;
-}
+import type { ReplacementParts } from './server-search.ts';
 
 /** Stores what servers say in `X-Rehome-State`, and what else a later replacement needs of the start of a call. */
 export class Consents {
-  readonly #parts: ConsentParts;
+  readonly #parts: ReplacementParts;
 
-  constructor(parts: ConsentParts) {
+  constructor(parts: ReplacementParts) {
     this.#parts = parts;
   }
 

@@ -1,6 +1,5 @@
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
@@ -25,10 +24,10 @@ export class Evacuations {
   readonly #parts: EvacuationParts;
   #roundsToWait = 0;
 
-  constructor(runtime: Runtime, parts: EvacuationParts) {
+  constructor(parts: EvacuationParts) {
     const { mesh, serverCalls, servers } = parts;
     this.#parts = parts;
-    const rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    const rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => this.#round());
     const changed = (server: Server): void => {
       if (!this.#isWatched(server)) return;
       if (!server.isReached) this.#roundsToWait = 0;

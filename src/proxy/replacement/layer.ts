@@ -23,7 +23,7 @@ export function newReplacementLayer(below: RehomingLayer): ReplacementLayer {
     notes: new ReplacementNotes(runtime),
   };
   const replacements = new Replacements(parts);
-  new Evacuations(runtime, { ...parts, replacements });
+  new Evacuations({ ...parts, replacements });
   lostCalls.register(replacements);
   closer.onClosed(formerLegs.callEnded.bind(formerLegs));
   return { ...below, consents: new Consents(parts), formerLegs, replacements };

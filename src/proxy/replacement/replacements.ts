@@ -11,13 +11,9 @@ import type { Intent } from '../calls/operation-rules.ts';
 import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
 import { flowTo } from '../transport/flow.ts';
-import {
-  CallReplacement,
-  type ReplacementParts,
-  type ReplacementRequest,
-  type ReplacementResult,
-} from './call-replacement.ts';
+import { CallReplacement, type ReplacementRequest, type ReplacementResult } from './call-replacement.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
+import type { ReplacementParts } from './server-search.ts';
 
 /** How long a call stays as it is after no server has taken it, in ms. */
 const PAUSE_MS = 30_000;

@@ -6,7 +6,6 @@ import { isReplaced } from '../../dialog/in-dialog-check.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../replacement/invite.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
 import { Forks } from '../calls/forks.ts';
@@ -45,7 +44,6 @@ export class ServerInvite {
   answer = '';
   /** The server has sent nothing for a while, or no final response. */
   isSilent = false;
-  readonly #runtime: Runtime;
   readonly #parts: RehomingLayer;
   readonly #forks: Forks;
   #outgoing: OutgoingInvite | undefined;
@@ -55,8 +53,7 @@ export class ServerInvite {
   #isAbandoned = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(runtime: Runtime, parts: RehomingLayer, start: InviteStart) {
-    this.#runtime = runtime;
+  constructor(parts: RehomingLayer, start: InviteStart) {
     this.#parts = parts;
     this.start = start;
     this.#forks = new Forks(parts.requests);
@@ -104,7 +101,7 @@ export class ServerInvite {
     }
     const sent = { text, method: 'INVITE', branch, flow: flowTo(server), mayAct };
     this.#watch(SILENCE_LIMIT_MS);
-    this.#outgoing = new OutgoingInvite({ transactions, wheel: this.#runtime.wheel }, sent);
+    this.#outgoing = new OutgoingInvite({ transactions, wheel: this.#parts.wheel }, sent);
     this.#outgoing.send({
       response: (message) => {
         this.#receive(message, sent);
@@ -122,7 +119,7 @@ export class ServerInvite {
   #watch(limitMs: number): void {
     this.#silence?.stop();
     this.isSilent = false;
-    this.#silence = new SilenceTimer(this.#runtime, limitMs, () => {
+    this.#silence = new SilenceTimer(this.#parts.runtime, limitMs, () => {
       this.isSilent = true;
     });
   }

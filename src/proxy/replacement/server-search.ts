@@ -1,12 +1,6 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
-import {
-  otherLeg,
-  type DialogRecord,
-  type LegIndex,
-  type PeerAddress,
-  type ReplacementCause,
-} from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { consentIn } from '../../replacement/consent.ts';
 import { answeredDraft, newInvitation, writeAck } from '../../replacement/invite.ts';
@@ -19,20 +13,19 @@ import {
   type SearchStep,
 } from '../../replacement/search.ts';
 import { noteCalling, type NewServer } from '../../replacement/steps.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Turn } from '../calls/pacer.ts';
 import { leaveRelay } from '../media/former-relays.ts';
 import type { NextRelay, ServerDescriptions } from '../media/new-servers.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import { dependsOnCalls } from '../routes/balance-key.ts';
 import type { Candidates } from './candidates.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 import { ServerInvite } from './server-invite.ts';
+import type { ServerSwitchParts } from './server-switch.ts';
 
-/** Dependencies of `ServerSearch`. */
-export interface ServerSearchParts extends RehomingLayer {
+/** What a replacement needs. */
+export interface ReplacementParts extends ServerSwitchParts {
   readonly candidates: Candidates;
   readonly notes: ReplacementNotes;
 }
@@ -52,8 +45,7 @@ export interface SearchStart {
 
 /** Calls one server after the other for a call, until one answers: performs the steps of its `Search`. */
 export class ServerSearch {
-  readonly #runtime: Runtime;
-  readonly #parts: ServerSearchParts;
+  readonly #parts: ReplacementParts;
   readonly #start: SearchStart;
   /** A newer copy may replace the record of the call. */
   readonly #record: DialogRecord;
@@ -67,8 +59,7 @@ export class ServerSearch {
   /** The call waits until this pod may choose a server. */
   #isChoosing = false;
 
-  constructor(runtime: Runtime, parts: ServerSearchParts, start: SearchStart) {
-    this.#runtime = runtime;
+  constructor(parts: ReplacementParts, start: SearchStart) {
     this.#parts = parts;
     this.#start = start;
     this.#record = start.call.record;
@@ -76,10 +67,6 @@ export class ServerSearch {
 
   get search(): Search {
     return this.#start.search;
-  }
-
-  get cause(): ReplacementCause {
-    return this.search.cause;
   }
 
   get #leg(): LegIndex {
@@ -124,12 +111,12 @@ export class ServerSearch {
     const { candidates } = this.#parts;
     const invite = this.search.phase === 'calling' ? this.#invite : undefined;
     return nextStep(this.search, call.record, {
-      nowMs: this.#runtime.monotonicMs(),
+      nowMs: this.#parts.monotonicMs(),
       isQuiet:
         !call.outbox.isWaiting && !call.slot.offers?.isAsking(isStranded ? otherLeg(this.#leg) : undefined),
       isStranded,
       isSilent: invite !== undefined && (invite.isSilent || candidates.isLost(invite.start.server)),
-      servers: () => candidates.of(call, this.#leg, this.cause, wanted),
+      servers: () => candidates.of(call, this.#leg, this.search.cause, wanted),
     });
   }
 
@@ -182,7 +169,7 @@ export class ServerSearch {
     writer.change(
       call,
       (record) => {
-        noteCalling(record, this.#leg, server, this.cause);
+        noteCalling(record, this.#leg, server, this.search.cause);
       },
       'local',
     );
@@ -213,35 +200,40 @@ export class ServerSearch {
     const { call } = this.#start;
     const { newServers } = this.#parts;
     const turn = this.#turn;
-    const askedAtMs = this.#runtime.monotonicMs();
+    const askedAtMs = this.#parts.monotonicMs();
     this.#isConnecting = true;
     const prepared = (relay: NextRelay | 'own' | 'none'): void => {
       this.#isConnecting = false;
       this.#nextRelay = typeof relay === 'string' ? undefined : relay;
-      if (this.#nextRelay) this.search.deadlineMs += this.#runtime.monotonicMs() - askedAtMs;
+      if (this.#nextRelay) this.search.deadlineMs += this.#parts.monotonicMs() - askedAtMs;
       // Without a relay that works, the caller would not hear the new server.
       if (relay !== 'none' && this.#turn === turn && this.#mayAct()) this.#call(server);
       else this.stop();
     };
     newServers.prepare(call, this.#leg, server, (relay) => {
       if (relay === 'own' && call.record.media && this.#isOldGone() && this.#mayAct())
-        newServers.shutOut(call, this.#leg, this.#runtime.random.hex(16), prepared.bind(undefined, relay));
+        newServers.shutOut(
+          call,
+          this.#leg,
+          this.#parts.runtime.random.hex(16),
+          prepared.bind(undefined, relay),
+        );
       else prepared(relay);
     });
   }
 
   /** Any other server keeps its media, because the call may stay there. */
   #isOldGone(): boolean {
-    return this.cause === 'lost' && !this.#start.isStranded;
+    return this.search.cause === 'lost' && !this.#start.isStranded;
   }
 
   #call(server: CalleeStart): void {
     const { call } = this.#start;
-    const { random, wallMs } = this.#runtime;
+    const { random, wallMs } = this.#parts.runtime;
     const invitation = newInvitation(call.record, {
       leg: this.#leg,
       server,
-      cause: this.cause,
+      cause: this.search.cause,
       offer: offerForNewServer(call.record, this.#leg) ?? '',
       relayedOffer: this.#nextRelay?.offer,
       pod: this.#parts.mesh.pod,
@@ -250,8 +242,8 @@ export class ServerSearch {
     });
     this.search.phase = 'calling';
     this.search.invitation = invitation;
-    this.#parts.notes.calling(invitation.draft, this.cause);
-    this.#invite = new ServerInvite(this.#runtime, this.#parts, {
+    this.#parts.notes.calling(invitation.draft, this.search.cause);
+    this.#invite = new ServerInvite(this.#parts, {
       call,
       invitation,
       server,
@@ -272,7 +264,7 @@ export class ServerSearch {
     const { invitation, server } = this.#invite.start;
     noteFailure(this.search, this.#record, {
       failure,
-      nowMs: this.#runtime.monotonicMs(),
+      nowMs: this.#parts.monotonicMs(),
       server: server.peer,
     });
     this.#parts.notes.notTaken(invitation.draft, failure);
@@ -293,7 +285,7 @@ export class ServerSearch {
       if (!descriptions) {
         this.#failed('unusable');
       } else if (this.#invite === invite && this.#mayAct()) {
-        const draft = answeredDraft(start.invitation.draft, success, this.#runtime.wallMs());
+        const draft = answeredDraft(start.invitation.draft, success, this.#parts.runtime.wallMs());
         const [{ secret: callerSecret }, leg] = draft.legs;
         const ack = writeAck(draft, start.invitation.credentials, hop);
         this.#invite = undefined;

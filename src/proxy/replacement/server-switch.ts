@@ -16,7 +16,6 @@ import {
   switchServer,
   type NewServer,
 } from '../../replacement/steps.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { leaveRelayLater } from '../media/former-relays.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
@@ -45,8 +44,6 @@ export interface SwitchStart {
 
 /** Connects the other endpoint to the server that has answered, and lets the old one go; or returns to it if the other endpoint refuses. */
 export class ServerSwitch {
-  readonly cause: ReplacementCause;
-  readonly #runtime: Runtime;
   readonly #parts: ServerSwitchParts;
   readonly #start: SwitchStart;
   readonly #beganMs: number;
@@ -58,12 +55,10 @@ export class ServerSwitch {
   /** The media relays of the two servers, if they differ. The call keeps one of them. */
   #relays: readonly (MediaSession | undefined)[] = [];
 
-  constructor(runtime: Runtime, parts: ServerSwitchParts, start: SwitchStart) {
-    this.#runtime = runtime;
+  constructor(parts: ServerSwitchParts, start: SwitchStart) {
     this.#parts = parts;
     this.#start = start;
-    this.#beganMs = runtime.monotonicMs();
-    this.cause = start.cause;
+    this.#beganMs = parts.monotonicMs();
   }
 
   /** The ACK waits for a standby: a server that gets none ends its dialog by itself, if the next owner does not know it. */
@@ -78,7 +73,7 @@ export class ServerSwitch {
     }
     const edit = (changed: DialogRecord): void => {
       this.#start.edits?.commit();
-      switchServer(changed, leg, server, this.cause);
+      switchServer(changed, leg, server, this.#start.cause);
     };
     writer.change(call, edit, 'local');
     this.#parts.serverCalls.answered(call, leg);
@@ -149,10 +144,10 @@ export class ServerSwitch {
       if (effect.by === 'INVITE') this.#state = 'accepted';
     } else if (effect.rehomeResult.state === 'refused') {
       const waitMs = isTemporary(effect.rehomeResult.status, 0) ? this.#start.patienceMs : 0;
-      this.#patientUntilMs ??= this.#runtime.monotonicMs() + waitMs;
+      this.#patientUntilMs ??= this.#parts.monotonicMs() + waitMs;
     }
     // The job of re-homing is in the middle of an event.
-    this.#runtime.wheel.set(0, this.advance.bind(this));
+    this.#parts.wheel.set(0, this.advance.bind(this));
   }
 
   #confirm(): void {
@@ -165,7 +160,7 @@ export class ServerSwitch {
 
     const { former } = replacementAt(call.record, leg)?.switched ?? {};
     // The return to a server that is cut off is no better than having none.
-    if ((!former || this.cause === 'lost') && this.#runtime.monotonicMs() < patientUntilMs) return;
+    if ((!former || this.#start.cause === 'lost') && this.#parts.monotonicMs() < patientUntilMs) return;
     if (!former) {
       done('caller_refused', true);
     } else if (!call.slot.offers?.isAsking() && !call.outbox.isWaiting) {

@@ -208,7 +208,7 @@ export class CallTransfer implements Operation {
       transfer.status = isAccepted ? 200 : UNUSABLE.status;
     };
     this.kind = 'replacement';
-    this.#switch = new ServerSwitch(this.#parts.runtime, this.#parts, {
+    this.#switch = new ServerSwitch(this.#parts, {
       call,
       leg: this.leg,
       cause: 'move',

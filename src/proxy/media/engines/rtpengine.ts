@@ -1,4 +1,5 @@
 import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
+import type { EndpointMedia } from '../../../schema/config/shared-settings.ts';
 import { flat, type KeyPress } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
@@ -15,7 +16,6 @@ import {
 } from './relay-engine.ts';
 import { forRelay, withoutAddresses } from './rtpengine-description.ts';
 import { keptKeys } from './rtpengine-keys.ts';
-import { profileFor } from './rtpengine-profile.ts';
 
 /** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
 const LEARNING = 'endpoint-learning-heuristic';
@@ -29,6 +29,13 @@ const LOAD_LIMIT = 'load limit';
 const DEFAULT_INTERFACE = 'default';
 
 const NEEDED_LINES = [/^v=/m, /^c=/m, /^m=/m];
+
+/** The arguments of an offer, by the kind of endpoint that gets it. */
+const OFFERS: Readonly<Record<EndpointMedia, Record<string, Bencodable>>> = {
+  RTP: { 'transport-protocol': 'RTP/AVP', 'rtcp-mux': ['demux'] },
+  SRTP: { 'transport-protocol': 'RTP/SAVP', 'rtcp-mux': ['demux'], DTLS: 'off' },
+  WebRTC: { 'transport-protocol': 'UDP/TLS/RTP/SAVPF', 'rtcp-mux': ['offer'], SDES: ['off'] },
+};
 
 /** The commands for one description, and the one of them whose reply is for the other endpoint. */
 interface Steps {
@@ -160,7 +167,8 @@ function commandFor(session: RelaySession, description: Description): NgCommand 
     'call-id': id,
     'from-tag': TAGS[role === 'offer' ? from : to],
     ...(role === 'offer' ? offerArguments(sides[from], sides[to]) : { 'to-tag': TAGS[from] }),
-    ...profileFor(media, role),
+    ICE: media === 'WebRTC' ? 'force' : 'remove',
+    replace: ['origin'],
     ...(external !== undefined && { 'media-address': external }),
     flags: [LEARNING, ...(isContinued ? [SAME_PORTS] : []), ...keyFlags(session, description), ...flags],
     sdp: forRelay(sides[from].media, sdp),
@@ -172,6 +180,7 @@ function offerArguments(from: RelaySide, to: RelaySide): Record<string, Bencodab
   const names = [from.interface, to.interface];
   const isNamed = names.some((name) => name !== undefined);
   return {
+    ...OFFERS[to.media],
     supports: [LOAD_LIMIT],
     // The relay knows only the family of an endpoint that has made an offer.
     'address-family': `IP${to.family}`,
