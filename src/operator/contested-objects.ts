@@ -1,5 +1,5 @@
 import { digest } from '../reconcile/digest.ts';
-import type { Step, StepOf } from '../reconcile/step.ts';
+import { earliest, type Step, type StepOf } from '../reconcile/step.ts';
 import type { FailedStep } from './steps/perform.ts';
 
 const FIRST_PAUSE_MS = 1_000;
@@ -60,7 +60,7 @@ export class ContestedObjects {
   dueAtMs(nowMs: number): number {
     const repeated = [...this.#writes.values()].filter(({ repetitions }) => repetitions > 0);
     const dues = repeated.flatMap((write) => [pauseEndMs(write), write.atMs + FORGOTTEN_AFTER_MS + 1]);
-    return Math.min(Infinity, ...dues.filter((due) => due > nowMs));
+    return earliest(nowMs, dues);
   }
 
   /** The last write, if it had the same content. */

@@ -1,5 +1,6 @@
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
-import { publishedDueAtMs } from './network/address-changes.ts';
+import { publishedDueTimes } from './network/address-changes.ts';
+import { newPodDueTimes } from './pods/node-drain.ts';
 import type { ConditionView } from './status/cluster-conditions.ts';
 import { clusterEvents, rosterEvents } from './status/cluster-events.ts';
 import { budgetSteps, objectSteps } from './cluster-objects.ts';
@@ -10,31 +11,30 @@ import {
   rejectedClusterStatus,
   type ClusterStatus,
 } from './status/cluster-status.ts';
-import { newPodDueAtMs } from './pods/node-drain.ts';
-import { disagreementDueAtMs, orphanedVoters, orphansDueAtMs, lostDueAtMs } from './views/evidence.ts';
+import { rolloutDueTimes } from './status/rollout-condition.ts';
+import { disagreementDueTimes, lostDueTimes, orphanedVoters, orphansDueAtMs } from './views/evidence.ts';
 import { withoutForeign } from './views/foreign-objects.ts';
 import type { Assignment, AssignablePods } from './shards/assignment.ts';
 import { podsBehindRouting, withFormerRouting, type OldPod } from './config/held-routing.ts';
-import { keySteps, rotationDueAtMs } from './config/key-rotation.ts';
-import { gapDueAtMs } from './views/lease-gap.ts';
+import { keySteps, rotationDueTimes } from './config/key-rotation.ts';
 import { lossesDueAtMs } from './status/lost-calls.ts';
-import { podsToDrain } from './pods/pods-to-drain.ts';
-import { planMoves, settledAtMs, type Move } from './shards/moves.ts';
+import { podsToDrain, unreadyDueTimes } from './pods/pods-to-drain.ts';
+import { planMoves, settledDueTimes, type Move } from './shards/moves.ts';
+import { gapDueTimes } from './views/lease-gap.ts';
 import type { Observed } from './views/observed.ts';
 import { planOwners, findCandidates } from './shards/placement.ts';
-import { creationSteps, failedDueAtMs } from './pods/pod-creation.ts';
-import { deletionDueAtMs, deletionSteps } from './pods/pod-deletion.ts';
+import { creationSteps, failedDueTimes } from './pods/pod-creation.ts';
+import { deletionDueTimes, deletionSteps } from './pods/pod-deletion.ts';
 import { planStates } from './config/pod-state.ts';
 import { rejectionPlan } from './shards/ignored-shards.ts';
-import { planRelocation, relocationDueAtMs, relocationSteps } from './pods/relocation.ts';
-import { rolloutDueAtMs } from './status/rollout-condition.ts';
+import { planRelocation, relocationDueTimes, relocationSteps } from './pods/relocation.ts';
 import { planRoster, storeSteps } from './shards/rosters.ts';
 import { planEndpoints } from './network/service-endpoints.ts';
 import { shardEvents } from './status/shard-events.ts';
 import { shardStatus, decideShardWrite } from './status/shard-status.ts';
 import { siteDueTimes } from './sites/site-conditions.ts';
 import { placeStandbys } from './shards/standbys.ts';
-import { clusterSubject, eventStep, type Plan, type Step } from './step.ts';
+import { clusterSubject, earliest, eventStep, type Plan, type Step } from './step.ts';
 import { rejection, specInForce, viewWorld, type SpecInForce, type World } from './views/world.ts';
 
 /**
@@ -119,7 +119,7 @@ function act(world: World, { inForce, rejected, behind, stillBehind }: Verdict):
       endpoints.againAtMs,
       rosterPlan.againAtMs,
       status.againAtMs,
-      deletionDueAtMs(deletion),
+      ...deletionDueTimes(deletion),
       ...dueTimes(world),
     ]),
   };
@@ -128,18 +128,18 @@ function act(world: World, { inForce, rejected, behind, stillBehind }: Verdict):
 /** When the passing of time alone changes what is concluded from the observed state. */
 function dueTimes(world: World): number[] {
   return [
-    settledAtMs(world),
-    rotationDueAtMs(world),
-    unreadyDueAtMs(world),
-    disagreementDueAtMs(world),
-    lostDueAtMs(world),
-    newPodDueAtMs(world),
-    gapDueAtMs(world),
+    ...settledDueTimes(world),
+    ...rotationDueTimes(world),
+    ...unreadyDueTimes(world),
+    ...disagreementDueTimes(world),
+    ...lostDueTimes(world),
+    ...newPodDueTimes(world),
+    ...gapDueTimes(world),
     lossesDueAtMs(world),
-    failedDueAtMs(world),
-    rolloutDueAtMs(world),
-    relocationDueAtMs(world),
-    publishedDueAtMs(world),
+    ...failedDueTimes(world),
+    ...rolloutDueTimes(world),
+    ...relocationDueTimes(world),
+    ...publishedDueTimes(world),
     ...siteDueTimes(world),
     orphanedVoters(world).length > 0 ? orphansDueAtMs(world) : Infinity,
   ];
@@ -240,17 +240,4 @@ function arrivedSteps({ shards }: World): Step[] {
       { type: 'removeAnnotation', kind: 'DialogShard', name, key, reason: `${name} is owned by ${to}` },
     ];
   });
-}
-
-/** When the next pod has been unready for too long. */
-function unreadyDueAtMs({ pods, spec }: World): number {
-  const dues = pods
-    .filter((pod) => !pod.dead && !pod.ready && pod.reachable)
-    .map((pod) => pod.object.readySinceMs + spec.failover.unreadyAfterMs);
-  return Math.min(Infinity, ...dues);
-}
-
-/** The earliest time in the future. */
-function earliest(nowMs: number, times: readonly number[]): number {
-  return Math.min(Infinity, ...times.filter((time) => time > nowMs));
 }

@@ -66,3 +66,8 @@ export interface EventSubject {
   name: string;
   uid: string;
 }
+
+/** The earliest of these times that is in the future; Infinity if none is. */
+export function earliest(nowMs: number, times: readonly number[]): number {
+  return Math.min(...times.filter((time) => time > nowMs));
+}

@@ -42,10 +42,9 @@ export function removedKeySteps(cluster: string, keys: ObservedCluster['keys'] =
   });
 }
 
-/** When the next key is due, in milliseconds since 1970; Infinity if keys are not rotated. */
-export function rotationDueAtMs(world: World): number {
-  const { keys = {} } = world.observed.cluster;
-  return Math.min(...KEY_RINGS.map((ring) => dueAtMs(world, keys[ring] ?? [])));
+/** When the next key of each ring is due. */
+export function rotationDueTimes(world: World): number[] {
+  return KEY_RINGS.map((ring) => dueAtMs(world, world.observed.cluster.keys?.[ring] ?? []));
 }
 
 /** Whether the operator created all of these keys. It never changes those of users. */

@@ -53,9 +53,9 @@ export function addressWait(pod: PodView, world: World): string | undefined {
     : undefined;
 }
 
-/** When the next pod has waited for DNS; Infinity if none waits. */
-export function publishedDueAtMs(world: World): number {
-  return Math.min(...world.pods.map((pod) => publishedAtMs(pod, world)).filter((atMs) => atMs > world.nowMs));
+/** When pods have waited for DNS. */
+export function publishedDueTimes(world: World): number[] {
+  return world.pods.map((pod) => publishedAtMs(pod, world));
 }
 
 /** `status.pods[].advertised`. Pods that do not report their addresses have those of the spec that they started with. */

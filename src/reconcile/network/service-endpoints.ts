@@ -3,7 +3,7 @@ import { establishedAtMs, isEstablished } from '../views/evidence.ts';
 import type { Observed } from '../views/observed.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { hearsVoters, isInMinority } from '../sites/site-reports.ts';
-import type { Plan, Step } from '../step.ts';
+import { earliest, type Plan, type Step } from '../step.ts';
 import { specInForce, viewWorld, type World } from '../views/world.ts';
 
 /** Reason in the condition Ready of a pod that the operator has taken out of its Services. */
@@ -31,7 +31,7 @@ export function planEndpoints(world: World): Plan {
       ...removalSteps(suspects, world),
       ...takenOut.filter((pod) => mayReturn(pod, world)).map(returnStep),
     ],
-    againAtMs: Math.min(Infinity, ...dues.filter((due) => due > world.nowMs)),
+    againAtMs: earliest(world.nowMs, dues),
   };
 }
 

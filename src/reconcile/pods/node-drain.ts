@@ -50,11 +50,11 @@ export function awaitsLocalSuccessor(pod: PodView, world: World): boolean {
     );
 }
 
-/** When the next wait for a starting pod ends; Infinity if no pod waits. */
-export function newPodDueAtMs(world: World): number {
-  if (world.pods.every((pod) => drainReason(pod, world) === undefined)) return Infinity;
+/** When the waits for starting pods end. */
+export function newPodDueTimes(world: World): number[] {
+  if (world.pods.every((pod) => drainReason(pod, world) === undefined)) return [];
   const newcomers = world.pods.filter((pod) => isStartingUp(pod, world));
-  return Math.min(Infinity, ...newcomers.map((pod) => pod.startedAtMs + NEW_POD_TIMEOUT_MS));
+  return newcomers.map((pod) => pod.startedAtMs + NEW_POD_TIMEOUT_MS);
 }
 
 function drainTaintOf({ taints }: ObservedNode, desired: readonly string[]): string | undefined {

@@ -83,8 +83,8 @@ export function hasFailedOnStart({ object, createdAtMs }: PodView, { nowMs }: Wo
   return object.phase === 'Failed' && ageMs >= 0 && ageMs < FAILED_START_PAUSE_MS;
 }
 
-/** When the next of these pods is replaced; Infinity if there is none. */
-export function failedDueAtMs(world: World): number {
+/** When these pods are replaced. */
+export function failedDueTimes(world: World): number[] {
   const failed = world.pods.filter((pod) => hasFailedOnStart(pod, world));
-  return Math.min(Infinity, ...failed.map((pod) => pod.createdAtMs + FAILED_START_PAUSE_MS));
+  return failed.map((pod) => pod.createdAtMs + FAILED_START_PAUSE_MS);
 }

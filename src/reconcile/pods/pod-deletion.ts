@@ -39,10 +39,9 @@ export function deletionSteps(view: DeletionView): Step[] {
   });
 }
 
-/** When the next late handover times out; Infinity if there is none. */
-export function deletionDueAtMs({ moves, world }: DeletionView): number {
-  const dues = moves.map((move) => (requestedSinceMs(move) ?? world.nowMs) + HANDOVER_TIMEOUT_MS);
-  return Math.min(Infinity, ...dues.filter((due) => due > world.nowMs));
+/** When handovers time out. */
+export function deletionDueTimes({ moves, world }: DeletionView): number[] {
+  return moves.map((move) => (requestedSinceMs(move) ?? world.nowMs) + HANDOVER_TIMEOUT_MS);
 }
 
 function reasonToDelete(pod: PodView, view: DeletionView): string | undefined {

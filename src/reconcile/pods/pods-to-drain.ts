@@ -207,3 +207,10 @@ function scaledIn(world: World, pod: PodView): MoveReason {
   }
   return { cause: 'ScaleIn', reason: `${pod.name} exceeds replicas: ${world.spec.replicas}` };
 }
+
+/** When pods have been unready for too long. */
+export function unreadyDueTimes({ pods, spec }: World): number[] {
+  return pods
+    .filter((pod) => !pod.dead && !pod.ready && pod.reachable)
+    .map((pod) => pod.object.readySinceMs + spec.failover.unreadyAfterMs);
+}

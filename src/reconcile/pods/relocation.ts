@@ -79,12 +79,9 @@ export function relocationStatus(
   return isOver && !hasSurplus ? undefined : status?.relocation;
 }
 
-/** When a relocation has to be checked again; Infinity if there is none. */
-export function relocationDueAtMs(world: World): number {
-  const replacement = replacementPod(world);
-  const timeoutMs = replacement === undefined ? Infinity : replacement.createdAtMs + REPLACEMENT_TIMEOUT_MS;
-  const retryMs = retryDueAtMs(world);
-  return Math.min(...[timeoutMs, retryMs].filter((due) => due > world.nowMs), Infinity);
+/** When a relocation has to be checked again. */
+export function relocationDueTimes(world: World): number[] {
+  return [(replacementPod(world)?.createdAtMs ?? Infinity) + REPLACEMENT_TIMEOUT_MS, retryDueAtMs(world)];
 }
 
 function retryDueAtMs({ observed }: World): number {

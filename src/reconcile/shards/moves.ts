@@ -45,12 +45,11 @@ export function planMoves(
   return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];
 }
 
-/** When the next unfinished move stops delaying a rebalance; Infinity if there is none. */
-export function settledAtMs(world: World): number {
-  const dues = unsettled(world).map(({ takeover, resource }) =>
+/** When unfinished moves stop delaying a rebalance. */
+export function settledDueTimes(world: World): number[] {
+  return unsettled(world).map(({ takeover, resource }) =>
     takeover === undefined ? transitEndsAtMs({ resource }) : takeover.startedAtMs + REHOMING_TIMEOUT_MS,
   );
-  return Math.min(Infinity, ...dues);
 }
 
 /** Shards whose last takeover is still re-homing calls, or has not been reported yet. */

@@ -34,12 +34,11 @@ export function rolloutFinding(world: World): Finding {
   return unmet(isStuck ? 'RolloutStuck' : 'RollingOut', message);
 }
 
-/** When a new pod has waited long enough for a node, or counts as stuck; Infinity if none is starting. */
-export function rolloutDueAtMs(world: World): number {
+/** When new pods have waited long enough for a node, or count as stuck. */
+export function rolloutDueTimes(world: World): number[] {
   const inPlace = inPlaceRollout(world);
   const dues = startingPods(world).map((pod) => stuckAtMs(pod, inPlace, world));
-  if (inPlace?.state === 'waiting') dues.push(inPlace.untilMs);
-  return Math.min(Infinity, ...dues.filter((due) => due > world.nowMs));
+  return inPlace?.state === 'waiting' ? [...dues, inPlace.untilMs] : dues;
 }
 
 function startingPods({ pods, outdated }: World): PodView[] {

@@ -97,12 +97,11 @@ const DISAGREEMENTS: readonly { holds: (pod: PodView, world: World) => boolean; 
   },
 ];
 
-/** When the next unreachable pod can count as lost; Infinity if there is none. */
-export function lostDueAtMs(world: World): number {
-  const dues = world.pods
+/** When unreachable pods can count as lost. */
+export function lostDueTimes(world: World): number[] {
+  return world.pods
     .filter((pod) => !pod.dead && !pod.reachable)
     .flatMap((pod) => [leaseEndsAtMs(nodeOf(pod, world)), deletionOverdueAtMs(pod)]);
-  return Math.min(Infinity, ...dues.filter((due) => due > world.nowMs));
 }
 
 /** Whether the kubelet has reported a pod as unready for too long to be a delay, although the pod reports itself as ready. */
@@ -111,12 +110,11 @@ export function isUnreadyForKubelet(pod: PodView, world: World): boolean {
   return world.nowMs - pod.object.readySinceMs >= KUBELET_WINS_MS;
 }
 
-/** When the next disagreement about the readiness of a pod has to be checked again; Infinity if there is none. */
-export function disagreementDueAtMs({ pods, nowMs }: World): number {
-  const dues = pods
+/** When disagreements about the readiness of pods have to be checked again. */
+export function disagreementDueTimes({ pods }: World): number[] {
+  return pods
     .filter((pod) => !pod.dead && !pod.ready && pod.reachable && pod.object.readySinceMs > 0)
     .flatMap(({ object }) => [READINESS_LAG_MS, KUBELET_WINS_MS].map((ms) => object.readySinceMs + ms));
-  return Math.min(Infinity, ...dues.filter((due) => due > nowMs));
 }
 
 function isReadyOnlyForItself(pod: PodView, { nowMs }: World): boolean {

@@ -28,13 +28,13 @@ export function isServed(shard: ShardView, world: World): boolean {
   return isActing(shard, world) || isBeingHandedOver(shard, world);
 }
 
-/** When the next grace period after a new roster or during a planned move ends; Infinity if no shard depends on one. */
-export function gapDueAtMs(world: World): number {
+/** When the grace periods end on which shards depend, after a new roster or during a planned move. */
+export function gapDueTimes(world: World): number[] {
   const isInGracePeriod = world.shards.some(
     (shard) => shard.ownerReport?.acting === false && isActing(shard, world),
   );
   const moving = world.shards.filter((shard) => isBeingHandedOver(shard, world));
-  return Math.min(isInGracePeriod ? gapEndsAtMs(world) : Infinity, ...moving.map(transitEndsAtMs));
+  return [isInGracePeriod ? gapEndsAtMs(world) : Infinity, ...moving.map(transitEndsAtMs)];
 }
 
 function wasActing({ resource }: ShardView): boolean {

@@ -58,6 +58,15 @@ describe('a cordoned node', () => {
 });
 
 describe('an unready pod that runs', () => {
+  it('is looked at again after unreadyAfter, even if another pod has been unready for longer', () => {
+    const cluster = settled({ failover: { unreadyAfter: '5s' } });
+    cluster.pod('edge-1').sick = true;
+    cluster.run(40);
+    cluster.pod('edge-2').sick = true;
+    cluster.run(3);
+    expect(cluster.plan().againAtMs).toBe(cluster.pod('edge-2').readySinceMs + 5000);
+  });
+
   it('is drained after unreadyAfter, if another pod can take its shards', () => {
     const cluster = settled();
     eventCounts(cluster);
