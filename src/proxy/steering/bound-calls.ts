@@ -2,24 +2,18 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { bindingOf, boundSites } from '../../dialog/site-binding.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { Call } from '../calls/call.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SteeringBase } from './site-standings.ts';
 
 /** Calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
-/** Dependencies of `BoundCalls`. */
-export interface BoundCallParts extends TakeoverLayer {
-  readonly standings: SiteStandings;
-}
-
 /** Moves each call that only one site can reach into a shard of that site (protocol §11). */
 export class BoundCalls {
-  readonly #parts: BoundCallParts;
+  readonly #parts: SteeringBase;
   /** Calls for which that site has no shard left. */
   readonly #failed = new WeakSet<Call>();
 
-  constructor(parts: BoundCallParts) {
+  constructor(parts: SteeringBase) {
     this.#parts = parts;
   }
 
@@ -51,10 +45,10 @@ export class BoundCalls {
 
   /** The pods that may get calls in each site. */
   #podsBySite(): (site: string) => readonly string[] {
-    const { mesh, sites, standings } = this.#parts;
-    const pods = new Map(sites.all.map((site) => [site, standings.steady(site)]));
+    const { mesh, sites, siteStandings } = this.#parts;
+    const pods = new Map(sites.all.map((site) => [site, siteStandings.steady(site)]));
     // This pod first: the endpoints send to it already.
-    pods.set(sites.own, [mesh.pod, ...standings.trusted(sites.own)]);
+    pods.set(sites.own, [mesh.pod, ...siteStandings.trusted(sites.own)]);
     return (site) => pods.get(site) ?? [];
   }
 

@@ -10,7 +10,7 @@ import { Orders } from './orders.ts';
 import { ShardMoves } from './shard-moves.ts';
 import { SiteDrain } from './site-drain.ts';
 import { SiteMoves } from './site-moves.ts';
-import { poolOfSite, SiteStandings } from './site-standings.ts';
+import { SiteStandings } from './site-standings.ts';
 import { SiteSteering, type SiteProcess } from './site-steering.ts';
 import { Standings } from './standings.ts';
 import { Steadiness } from './steadiness.ts';
@@ -30,20 +30,25 @@ export interface SteeringLayer extends TakeoverLayer {
 }
 
 export function newSteeringLayer(below: TakeoverLayer): SteeringLayer {
-  const { config, inbox, mesh, monotonicMs, runtime, servers } = below;
+  const { config, inbox, mesh, monotonicMs, servers, ways } = below;
   const orders = new Orders();
   orders.listen(() => {
     servers.setCordoned(orders.inForce.flatMap(({ kind, name }) => (kind === 'cordon' ? [name] : [])));
   });
-  const standings = new Standings({ ...below, orders }, monotonicMs);
-  const list = new MoveList(mesh, monotonicMs);
-  const { siteDrain, siteLoop, siteStandings } = buildSiteSteering(below, list, orders);
-  const pool = poolOfSite(below, siteStandings);
-  const steadiness = new Steadiness({ ...below, orders, pool }, monotonicMs);
-  const parts = { ...below, list, orders, pool, siteDrain, siteStandings, standings, steadiness };
+  const siteStandings = new SiteStandings(below);
+  const base = { ...below, list: new MoveList(mesh, monotonicMs), orders, siteStandings };
+  const siteDrain = new SiteDrain(base);
+  const standings = new Standings(base);
+  const parts = { ...base, drain: siteDrain, standings, steadiness: new Steadiness(base) };
+  const siteLoop = new SiteSteering({ ...parts, moves: new SiteMoves(parts) });
   const callMove = new CallMoveOrder(parts);
-  const steering = new Steering(runtime, { ...parts, callMove, moves: new ShardMoves(parts, monotonicMs) });
-  const desk = new OrderDesk(runtime, { ...parts, callMove, checks: new OrderChecks(parts), steering });
+  const steered = { ...parts, callMove, moves: new ShardMoves(parts) };
+  const steering = new Steering(steered);
+  const desk = new OrderDesk({ ...steered, checks: new OrderChecks(parts), steering });
+  ways.followDrains((site) => siteStandings.isDrained(site));
+  inbox.on('siteStanding', (from, standing) => {
+    siteStandings.learn(from, standing);
+  });
   inbox.on('standing', (from, standing) => {
     standings.learn(from, standing);
   });
@@ -67,23 +72,4 @@ export function newSteeringLayer(below: TakeoverLayer): SteeringLayer {
       await steering.saved;
     },
   };
-}
-
-/** Builds what moves shards and calls between sites. */
-function buildSiteSteering(
-  below: TakeoverLayer,
-  list: MoveList,
-  orders: Orders,
-): { siteDrain: SiteDrain; siteLoop: SiteSteering; siteStandings: SiteStandings } {
-  const { inbox, runtime, ways } = below;
-  const standings = new SiteStandings(below);
-  const parts = { ...below, list, orders, standings };
-  const drain = new SiteDrain(parts);
-  const moves = new SiteMoves({ ...parts, drain });
-  ways.followDrains((site) => standings.isDrained(site));
-  inbox.on('siteStanding', (from, standing) => {
-    standings.learn(from, standing);
-  });
-  const siteLoop = new SiteSteering(runtime, { ...parts, drain, moves });
-  return { siteDrain: drain, siteLoop, siteStandings: standings };
 }

@@ -4,25 +4,14 @@ import { didYouMean } from '../../schema/base/did-you-mean.ts';
 import { isPodName } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type OrderReceipt, type OrderRequest } from '../../schema/reports/orders.ts';
 import { withSite } from '../../schema/config/proxy-config.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
-import type { Orders } from './orders.ts';
-import type { SiteDrain } from './site-drain.ts';
-import type { SiteStandings } from './site-standings.ts';
-import type { Steadiness } from './steadiness.ts';
-
-/** Dependencies of `OrderChecks`. */
-export interface OrderCheckParts extends TakeoverLayer {
-  readonly orders: Orders;
-  readonly siteDrain: SiteDrain;
-  readonly siteStandings: SiteStandings;
-  readonly steadiness: Steadiness;
-}
+import type { SiteParts } from './site-moves.ts';
+import type { PoolParts } from './steadiness.ts';
 
 /** Says why an order cannot be carried out, or has no effect. Each method returns undefined if there is no such reason. */
 export class OrderChecks {
-  readonly #parts: OrderCheckParts;
+  readonly #parts: PoolParts & SiteParts;
 
-  constructor(parts: OrderCheckParts) {
+  constructor(parts: PoolParts & SiteParts) {
     this.#parts = parts;
   }
 
@@ -109,7 +98,7 @@ export class OrderChecks {
     const cordon = parseSiteCordon(value);
     if (!cordon.ok) return undefined;
     const { to } = cordon.value;
-    const receiver = this.#parts.siteDrain.receiverOf(site, to);
+    const receiver = this.#parts.drain.receiverOf(site, to);
     if (receiver === undefined)
       return `no other site takes calls now, so those of ${site} stay until one does`;
     return to === undefined || to === receiver

@@ -1,15 +1,9 @@
 import { parseCallMove } from '../../schema/reports/call-move.ts';
 import { parseOrderRequest, type OrderReceipt, type OrderRequest } from '../../schema/reports/orders.ts';
 import type { Problem } from '../../schema/base/problem.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { CallMoveOrder } from './call-move-order.ts';
 import { hasOperator } from './has-operator.ts';
 import type { OrderChecks } from './order-checks.ts';
-import type { Orders } from './orders.ts';
-import type { Standings } from './standings.ts';
-import type { Steering } from './steering.ts';
+import type { Steering, SteeringParts } from './steering.ts';
 
 /** Why an order was not taken. With status 503, another pod may take it. */
 export interface OrderRefusal {
@@ -18,23 +12,16 @@ export interface OrderRefusal {
 }
 
 /** Dependencies of `OrderDesk`. */
-export interface OrderDeskParts {
-  readonly callMove: CallMoveOrder;
+export interface OrderDeskParts extends SteeringParts {
   readonly checks: OrderChecks;
-  readonly config: Pick<ProxyConfig, 'control' | 'managed' | 'role'>;
-  readonly mesh: MeshView;
-  readonly orders: Orders;
-  readonly standings: Standings;
   readonly steering: Steering;
 }
 
 /** Takes the orders that people give to this pod. */
 export class OrderDesk {
-  readonly #runtime: Runtime;
   readonly #parts: OrderDeskParts;
 
-  constructor(runtime: Runtime, parts: OrderDeskParts) {
-    this.#runtime = runtime;
+  constructor(parts: OrderDeskParts) {
     this.#parts = parts;
   }
 
@@ -47,7 +34,7 @@ export class OrderDesk {
     if ('problem' in request) return request;
     const repeated = checks.repeated(request);
     if (repeated) return repeated;
-    this.#runtime.log.info('order taken', { ...request, client });
+    this.#parts.runtime.log.info('order taken', { ...request, client });
     orders.merge([{ ...request, version: orders.nextVersion(this.#clusterMs()) }]);
     standings.spreadOrders();
     const error = await steering.saved;
@@ -96,7 +83,7 @@ export class OrderDesk {
   }
 
   #clusterMs(): number {
-    return Math.round(this.#runtime.wallMs() + this.#runtime.clock.offsetMs());
+    return Math.round(this.#parts.runtime.wallMs() + this.#parts.runtime.clock.offsetMs());
   }
 }
 

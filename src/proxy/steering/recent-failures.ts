@@ -1,3 +1,5 @@
+/** How long the same processes must have run before shards are rebalanced, in ms. */
+export const STEADY_MS = 15_000;
 /** Each further failure within this time doubles a wait, in ms. */
 const COUNTS_MS = 600_000;
 const LONGEST_WAIT_MS = 240_000;

@@ -1,34 +1,20 @@
 import { sortedBy } from '../../common/order.ts';
 import { Tally } from '../../common/tally.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
 import { nextMoves, type HeldShard } from './even-shares.ts';
-import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from './move-list.ts';
-import type { Orders } from './orders.ts';
-import type { Standings } from './standings.ts';
-import type { Pool, Steadiness } from './steadiness.ts';
+import { MOVE_LIMIT_MS, type Move, type MoveReason } from './move-list.ts';
+import type { PoolParts } from './steadiness.ts';
 
 const PLANNER = Symbol('shares');
 
-/** Dependencies of `ShardMoves`. */
-export interface ShardMoveParts extends TakeoverLayer {
-  readonly list: MoveList;
-  readonly orders: Orders;
-  readonly pool: Pool;
-  readonly standings: Standings;
-  readonly steadiness: Steadiness;
-}
-
 /** Decides which shards this pod hands over, and to which pod of its pool. */
 export class ShardMoves {
-  readonly #parts: ShardMoveParts;
-  readonly #monotonicMs: () => number;
+  readonly #parts: PoolParts;
   /** Shards that a person has just asked to move, and when. They do not wait for a rebalance. */
   readonly #asked = new Map<string, number>();
 
-  constructor(parts: ShardMoveParts, monotonicMs: () => number) {
+  constructor(parts: PoolParts) {
     this.#parts = parts;
-    this.#monotonicMs = monotonicMs;
   }
 
   /** Whether this pod, for its part, lets a rebalance begin. */
@@ -40,7 +26,7 @@ export class ShardMoves {
 
   /** A person has asked to move this shard. */
   asked(shard: string): void {
-    this.#asked.set(shard, this.#monotonicMs());
+    this.#asked.set(shard, this.#parts.monotonicMs());
   }
 
   /** The moves of a pod that stays: those that a person has asked for, and its part of a rebalance. */
@@ -79,7 +65,7 @@ export class ShardMoves {
       const planned = list.get(shard);
       if (planned?.planner === PLANNER && planned.to !== to) list.drop(planned);
       const isThere = mesh.ownerOf(shard)?.pod === to && !planned;
-      const isOver = this.#monotonicMs() - sinceMs > MOVE_LIMIT_MS || !receivers.includes(to);
+      const isOver = this.#parts.monotonicMs() - sinceMs > MOVE_LIMIT_MS || !receivers.includes(to);
       if (isThere || isOver) this.#asked.delete(shard);
       else this.#beginAsked(shard, to);
     }
@@ -93,14 +79,14 @@ export class ShardMoves {
 
   /** Every receiver has to agree, and no other pod may still have shards of the pool. */
   #isRebalanceDue(receivers: readonly string[]): boolean {
-    const { mesh, pool, standings } = this.#parts;
+    const { mesh, standings, steadiness } = this.#parts;
     if (!this.mayRebalance || !receivers.every((pod) => standings.of(pod)?.mayRebalance)) return false;
-    return pool.shards.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
+    return steadiness.shards.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
   }
 
   #addRebalance(receivers: readonly string[]): void {
-    const { config, mesh, pool } = this.#parts;
-    const held = pool.shards.map((shard) => this.#held(shard, receivers));
+    const { config, mesh, steadiness } = this.#parts;
+    const held = steadiness.shards.map((shard) => this.#held(shard, receivers));
     for (const { shard, to } of nextMoves(held, receivers, config.rebalance.maxShardsInFlight)) {
       if (!mesh.owns(shard)) continue;
       const isHome = this.#held(shard, receivers).home === to;
@@ -113,13 +99,14 @@ export class ShardMoves {
 
   /** A shard that a person has moved does not count, so that no other one goes back in its place. */
   #held(shard: string, receivers: readonly string[]): HeldShard {
-    const { config, list, orders, pool } = this.#parts;
+    const { config, list, orders, shards, sites } = this.#parts;
     const movedTo = orders.valueOf('move', shard);
     const wishes = [movedTo, config.placement[shard]];
     const home = wishes.find((pod) => pod !== undefined && receivers.includes(pod));
     return {
       shard,
-      group: pool.kindOf(shard),
+      // Each pod needs shards of its own site for new calls.
+      group: `${sites.homeOf(shard)} ${shards.groupOf(shard)}`,
       owner: list.nextOwnerOf(shard),
       home,
       counts: home === undefined || home !== movedTo,

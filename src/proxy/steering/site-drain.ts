@@ -4,29 +4,21 @@ import { NO_SITE } from '../../sites/view.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
 import type { SiteNeed } from '../../sites/standing.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
-import type { Orders } from './orders.ts';
-import type { SiteStandings } from './site-standings.ts';
-
-/** Dependencies of `SiteDrain`. */
-export interface SiteDrainParts extends TakeoverLayer {
-  readonly orders: Orders;
-  readonly standings: SiteStandings;
-}
+import type { SteeringBase } from './site-standings.ts';
 
 /** What still needs a site. */
 type Remainder = Pick<SiteDrainStatus, 'shards' | 'calls' | 'callsThroughPods'>;
 
 /** Whether the site of this pod is drained, and to which one (protocol §11). */
 export class SiteDrain {
-  readonly #parts: SiteDrainParts;
+  readonly #parts: SteeringBase;
   #request: SiteCordon | undefined;
   #to = '';
   #isDrained = false;
   /** Whether nothing needed the drained site at the last decision. */
   #wasEmpty = false;
 
-  constructor(parts: SiteDrainParts) {
+  constructor(parts: SteeringBase) {
     this.#parts = parts;
   }
 
@@ -82,17 +74,17 @@ export class SiteDrain {
 
   /** The pods of a site that take the shards of a drained one. */
   receivers(site: string): string[] {
-    const { standings } = this.#parts;
-    return standings.trusted(site).filter((pod) => standings.of(pod)?.isAskedToDrain === false);
+    const { siteStandings } = this.#parts;
+    return siteStandings.trusted(site).filter((pod) => siteStandings.of(pod)?.isAskedToDrain === false);
   }
 
   /** A shard counts as one of this site until its new owner has counted its calls, unless the site was empty before it moved. */
   remainder(): Remainder {
-    const { mesh, shards, sites, standings } = this.#parts;
+    const { mesh, shards, sites, siteStandings } = this.#parts;
     const owners = shards.all.map((shard) => mesh.ownerOf(shard)?.pod);
     const total = { shards: 0, calls: 0, callsThroughPods: 0 };
     for (const pod of [mesh.pod, ...mesh.alivePods()]) {
-      const standing = standings.of(pod);
+      const standing = siteStandings.of(pod);
       const counted = sites.isLocal(pod) ? 0 : (standing?.shards ?? 0);
       if (sites.isLocal(pod) || !this.#wasEmpty)
         total.shards += Math.max(0, owners.filter((owner) => owner === pod).length - counted);
@@ -104,13 +96,13 @@ export class SiteDrain {
   }
 
   #problem({ to }: SiteCordon): string | undefined {
-    const { mesh, sites, standings } = this.#parts;
+    const { mesh, sites, siteStandings } = this.#parts;
     if (to === undefined) return this.#to === '' ? 'no other site takes calls' : undefined;
     if (to === this.#to) return undefined;
     if (!sites.all.includes(to)) return `there is no site ${to}`;
     const pods = mesh.alivePods().filter((pod) => sites.siteOf(pod) === to);
     if (pods.length === 0) return `no proxy of ${to} is heard`;
-    if (pods.some((pod) => standings.of(pod)?.isAskedToDrain)) return `${to} is to be drained, too`;
+    if (pods.some((pod) => siteStandings.of(pod)?.isAskedToDrain)) return `${to} is to be drained, too`;
     return `no proxy of ${to} has been ready for long enough`;
   }
 }

@@ -1,10 +1,8 @@
 import type { PlannedMove } from '../takeover/handovers.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
 import { BoundCalls } from './bound-calls.ts';
-import { MOVE_LIMIT_MS, type MoveList, type MoveReason } from './move-list.ts';
-import type { Orders } from './orders.ts';
+import { MOVE_LIMIT_MS, type Move, type MoveReason } from './move-list.ts';
 import type { SiteDrain } from './site-drain.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SteeringBase } from './site-standings.ts';
 import { spread } from './spread.ts';
 
 /** Shards that a pod copies to other sites at once, unless it stops. */
@@ -14,12 +12,9 @@ const RETURN_ROUNDS = 12;
 const RETURN_HOME = 'ReturnHome';
 const PLANNER = Symbol('sites');
 
-/** Dependencies of `SiteMoves`. */
-export interface SiteMoveParts extends TakeoverLayer {
+/** What the steering between sites has. */
+export interface SiteParts extends SteeringBase {
   readonly drain: SiteDrain;
-  readonly list: MoveList;
-  readonly orders: Orders;
-  readonly standings: SiteStandings;
 }
 
 /** Why all shards have to leave a pod. */
@@ -31,27 +26,27 @@ export interface Exit extends MoveReason {
 
 /** Decides which shards this pod hands to other sites, and where the shards of other sites go when it leaves (protocol §11). */
 export class SiteMoves {
-  readonly #parts: SiteMoveParts;
+  readonly #parts: SiteParts;
   readonly #bound: BoundCalls;
   /** The last owner of each shard in its home site. Endpoints that a cut has kept there still send to it. */
   readonly #homeOwners = new Map<string, string>();
   /** Since when each shard of this pod could have returned, but for its calls that are bound to this site. */
   #dueSince = new Map<string, number>();
 
-  constructor(parts: SiteMoveParts) {
+  constructor(parts: SiteParts) {
     this.#parts = parts;
     this.#bound = new BoundCalls(parts);
   }
 
   /** The moves of a pod that stays: shards of other sites return. Only a round begins new ones, which paces them. */
   planReturns(isRound: boolean): PlannedMove[] {
-    const { list, mesh, monotonicMs, sites, standings } = this.#parts;
+    const { list, mesh, monotonicMs, sites, siteStandings } = this.#parts;
     this.#dropEnded((cause) => cause === RETURN_HOME);
     if (!isRound) return list.of(PLANNER);
     const nowMs = monotonicMs();
     const due = mesh.ownedShards().filter((shard) => {
       const home = sites.homeOf(shard);
-      return home !== sites.own && standings.steady(home).length > 0;
+      return home !== sites.own && siteStandings.steady(home).length > 0;
     });
     this.#dueSince = new Map(due.map((shard) => [shard, this.#dueSince.get(shard) ?? nowMs]));
     const staying = this.#bound.moveAway(new Set(due));
@@ -64,8 +59,8 @@ export class SiteMoves {
 
   /** The moves that empty this pod, apart from those of the site's own shards within the site. */
   planExit({ isUrgent, mayLeaveSite, ...why }: Exit): PlannedMove[] {
-    const { drain, list, mesh, sites, standings } = this.#parts;
-    const local = drain.isDrained ? [] : standings.takers(sites.own).filter((pod) => pod !== mesh.pod);
+    const { drain, list, mesh, sites, siteStandings } = this.#parts;
+    const local = drain.isDrained ? [] : siteStandings.takers(sites.own).filter((pod) => pod !== mesh.pod);
     const mayLeave = local.length === 0 && mayLeaveSite;
     this.#dropEnded(
       (cause, to) => cause === RETURN_HOME || (sites.isLocal(to) ? local.includes(to) : mayLeave),
@@ -86,9 +81,9 @@ export class SiteMoves {
   }
 
   #addReturns(home: string, free: readonly string[]): void {
-    const { shards, sites, standings } = this.#parts;
+    const { shards, sites, siteStandings } = this.#parts;
     const all = shards.all.filter((shard) => sites.homeOf(shard) === home);
-    const plan = [...this.#spread(all, standings.steady(home))].filter(([shard]) => free.includes(shard));
+    const plan = [...this.#spread(all, siteStandings.steady(home))].filter(([shard]) => free.includes(shard));
     for (const [shard, to] of plan.slice(0, Math.ceil(all.length / RETURN_ROUNDS)))
       if (this.#hasRoom())
         this.#add(shard, to, { cause: RETURN_HOME, reason: `the shard belongs to ${home}` });
@@ -96,10 +91,10 @@ export class SiteMoves {
 
   /** Each shard goes home if it can, and otherwise to the site that gets the calls of this one. */
   #planAbroad(): Map<string, string> {
-    const { drain, mesh, shards, sites, standings } = this.#parts;
+    const { drain, mesh, shards, sites, siteStandings } = this.#parts;
     const heir = drain.isDrained ? drain.to : drain.receiverOf(sites.own, undefined);
     // A site that is to be drained, or has just failed, is better than none.
-    const lastResort = drain.isDrained ? [] : standings.takers().filter((pod) => !sites.isLocal(pod));
+    const lastResort = drain.isDrained ? [] : siteStandings.takers().filter((pod) => !sites.isLocal(pod));
     const heirs = heir === undefined ? lastResort : drain.receivers(heir);
     const homes = new Set(mesh.ownedShards().map((shard) => sites.homeOf(shard)));
     const plans = [...homes].flatMap((home) => {
@@ -133,18 +128,15 @@ export class SiteMoves {
   }
 
   #dropEnded(isWanted: (cause: string, to: string) => boolean): void {
-    const { list, mesh, shards, sites, standings } = this.#parts;
+    const { list, mesh, shards, sites, siteStandings } = this.#parts;
     for (const shard of shards.all) {
       const owner = mesh.ownerOf(shard)?.pod;
       if (owner !== undefined && sites.siteOf(owner) === sites.homeOf(shard))
         this.#homeOwners.set(shard, owner);
     }
-    const takers = standings.takers();
-    for (const { to } of list.dropEnded(
-      PLANNER,
-      (move) => takers.includes(move.to) && isWanted(move.cause, move.to),
-    ))
-      standings.failed(to);
+    const takers = siteStandings.takers();
+    const isPossible = ({ cause, to }: Move): boolean => takers.includes(to) && isWanted(cause, to);
+    for (const { to } of list.dropEnded(PLANNER, isPossible)) siteStandings.failed(to);
   }
 
   #hasRoom(): boolean {

@@ -1,15 +1,14 @@
 import { sortedBy } from '../../common/order.ts';
 import type { SiteStanding } from '../../sites/standing.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
-import { RecentFailures } from './recent-failures.ts';
-import { STEADY_MS, type Pool } from './steadiness.ts';
+import type { MoveList } from './move-list.ts';
+import type { Orders } from './orders.ts';
+import { RecentFailures, STEADY_MS } from './recent-failures.ts';
 
-/** How long a pod must have been ready, in ms. After a cut or a drain, this is the whole wait: its process is known. */
+/** How long a pod must have been ready, in ms. After a partition or a drain, this is the whole wait: its process is known. */
 const READY_MS = 3_000;
 /** Pods of a site that fail within this time have one cause, in ms. */
 const SAME_FAILURE_MS = 2_000;
-/** How long the shards of a site that takes none stay with the pods that got them, in ms. Most outages end sooner. */
-const ABROAD_MS = 60_000;
 
 /** A pod that takes shards, and has been ready since it began to. */
 interface Taker {
@@ -28,7 +27,7 @@ export class SiteStandings {
   readonly #parts: TakeoverLayer;
   readonly #heard = new Map<string, { standing: SiteStanding; deaths: number }>();
   readonly #takers = new Map<string, Taker>();
-  /** When each process was first heard. A process that is cut off stays. */
+  /** When each process was first heard. A process that is unreachable stays. */
   readonly #processes = new Map<string, { boot: string; sinceMs: number }>();
   readonly #failures: RecentFailures;
 
@@ -102,7 +101,7 @@ export class SiteStandings {
       if (!this.#takers.has(pod) && this.of(pod)?.isReady === true) this.#add(pod, nowMs);
   }
 
-  /** A pod has died, has been cut off, or has not taken a shard. */
+  /** A pod has died, has become unreachable, or has not taken a shard. */
   failed(pod: string): void {
     const site = this.#takers.get(pod)?.site;
     if (site === undefined) return;
@@ -141,28 +140,9 @@ export class SiteStandings {
   }
 }
 
-/** The pods of this site as a pool; without sites, all pods. */
-export function poolOfSite(
-  { mesh, monotonicMs, shards, sites }: TakeoverLayer,
-  standings: SiteStandings,
-): Pool {
-  /** When each site last had a pod that takes shards. */
-  const openAtMs = new Map<string, number>();
-  const isGone = (site: string): boolean => monotonicMs() - (openAtMs.get(site) ?? -Infinity) >= ABROAD_MS;
-  return {
-    /** The site's own, and those that it has of a site to which they have long been unable to return. */
-    get shards() {
-      return shards.all.filter((shard) => {
-        const home = sites.homeOf(shard);
-        const owner = mesh.ownerOf(shard)?.pod;
-        return home === sites.own || (owner !== undefined && sites.isLocal(owner) && isGone(home));
-      });
-    },
-    admits: (pod) => sites.isLocal(pod) && standings.of(pod)?.takesShards !== false,
-    // Each pod needs shards of its own site for new calls.
-    kindOf: (shard) => `${sites.homeOf(shard)} ${shards.groupOf(shard)}`,
-    look: () => {
-      for (const pod of standings.takers()) openAtMs.set(sites.siteOf(pod), monotonicMs());
-    },
-  };
+/** What all steering has, within a site and between sites. */
+export interface SteeringBase extends TakeoverLayer {
+  readonly list: MoveList;
+  readonly orders: Orders;
+  readonly siteStandings: SiteStandings;
 }

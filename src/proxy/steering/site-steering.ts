@@ -1,15 +1,11 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { SiteStanding } from '../../sites/standing.ts';
 import { SHUTDOWN, type Drain } from '../takeover/drain.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
 import { hasOperator } from './has-operator.ts';
-import type { Orders } from './orders.ts';
-import { countSiteNeeds, type SiteDrain } from './site-drain.ts';
-import type { SiteMoves } from './site-moves.ts';
-import type { SiteStandings } from './site-standings.ts';
+import { countSiteNeeds } from './site-drain.ts';
+import type { SiteMoves, SiteParts } from './site-moves.ts';
 
 const ROUND_MS = 1_000;
 /** A pod that fetches the copy of a shard is unready for a moment. It still counts as ready for this long, in ms. */
@@ -18,11 +14,8 @@ const STILL_READY_MS = 5_000;
 const REPLACEMENT_MS = 15_000;
 
 /** Dependencies of `SiteSteering`. */
-export interface SiteSteeringParts extends TakeoverLayer {
-  readonly drain: SiteDrain;
+export interface SiteSteeringParts extends SiteParts {
   readonly moves: SiteMoves;
-  readonly orders: Orders;
-  readonly standings: SiteStandings;
 }
 
 /** What the steering of sites needs of the process around the pod. */
@@ -35,7 +28,6 @@ export interface SiteProcess {
 
 /** Drains and fills sites, and returns shards and calls to their sites, with or without an operator (protocol §11). */
 export class SiteSteering {
-  readonly #runtime: Runtime;
   readonly #parts: SiteSteeringParts;
   #process: SiteProcess | undefined;
   #isLeaving = false;
@@ -43,8 +35,7 @@ export class SiteSteering {
   #uncordonedAtMs = 0;
   #counts: Pick<SiteStanding, 'needs' | 'shards'> = { needs: [], shards: 0 };
 
-  constructor(runtime: Runtime, parts: SiteSteeringParts) {
-    this.#runtime = runtime;
+  constructor(parts: SiteSteeringParts) {
     this.#parts = parts;
   }
 
@@ -53,16 +44,16 @@ export class SiteSteering {
     const { live, orders, sites } = this.#parts;
     if (!sites.exist) return;
     this.#process = process;
-    this.#uncordonedAtMs = this.#runtime.monotonicMs();
+    this.#uncordonedAtMs = this.#parts.monotonicMs();
     const react = (): void => {
       this.#steer(process, false);
     };
     orders.listen(react);
     live.onChange(['sites'], () => {
       // The rest of an operator's state is applied first.
-      this.#runtime.wheel.set(0, react);
+      this.#parts.runtime.wheel.set(0, react);
     });
-    new RepeatedTask(this.#runtime.wheel, ROUND_MS, () => {
+    new RepeatedTask(this.#parts.runtime.wheel, ROUND_MS, () => {
       this.#count(process);
       this.#steer(process, true);
       return true;
@@ -72,13 +63,13 @@ export class SiteSteering {
 
   /** The pod shuts down, so the drain that this returns hands over the shards from now on. `withinSite` returns the moves that others have planned. */
   leave(withinSite: () => readonly PlannedMove[]): Drain {
-    const { drain, handovers, mesh, moves, newDrain, sites, standings } = this.#parts;
+    const { drain, handovers, mesh, moves, newDrain, sites, siteStandings } = this.#parts;
     const process = this.#process;
     if (process === undefined) return newDrain(withinSite);
     this.#isLeaving = true;
     handovers.override([]);
     this.#steer(process, false);
-    const stays = (pod: string): boolean => sites.isLocal(pod) && standings.of(pod)?.isLeaving === false;
+    const stays = (pod: string): boolean => sites.isLocal(pod) && siteStandings.of(pod)?.isLeaving === false;
     return newDrain(
       () => [...withinSite(), ...moves.planExit({ ...SHUTDOWN, isUrgent: true, mayLeaveSite: true })],
       () => (mesh.alivePods().some(stays) ? undefined : drain.remainder()),
@@ -88,18 +79,18 @@ export class SiteSteering {
   #count({ reports }: SiteProcess): void {
     const { calls, mesh, sites } = this.#parts;
     const reason = reports.unreadyReason();
-    if (reason === '' || reason.startsWith(SITE_DRAINED)) this.#readyAtMs = this.#runtime.monotonicMs();
+    if (reason === '' || reason.startsWith(SITE_DRAINED)) this.#readyAtMs = this.#parts.monotonicMs();
     this.#counts = { needs: countSiteNeeds(calls.values(), sites), shards: mesh.ownedShards().length };
   }
 
   #steer(process: SiteProcess, isRound: boolean): void {
-    const { drain, handovers, standings } = this.#parts;
-    const nowMs = this.#runtime.monotonicMs();
+    const { drain, handovers, siteStandings } = this.#parts;
+    const nowMs = this.#parts.monotonicMs();
     const isCordoned = process.readiness.cordon !== undefined;
     if (!isCordoned) this.#uncordonedAtMs = nowMs;
-    standings.look();
+    siteStandings.look();
     this.#followDrain(process);
-    standings.announce({
+    siteStandings.announce({
       ...this.#counts,
       isAskedToDrain: drain.request !== undefined,
       isLeaving: this.#isLeaving,
@@ -119,8 +110,11 @@ export class SiteSteering {
     if (reason === readiness.siteDrain) return;
     readiness.siteDrain = reason;
     touchReport();
-    if (isDrained) this.#runtime.log.info('site drained', { to, why: request?.reason });
-    else this.#runtime.log.info('site in service', { why: drain.status?.problem ?? 'the drain has ended' });
+    if (isDrained) this.#parts.runtime.log.info('site drained', { to, why: request?.reason });
+    else
+      this.#parts.runtime.log.info('site in service', {
+        why: drain.status?.problem ?? 'the drain has ended',
+      });
   }
 
   #plan({ isPaused, readiness: { cordon } }: SiteProcess, isRound: boolean): PlannedMove[] {
@@ -131,7 +125,7 @@ export class SiteSteering {
       return moves.planExit({ cause: 'SiteDrained', reason, isUrgent: false, mayLeaveSite: true });
     }
     if (cordon === undefined) return moves.planReturns(isRound);
-    const cordonedMs = this.#runtime.monotonicMs() - this.#uncordonedAtMs;
+    const cordonedMs = this.#parts.monotonicMs() - this.#uncordonedAtMs;
     return moves.planExit({
       cause: 'PodCordoned',
       reason: `${mesh.pod} is cordoned: ${cordon}`,

@@ -1,78 +1,78 @@
-import type { TakeoverLayer } from '../takeover/layer.ts';
-import type { Orders } from './orders.ts';
-import { RecentFailures } from './recent-failures.ts';
+import { RecentFailures, STEADY_MS } from './recent-failures.ts';
+import type { SteeringBase } from './site-standings.ts';
+import type { Standings } from './standings.ts';
 
-/** How long the same processes must have run before shards are rebalanced, in ms. */
-export const STEADY_MS = 15_000;
+/** How long the shards of a site that takes none stay with the pods that got them, in ms. Most outages end sooner. */
+const ABROAD_MS = 60_000;
 /** The pause after a shard has changed its owner, in ms. All pods announce their standing within it. */
 const PAUSE_MS = 2_000;
 
-/** The pods that share shards evenly with this one, and those shards. */
-export interface Pool {
-  readonly shards: readonly string[];
-  admits(pod: string): boolean;
-  /** Each kind of shards is shared by itself. */
-  kindOf(shard: string): string;
-  /** Notes what has changed since the last look. */
-  look(): void;
-}
-
-/** Dependencies of `Steadiness`. */
-export interface SteadinessParts extends TakeoverLayer {
-  readonly orders: Orders;
-  readonly pool: Pool;
-}
-
-/** Which pods of the pool can get shards, and whether they and the owners of the shards have stayed the same for long enough. */
+/**
+ * The pool is the pods of this site, which share shards evenly; without sites, all pods. Tells which of them can get shards, and whether
+ * they and the owners of the shards have stayed the same for long enough.
+ */
 export class Steadiness {
-  readonly #parts: SteadinessParts;
-  readonly #monotonicMs: () => number;
+  readonly #parts: SteeringBase;
   /** For each receiver at the last look, how often it had counted as dead. */
   #deaths = new Map<string, number>();
   readonly #failures: RecentFailures;
+  /** When each site last had a pod that takes shards. */
+  readonly #openAtMs = new Map<string, number>();
   #processes = '';
   #epochs = 0;
   #steadyAtMs = Infinity;
   #restedAtMs = Infinity;
 
-  constructor(parts: SteadinessParts, monotonicMs: () => number) {
+  constructor(parts: SteeringBase) {
     this.#parts = parts;
-    this.#monotonicMs = monotonicMs;
-    this.#failures = new RecentFailures(monotonicMs);
+    this.#failures = new RecentFailures(parts.monotonicMs);
+  }
+
+  /** The shards of the pool: the site's own, and those that it has of a site to which they have long been unable to return. */
+  get shards(): string[] {
+    const { mesh, monotonicMs, shards, sites } = this.#parts;
+    return shards.all.filter((shard) => {
+      const home = sites.homeOf(shard);
+      if (home === sites.own) return true;
+      const owner = mesh.ownerOf(shard)?.pod;
+      const closedMs = monotonicMs() - (this.#openAtMs.get(home) ?? -Infinity);
+      return owner !== undefined && sites.isLocal(owner) && closedMs >= ABROAD_MS;
+    });
   }
 
   /** The pods of the pool that are alive, and neither cordoned nor known to shut down. This pod is among them. */
   get receivers(): string[] {
-    const { leaving, mesh, orders, pool } = this.#parts;
-    const isWilling = (pod: string): boolean =>
-      !leaving.has(pod) && orders.valueOf('cordon', pod) === undefined && pool.admits(pod);
-    return [mesh.pod, ...mesh.alivePods()].filter(isWilling).sort();
+    const { leaving, mesh, orders, sites, siteStandings } = this.#parts;
+    return [mesh.pod, ...mesh.alivePods()]
+      .filter((pod) => !leaving.has(pod) && orders.valueOf('cordon', pod) === undefined)
+      .filter((pod) => sites.isLocal(pod) && siteStandings.of(pod)?.takesShards !== false)
+      .sort();
   }
 
   /** Whether the receivers have been the same processes for long enough. */
   get isSteady(): boolean {
-    return this.#monotonicMs() >= this.#steadyAtMs;
+    return this.#parts.monotonicMs() >= this.#steadyAtMs;
   }
 
   /** Whether every shard of the pool has had the same living owner for a moment. */
   get areShardsAtRest(): boolean {
-    const { mesh, pool } = this.#parts;
-    const haveOwners = pool.shards.every((shard) => mesh.isUp(mesh.ownerOf(shard)?.pod));
-    return haveOwners && this.#monotonicMs() >= this.#restedAtMs;
+    const { mesh } = this.#parts;
+    const haveOwners = this.shards.every((shard) => mesh.isUp(mesh.ownerOf(shard)?.pod));
+    return haveOwners && this.#parts.monotonicMs() >= this.#restedAtMs;
   }
 
   /** Notes what has changed since the last look. */
   look(): void {
-    const { mesh, pool } = this.#parts;
-    pool.look();
+    const { mesh, monotonicMs, sites, siteStandings } = this.#parts;
+    for (const pod of siteStandings.takers()) this.#openAtMs.set(sites.siteOf(pod), monotonicMs());
     for (const [pod, deaths] of this.#deaths) if (mesh.deathsOf(pod) > deaths) this.failed(pod);
     const { receivers } = this;
     this.#deaths = new Map(receivers.map((pod) => [pod, mesh.deathsOf(pod)]));
     const processes = receivers.map((pod) => `${pod} ${mesh.bootOf(pod)}`).join();
     if (processes !== this.#processes) this.#waitAgain();
     this.#processes = processes;
-    const epochs = pool.shards.reduce((sum, shard) => sum + (mesh.ownerOf(shard)?.epoch ?? 0), 0);
-    if (epochs !== this.#epochs) this.#restedAtMs = this.#monotonicMs() + PAUSE_MS;
+    const epochs = this.shards.reduce((sum, shard) => sum + (mesh.ownerOf(shard)?.epoch ?? 0), 0);
+    if (epochs !== this.#epochs) this.#restedAtMs = monotonicMs() + PAUSE_MS;
     this.#epochs = epochs;
   }
 
@@ -84,6 +84,12 @@ export class Steadiness {
 
   #waitAgain(): void {
     const waits = this.receivers.map((pod) => this.#failures.waitMs(pod, STEADY_MS));
-    this.#steadyAtMs = this.#monotonicMs() + Math.max(STEADY_MS, ...waits);
+    this.#steadyAtMs = this.#parts.monotonicMs() + Math.max(STEADY_MS, ...waits);
   }
+}
+
+/** What the steering within a pool has. */
+export interface PoolParts extends SteeringBase {
+  readonly standings: Standings;
+  readonly steadiness: Steadiness;
 }

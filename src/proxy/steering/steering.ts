@@ -1,28 +1,21 @@
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Order } from '../../schema/reports/orders.ts';
-import type { Runtime } from '../base/runtime.ts';
 import { SHUTDOWN } from '../takeover/drain.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { CallMoveOrder } from './call-move-order.ts';
 import { OrderFile } from './order-file.ts';
-import type { Orders } from './orders.ts';
 import type { ShardMoves } from './shard-moves.ts';
-import type { Standings } from './standings.ts';
-import type { Steadiness } from './steadiness.ts';
+import type { PoolParts } from './steadiness.ts';
 
 const ROUND_MS = 1_000;
 /** After this time, calls that are still being re-homed do not delay a rebalance any more, in ms. */
 const REHOMING_LIMIT_MS = 60_000;
 
 /** Dependencies of `Steering`. */
-export interface SteeringParts extends TakeoverLayer {
+export interface SteeringParts extends PoolParts {
   readonly callMove: CallMoveOrder;
   readonly moves: ShardMoves;
-  readonly orders: Orders;
-  readonly standings: Standings;
-  readonly steadiness: Steadiness;
 }
 
 /** What steering needs of the process around the pod. */
@@ -35,13 +28,11 @@ export interface SteeredProcess {
 
 /** Does for this pod what an operator would do: carries out cordons and moves, and evens out the shards. */
 export class Steering {
-  readonly #runtime: Runtime;
   readonly #parts: SteeringParts;
   #file: OrderFile | undefined;
   #isLeaving = false;
 
-  constructor(runtime: Runtime, parts: SteeringParts) {
-    this.#runtime = runtime;
+  constructor(parts: SteeringParts) {
     this.#parts = parts;
   }
 
@@ -52,7 +43,7 @@ export class Steering {
 
   /** Resolves when the orders that the last process had are in force. */
   async start(process: SteeredProcess): Promise<void> {
-    const { log, wheel } = this.#runtime;
+    const { log, wheel } = this.#parts.runtime;
     const { orders } = this.#parts;
     const file = new OrderFile(process.store, log);
     this.#file = file;
@@ -78,8 +69,9 @@ export class Steering {
     const { callMove, mesh, moves, orders } = this.#parts;
     const cordon = orders.valueOf('cordon', mesh.pod);
     if (cordon !== undefined && readiness.cordon === undefined)
-      this.#runtime.log.info('pod cordoned', { why: cordon });
-    if (cordon === undefined && readiness.cordon !== undefined) this.#runtime.log.info('pod uncordoned');
+      this.#parts.runtime.log.info('pod cordoned', { why: cordon });
+    if (cordon === undefined && readiness.cordon !== undefined)
+      this.#parts.runtime.log.info('pod uncordoned');
     readiness.cordon = cordon;
     for (const { kind, name } of changed) if (kind === 'move') moves.asked(name);
     callMove.apply();
@@ -112,7 +104,7 @@ export class Steering {
   }
 
   #isRehoming(): boolean {
-    const sinceMs = this.#runtime.wallMs() + this.#runtime.clock.offsetMs() - REHOMING_LIMIT_MS;
+    const sinceMs = this.#parts.runtime.wallMs() + this.#parts.runtime.clock.offsetMs() - REHOMING_LIMIT_MS;
     const takeovers = this.#parts.history.reports();
     return takeovers.some(({ durationMs, startedAtMs }) => durationMs === undefined && startedAtMs > sinceMs);
   }
