@@ -19,12 +19,12 @@ import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from '../r
 type DraftSpec = Draft<SipClusterDocument>;
 
 /** Sockets of every pod that are not listeners, and what uses them. */
-const POD_SOCKETS: Readonly<Record<string, string>> = {
-  [`UDP port ${MESH_PORT}`]: 'the mesh',
-  [`TCP port ${MESH_PORT}`]: 'the mesh',
-  [`TCP port ${CONTROL_PORT}`]: 'the control API',
-  [`TCP port ${HTTP_PORT}`]: 'health and metrics',
-};
+const POD_SOCKETS: readonly Socket[] = [
+  { transport: 'UDP', port: MESH_PORT, use: 'the mesh' },
+  { transport: 'TCP', port: MESH_PORT, use: 'the mesh' },
+  { transport: 'TCP', port: CONTROL_PORT, use: 'the control API' },
+  { transport: 'TCP', port: HTTP_PORT, use: 'health and metrics' },
+];
 
 /**
  * Checks fields against each other. Fields that could not be read are skipped: they have their own problem. `formerFactor` is the
@@ -96,7 +96,7 @@ function checkPortStep(
   at: DocumentPosition,
 ): void {
   if (portStep === 0) return;
-  const sockets = [...podSockets(), ...listeners.flatMap((each) => (each ? socketsOf(each) : []))];
+  const sockets = [...POD_SOCKETS, ...listeners.flatMap((each) => (each ? socketsOf(each) : []))];
   const highest = Math.max(...sockets.map(({ port }) => port)) + portStep * replicas;
   if (highest > MAX_PORT)
     at.problem('CONFIG_CONFLICT', `moves a port of the last pod to ${highest}, above ${MAX_PORT}`);
@@ -120,13 +120,6 @@ interface Socket {
   use: string;
 }
 
-function podSockets(): Socket[] {
-  return Object.entries(POD_SOCKETS).map(([socket, use]) => {
-    const [transport = '', , port] = socket.split(' ');
-    return { transport, port: Number(port), use };
-  });
-}
-
 function socketsOf({ name = 'a listener', port, transports }: Draft<ClusterListener>): Socket[] {
   if (port === undefined) return [];
   return [...protocolsOf(transports)].map((transport) => ({ transport, port, use: name }));
@@ -135,7 +128,7 @@ function socketsOf({ name = 'a listener', port, transports }: Draft<ClusterListe
 function checkListeners({ listeners, replicas }: DraftSpec, list: DocumentPosition): void {
   if (listeners === undefined) return;
   checkVariables(listeners, list);
-  const taken = new Map(Object.entries(POD_SOCKETS));
+  const taken = [...POD_SOCKETS];
   for (const [index, listener] of listeners.entries()) {
     if (listener === undefined) continue;
     const at = list.index(index);
@@ -148,18 +141,11 @@ function checkListeners({ listeners, replicas }: DraftSpec, list: DocumentPositi
   }
 }
 
-function checkSockets(
-  listener: Draft<ClusterListener>,
-  taken: Map<string, string>,
-  at: DocumentPosition,
-): void {
-  const { name = 'another listener', port, transports } = listener;
-  if (port === undefined) return;
-  for (const protocol of protocolsOf(transports)) {
-    const socket = `${protocol} port ${port}`;
-    const other = taken.get(socket);
-    if (other !== undefined) at.problem('CONFIG_DUPLICATE', `${socket} is used by ${other}`);
-    taken.set(socket, name);
+function checkSockets(listener: Draft<ClusterListener>, taken: Socket[], at: DocumentPosition): void {
+  for (const { port, transport } of socketsOf(listener)) {
+    const other = taken.findLast((each) => each.port === port && each.transport === transport);
+    if (other) at.problem('CONFIG_DUPLICATE', `${transport} port ${port} is used by ${other.use}`);
+    taken.push({ transport, port, use: listener.name ?? 'another listener' });
   }
 }
 

@@ -1,4 +1,5 @@
 import { DEFAULT_REPLICATION_FACTOR } from '../../common/mesh-limits.ts';
+import { jsonIn } from '../../common/plain-object.ts';
 import { DEPRECATED_CLUSTER_FIELDS } from '../../compat/stored/deprecated-fields.ts';
 import { upgraded } from '../../compat/stored/field-upgrade.ts';
 import { checkSitesChange, namePrefix } from './cluster-sites.ts';
@@ -105,16 +106,10 @@ export function addressMaps({ listeners, sites }: Pick<SipClusterDocument, 'list
   ].flatMap(({ path, map }) => (map === undefined ? [] : [{ path, map }]));
 }
 
-/** The last valid spec of a SipCluster, as it was written; undefined if there is none. */
+/** The last valid spec of a SipCluster, as it was written; undefined if there is none, or if someone has edited the status. */
 export function lastValidSpec(status: SipClusterStatus | undefined): unknown {
   const json = status?.specInForce?.json;
-  if (json === undefined) return undefined;
-  try {
-    return JSON.parse(json) as unknown;
-  } catch {
-    // Someone edited the status.
-    return undefined;
-  }
+  return json === undefined ? undefined : jsonIn(json);
 }
 
 /** Longest spec as JSON. The status has a copy of it, and etcd stores at most 1.5 MiB for an object. */
