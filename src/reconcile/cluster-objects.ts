@@ -9,7 +9,7 @@ import { isEqual } from './equal.ts';
 import { withFormerNames } from './network/former-names.ts';
 import { presentPods } from './views/evidence.ts';
 import { foreignObjects } from './views/foreign-objects.ts';
-import type { Assignment, AssignablePods } from './shards/assignment.ts';
+import type { PlacementView } from './shards/assignment.ts';
 import { networkSteps } from './network/network.ts';
 import { compareText } from '../common/order.ts';
 import { ownedMetadata } from './owner.ts';
@@ -77,19 +77,15 @@ export function missingShards({ prefix, spec, observed }: World): string[] {
  * budget, because Kubernetes rejects the eviction of a pod with two. To forbid evictions, `minAvailable` is the number of all existing
  * pods; so a pod that becomes ready before the next update does not allow one.
  */
-export function budgetSteps(
-  world: World,
-  candidates: AssignablePods,
-  assignments: readonly Assignment[],
-): Step[] {
+export function budgetSteps(world: PlacementView): Step[] {
   const { cluster, spec, observed } = world;
   const there = presentPods(world);
   const all = Math.max(spec.replicas, there.length);
   const isQuiet =
-    there.length === spec.replicas && there.every((pod) => pod.ready && !candidates.draining.has(pod.name));
+    there.length === spec.replicas && there.every((pod) => pod.ready && !world.draining.has(pod.name));
   const isCovered =
-    possibleStandbys(world, candidates) > 0 &&
-    assignments.every(({ shard }) => shard.standbysInSync.length > 0 || shard.abroad !== undefined);
+    possibleStandbys(world) > 0 &&
+    world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.abroad !== undefined);
   const mayGo = isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world);
   const minAvailable = mayGo ? all - 1 : all;
   if (observed.cluster.disruptionBudget?.minAvailable === minAvailable) return [];

@@ -13,8 +13,11 @@ export function digest(value: unknown): string {
 
 const digestOfPart = memoised<object, string>(digest);
 
+/** The state of a pod before its link adds term and revision. */
+export type StateForPod = Omit<ControlState, 'term' | 'revision'>;
+
 /** The hash in `ObservedPod.sentState`. */
-export function stateDigest(state: Omit<ControlState, 'term' | 'revision'>): string {
+export function stateDigest(state: StateForPod): string {
   const { routes, settings, targets } = state;
   const large = [routes, targets, settings].map((part) => part && digestOfPart(part));
   return digest({ ...state, routes: undefined, targets: undefined, settings: undefined, large });

@@ -14,12 +14,12 @@ import {
 import { rolloutDueTimes } from './status/rollout-condition.ts';
 import { disagreementDueTimes, lostDueTimes, orphanedVoters, orphansDueAtMs } from './views/evidence.ts';
 import { withoutForeign } from './views/foreign-objects.ts';
-import type { Assignment, AssignablePods } from './shards/assignment.ts';
+import type { Assignment } from './shards/assignment.ts';
 import { podsBehindRouting, withFormerRouting, type OldPod } from './config/held-routing.ts';
 import { keySteps, rotationDueTimes } from './config/key-rotation.ts';
 import { lossesDueAtMs } from './status/lost-calls.ts';
 import { podsToDrain, unreadyDueTimes } from './pods/pods-to-drain.ts';
-import { planMoves, settledDueTimes, type Move } from './shards/moves.ts';
+import { planMoves, settledDueTimes, type Decisions } from './shards/moves.ts';
 import { gapDueTimes } from './views/lease-gap.ts';
 import type { Observed } from './views/observed.ts';
 import { planOwners, findCandidates } from './shards/placement.ts';
@@ -35,7 +35,7 @@ import { shardStatus, decideShardWrite } from './status/shard-status.ts';
 import { siteDueTimes } from './sites/site-conditions.ts';
 import { placeStandbys } from './shards/standbys.ts';
 import { clusterSubject, earliest, eventStep, type Plan, type Step } from './step.ts';
-import { rejection, specInForce, viewWorld, type SpecInForce, type World } from './views/world.ts';
+import { specInForce, viewWorld, type World } from './views/world.ts';
 
 /**
  * Plans the next steps for one cluster, in this order: the spec in force, the pods to drain, the roster, the owner of each shard, the
@@ -48,86 +48,60 @@ export function plan(observed: Observed, nowMs: number): Plan {
   if (metadata.deletionTimestamp !== undefined)
     return statusOnly(observed, deletingStatus(observed, nowMs), nowMs);
   const wanted = specInForce(observed.cluster);
-  const rejected = rejection(observed.cluster);
-  if (wanted === undefined)
-    return statusOnly(observed, rejectedClusterStatus(observed, rejected, nowMs), nowMs);
+  if (wanted === undefined) return statusOnly(observed, rejectedClusterStatus(observed, nowMs), nowMs);
   const withWanted = viewWorld(observed, wanted, nowMs);
   const behind = podsBehindRouting(withWanted);
   const inForce = behind.length === 0 ? wanted : withFormerRouting(withWanted, wanted);
   const world = inForce === wanted ? withWanted : viewWorld(observed, inForce, nowMs);
   const stillBehind = world === withWanted ? behind : podsBehindRouting(world);
-  const verdict = { inForce, rejected, behind, stillBehind };
+  const old = { behind, stillBehind };
   const paused = metadata.annotations?.[ANNOTATIONS.paused.key];
-  return paused === undefined ? act(world, verdict) : watch(world, verdict, paused);
+  return paused === undefined ? act(world, old) : watch(world, old, paused);
 }
 
-/** The spec that the pods run on, and why it may not be the current one. */
-interface Verdict {
-  inForce: SpecInForce;
-  rejected: string;
+/** Pods of earlier releases. */
+interface OldPods {
   /** Pods that do not understand the routes and targets of the current spec. */
   behind: readonly OldPod[];
   /** Those that do not understand the ones in force either. */
   stillBehind: readonly OldPod[];
 }
 
-function act(world: World, { inForce, rejected, behind, stillBehind }: Verdict): Plan {
-  const { observed } = world;
-  const draining = podsToDrain(world);
-  const rosterPlan = planRoster(world, draining);
+function act(seen: World, { behind, stillBehind }: OldPods): Plan {
+  const draining = podsToDrain(seen);
+  const rosterPlan = planRoster(seen, draining);
   const { roster, target } = rosterPlan;
-  const members = roster?.members ?? [];
-  const candidates = findCandidates(world, draining, members);
-  const assignments = planOwners(world, candidates);
-  const moves = planMoves(world, candidates, assignments);
-  const placements = placeStandbys(
-    world,
-    candidates,
-    assignments,
-    (shard) => moves.find((move) => move.shard === shard)?.to,
-  );
-  const relocation = planRelocation(world, draining);
-  const deletion = { world, draining, moves, members, target };
-  const states = planStates({ world, draining, roster, placements, moves, behind: stillBehind });
-  const delivery = { behind, served: states.served };
-  const status = statusPlan(
-    { world, candidates, roster, moves, relocation, rejected, paused: undefined, delivery },
-    inForce,
-    assignments,
-  );
+  const candidates = findCandidates(seen, draining, roster?.members ?? []);
+  const assignments = planOwners(candidates);
+  const moves = planMoves(candidates, assignments);
+  const world: Decisions = { ...candidates, roster, assignments, moves, paused: undefined };
+  const relocation = planRelocation(world);
+  const states = planStates({ ...world, placements: placeStandbys(world), behind: stillBehind });
+  const status = statusPlan({ ...world, relocation, delivery: { behind, served: states.served } });
   const endpoints = planEndpoints(world);
-  return {
-    steps: withoutForeign(
-      [
-        // New calls fail until these steps are done.
-        ...endpoints.steps,
-        ...keySteps(world),
-        ...objectSteps(world),
-        ...storeSteps(rosterPlan, world),
-        ...rosterEvents(clusterSubject(observed), rosterPlan),
-        ...creationSteps(world, draining),
-        ...relocationSteps(world, relocation),
-        ...status.steps,
-        ...states.steps,
-        ...arrivedSteps(world),
-        ...budgetSteps(world, candidates, assignments),
-        ...deletionSteps(deletion),
-      ],
-      world,
-    ),
-    againAtMs: earliest(world.nowMs, [
-      endpoints.againAtMs,
-      rosterPlan.againAtMs,
-      status.againAtMs,
-      ...deletionDueTimes(deletion),
-      ...dueTimes(world),
-    ]),
-  };
+  const steps = [
+    // New calls fail until these steps are done.
+    ...endpoints.steps,
+    ...keySteps(world),
+    ...objectSteps(world),
+    ...storeSteps(rosterPlan, world),
+    ...rosterEvents(clusterSubject(world.observed), rosterPlan),
+    ...creationSteps(world),
+    ...relocationSteps(world, relocation),
+    ...status.steps,
+    ...states.steps,
+    ...arrivedSteps(world),
+    ...budgetSteps(world),
+    ...deletionSteps({ ...world, target }),
+  ];
+  const dues = [endpoints.againAtMs, rosterPlan.againAtMs, status.againAtMs, ...dueTimes(world)];
+  return { steps: withoutForeign(steps, world), againAtMs: earliest(world.nowMs, dues) };
 }
 
 /** When the passing of time alone changes what is concluded from the observed state. */
-function dueTimes(world: World): number[] {
+function dueTimes(world: Decisions): number[] {
   return [
+    ...deletionDueTimes(world),
     ...settledDueTimes(world),
     ...rotationDueTimes(world),
     ...unreadyDueTimes(world),
@@ -146,48 +120,29 @@ function dueTimes(world: World): number[] {
 }
 
 /** While the operator is paused: only statuses, and the settings of running pods. */
-function watch(world: World, { inForce, rejected, behind, stillBehind }: Verdict, paused: string): Plan {
+function watch(world: World, { behind, stillBehind }: OldPods, paused: string): Plan {
   const { roster } = world.observed.cluster.status ?? {};
   const candidates = findCandidates(world, podsToDrain(world), roster?.members ?? []);
-  const assignments: Assignment[] = world.shards.map((shard) => ({
-    shard,
-    owner: shard.owner,
-    move: undefined,
-    refused: undefined,
-  }));
+  const assignments = world.shards.map((shard) => ({ shard, owner: shard.owner }));
+  const decisions: Decisions = { ...candidates, roster, assignments, moves: [], paused };
   const placements = world.shards.map((shard) => ({ shard, owner: undefined, standbys: [] }));
-  const states = planStates({
-    world,
-    draining: new Map(),
-    roster,
-    placements,
-    moves: [],
-    behind: stillBehind,
-    isPaused: true,
-  });
-  const delivery = { behind, served: states.served };
-  const view = { world, candidates, roster, moves: [], relocation: undefined, rejected, paused, delivery };
-  const { steps, againAtMs } = statusPlan(view, inForce, assignments);
+  const states = planStates({ ...decisions, draining: new Map(), placements, behind: stillBehind });
+  const { steps, againAtMs } = statusPlan({ ...decisions, delivery: { behind, served: states.served } });
   return { steps: [...steps, ...states.steps], againAtMs: earliest(world.nowMs, [againAtMs]) };
 }
 
-function statusOnly({ cluster, ...rest }: Observed, status: ClusterStatus, nowMs: number): Plan {
-  const { due, againAtMs } = decideClusterWrite(cluster.status, status, nowMs);
-  if (!due) return { steps: [], againAtMs };
-  return {
-    steps: [...clusterEvents({ cluster, ...rest }, status), writeCluster(status)],
-    againAtMs: Infinity,
-  };
+function statusOnly(observed: Observed, status: ClusterStatus, nowMs: number): Plan {
+  const { due, againAtMs } = decideClusterWrite(observed.cluster.status, status, nowMs);
+  return { steps: due ? [...clusterEvents(observed, status), writeCluster(status)] : [], againAtMs };
 }
 
 /** The Events for all changes, then the statuses that are due. */
-function statusPlan(view: ConditionView, inForce: SpecInForce, assignments: readonly Assignment[]): Plan {
-  const { world, candidates, moves } = view;
-  const shards = assignments.map((assignment) => shardPlan(world, candidates, assignment, moves));
+function statusPlan(world: ConditionView): Plan {
+  const shards = world.assignments.map((assignment) => shardPlan(world, assignment));
   const rejected = world.rejected.map((each) => rejectionPlan(each, world.nowMs));
-  const cluster = statusOnly(world.observed, clusterStatus(view, inForce), world.nowMs);
+  const cluster = statusOnly(world.observed, clusterStatus(world), world.nowMs);
   const all = [...shards, ...rejected, cluster];
-  const steps = [...rebalanceEvents(world, moves), ...all.flatMap((each) => each.steps)];
+  const steps = [...rebalanceEvents(world), ...all.flatMap((each) => each.steps)];
   const isEvent = ({ type }: Step): boolean => type === 'event';
   return {
     // Neighbours of one type are written in parallel.
@@ -196,20 +151,10 @@ function statusPlan(view: ConditionView, inForce: SpecInForce, assignments: read
   };
 }
 
-function shardPlan(
-  world: World,
-  candidates: AssignablePods,
-  assignment: Assignment,
-  moves: readonly Move[],
-): Plan {
+function shardPlan(world: Decisions, assignment: Assignment): Plan {
   const { shard } = assignment;
   const { name } = shard.resource.metadata;
-  const status = shardStatus(
-    world,
-    candidates,
-    assignment,
-    moves.find((move) => move.shard === shard),
-  );
+  const status = shardStatus(world, assignment);
   const { due, againAtMs } = decideShardWrite(shard.resource.status, status, world.nowMs);
   if (!due) return { steps: [], againAtMs };
   const reason = status.pendingMove?.reason ?? status.conditions[0]?.message ?? '';
@@ -222,7 +167,7 @@ function writeCluster(status: ClusterStatus): Step {
 }
 
 /** For the first shard of a rebalance. */
-function rebalanceEvents({ observed, shards }: World, moves: readonly Move[]): Step[] {
+function rebalanceEvents({ moves, observed, shards }: Decisions): Step[] {
   const wasOnItsWay = shards.some(({ resource: { status } }) => status?.pendingMove?.cause === 'Rebalance');
   const [first] = moves.filter((move) => move.cause === 'Rebalance');
   if (first === undefined || wasOnItsWay) return [];

@@ -1,8 +1,8 @@
-import type { ControlState } from '../schema/reports/control.ts';
 import type { DialogShardStatus } from '../schema/resources/dialog-shard.ts';
 import { eventTypeOf, type EventReason } from '../schema/status/event-reasons.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { SipClusterStatus } from '../schema/resources/sip-cluster.ts';
+import type { StateForPod } from './digest.ts';
 import type { KeyRingName, Observed } from './views/observed.ts';
 
 /** The step that writes an Event; its note is also the reason of the step. */
@@ -42,7 +42,7 @@ export type Step = { reason: string } &
      * unchanged number, it only records when a majority adopted the roster.
      */
     | { type: 'storeRoster'; status: NonNullable<SipClusterStatus['roster']>; previousNumber: number }
-    | { type: 'sendState'; pod: string; uid: string; state: Omit<ControlState, 'term' | 'revision'> }
+    | { type: 'sendState'; pod: string; uid: string; state: StateForPod }
     | { type: 'clusterStatus'; status: Omit<SipClusterStatus, 'roster'> }
     | { type: 'shardStatus'; name: string; status: Omit<DialogShardStatus, 'vote'> }
     | { type: 'removeAnnotation'; kind: 'DialogShard' | 'Pod' | 'SipCluster'; name: string; key: string }

@@ -3,17 +3,17 @@ import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { rosterOf } from '../../schema/resources/cluster-sites.ts';
 import type { ControlPeer, ControlState } from '../../schema/reports/control.ts';
 import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import type { Decisions } from '../shards/moves.ts';
 import { routesOfPods } from './config-map.ts';
 import { missingShards } from '../cluster-objects.ts';
 import { SHARED_CONFIG } from './config-map.ts';
-import { stateDigest } from '../digest.ts';
+import { stateDigest, type StateForPod } from '../digest.ts';
 import { withFormerNames } from '../network/former-names.ts';
 import { understoodRouting, type OldPod } from './held-routing.ts';
 import { awaitsLocalSuccessor } from '../pods/node-drain.ts';
 import { settingsOfPods } from './pod-settings.ts';
-import { makesUnready, type MoveReason } from '../pods/pods-to-drain.ts';
+import { makesUnready } from '../pods/pods-to-drain.ts';
 import { startedCallMove } from '../shards/call-move.ts';
-import type { Move } from '../shards/moves.ts';
 import { compareText } from '../../common/order.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { numberSiteList } from '../sites/site-list.ts';
@@ -24,19 +24,11 @@ import { addressState } from '../network/address-changes.ts';
 import type { World } from '../views/world.ts';
 
 /** What the states of all pods are made from. */
-export interface StateView {
-  world: World;
-  draining: ReadonlyMap<string, MoveReason>;
-  roster: RosterStatus | undefined;
+export interface StateView extends Decisions {
   placements: readonly OwnerAndStandbys[];
-  moves: readonly Move[];
   /** Pods that do not understand the routes and targets in force. */
   behind: readonly OldPod[];
-  /** The pods are to take only settings, routes and targets. */
-  isPaused?: boolean;
 }
-
-type DesiredState = Omit<ControlState, 'term' | 'revision'>;
 
 /** The states that are to be sent, and the pods that have theirs. */
 export interface StatePlan {
@@ -48,16 +40,16 @@ export interface StatePlan {
  * Sends its desired state to every reachable pod that has not acknowledged it. A state without a shard would withdraw that shard, so nothing
  * is sent while a DialogShard of `spec.shards` is missing.
  */
-export function planStates(view: StateView): StatePlan {
-  const { behind, world, isPaused = false } = view;
+export function planStates(world: StateView): StatePlan {
+  const isPaused = world.paused !== undefined;
   const planned: StatePlan = { steps: [], served: new Set() };
   if (missingShards(world).length > 0 || areTargetsPending(world)) return planned;
-  const shared = { ...sharedState(view), ...(isPaused && { paused: true }) };
+  const shared = { ...sharedState(world), ...(isPaused && { paused: true }) };
   for (const pod of world.pods) {
     const { name, report, uid } = pod;
     if (report === undefined || !getsState(pod, isPaused)) continue;
-    const routing = behind.some((each) => each.pod === pod) && understoodRouting(report, shared);
-    const state = { ...shared, ...routing, ...ownState(view, pod) };
+    const routing = world.behind.some((each) => each.pod === pod) && understoodRouting(report, shared);
+    const state = { ...shared, ...routing, ...ownState(world, pod) };
     if (hasState(pod, state, world.observed.operator.term)) planned.served.add(pod);
     else planned.steps.push({ type: 'sendState', pod: name, uid, state, reason: reasonFor(pod, state) });
   }
@@ -71,25 +63,26 @@ function getsState({ dead, mesh, reachable, report }: PodView, isPaused: boolean
 }
 
 /** A restarted process has lost its state. */
-function hasState({ object, report }: PodView, state: DesiredState, term: number): boolean {
+function hasState({ object, report }: PodView, state: StateForPod, term: number): boolean {
   const isForgotten = report !== undefined && (report.revision === 0 || report.term < term);
   return !isForgotten && object.sentState === stateDigest(state);
 }
 
 type OwnState = Pick<
-  DesiredState,
+  StateForPod,
   'handOver' | 'cordoned' | 'cordonReason' | 'addresses' | 'changeAddresses' | 'hangUp'
 >;
-type SharedState = Omit<DesiredState, keyof OwnState>;
+type SharedState = Omit<StateForPod, keyof OwnState>;
 
-function sharedState({ world, roster, placements }: StateView): SharedState {
+function sharedState(world: StateView): SharedState {
+  const { placements, roster } = world;
   const { capture, routes, rehoming, sites } = world.spec;
   const { numberTables = [] } = world.observed;
   const callMove = startedCallMove(world);
   const renamedListeners = renamedIn(world);
   const servers = observedServers(world);
   const list = {
-    peers: peersOf(world, roster),
+    peers: peersOf(world),
     shards: placements.map(({ shard, owner, standbys }) => ({
       shard: shard.name,
       group: shard.group,
@@ -128,7 +121,8 @@ function renamedIn({ observed, spec }: World): NonNullable<ControlState['renamed
   );
 }
 
-function ownState({ world, draining, moves }: StateView, pod: PodView): OwnState {
+function ownState(world: StateView, pod: PodView): OwnState {
+  const { draining, moves } = world;
   const found = draining.get(pod.name);
   const hangUp = hangUpsFor(world, pod);
   const cordoned =
@@ -153,7 +147,7 @@ function hangUpsFor({ observed }: World, { report }: PodView): string[] | undefi
 }
 
 /** All living pods, and the operator while it is a voter. */
-function peersOf({ pods, observed }: World, roster: RosterStatus | undefined): ControlPeer[] {
+function peersOf({ observed, pods, roster }: Decisions): ControlPeer[] {
   const { operator } = observed;
   const isVoter = roster?.members.some((member) => member.pod === operator.member) === true;
   return [
@@ -166,7 +160,7 @@ function peersOf({ pods, observed }: World, roster: RosterStatus | undefined): C
   ];
 }
 
-function reasonFor({ name }: PodView, state: DesiredState): string {
+function reasonFor({ name }: PodView, state: StateForPod): string {
   if (state.paused === true) return `sending settings and routes to ${name}`;
   if (state.handOver.length > 0) {
     const shards = state.handOver.map((each) => each.shard).join(', ');

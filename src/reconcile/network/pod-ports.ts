@@ -49,19 +49,15 @@ export const HTTP: PodPort = { name: PORT_NAMES.http, port: HTTP_PORT, protocol:
 export function containerPorts({ listeners, sites }: SipClusterSpec, offset: number): V1ContainerPort[] {
   const ofNode = new Set(listeners.filter(({ hostPort }) => hostPort).map(({ port }) => port));
   const isMeshOnNode = sites?.meshAddress?.from === 'HostIP';
+  const opened = ({ name, port, protocol }: PodPort, isOnNode: boolean): V1ContainerPort => ({
+    name,
+    containerPort: port + offset,
+    protocol,
+    ...(isOnNode && { hostPort: port + offset }),
+  });
   return [
-    ...sipPorts(listeners).map(({ name, port, protocol }) => ({
-      name,
-      containerPort: port + offset,
-      protocol,
-      ...(ofNode.has(port) && { hostPort: port + offset }),
-    })),
-    ...[...MESH_PORTS, CONTROL, HTTP].map(({ name, port, protocol }) => ({
-      name,
-      containerPort: port + offset,
-      protocol,
-      ...(isMeshOnNode && port === MESH_PORT && { hostPort: port + offset }),
-    })),
+    ...sipPorts(listeners).map((each) => opened(each, ofNode.has(each.port))),
+    ...[...MESH_PORTS, CONTROL, HTTP].map((each) => opened(each, isMeshOnNode && each.port === MESH_PORT)),
   ];
 }
 

@@ -1,13 +1,10 @@
-import type { V1Service } from '@kubernetes/client-node';
 import { formatHostPort } from '../../common/host-port.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { listenersByTarget, tableListeners } from '../../schema/routing/called-targets.ts';
-import type { Resource } from '../../schema/resources/object-type.ts';
 import type { ClusterTarget } from '../../schema/resources/sip-cluster.ts';
 import { OWN_SERVICE } from '../../schema/routing/target-contact.ts';
 import type { World } from '../views/world.ts';
-
-type Service = Resource<'Service', V1Service, 'spec'>;
+import type { Service } from './services.ts';
 
 /** A target whose `contact` is an address: that of the cluster's Service, if it names the Service. */
 export function withContactAddress(target: ClusterTarget, world: World): ClusterTarget {

@@ -55,12 +55,7 @@ export function meshService(cluster: ObjectMeta): Service {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: podsOf(cluster),
-      ports: [...MESH_PORTS, CONTROL].map(({ name, port, protocol }) => ({
-        name,
-        port,
-        protocol,
-        targetPort: name,
-      })),
+      ports: [...MESH_PORTS, CONTROL].map((port) => ({ ...port, targetPort: port.name })),
     },
   };
 }
@@ -70,23 +65,12 @@ function dnsServices(world: World): Service[] {
   const { cluster, spec } = world;
   if (spec.dns === undefined) return [];
   const { annotations = {}, listeners = [], podAnnotations = {}, podNames } = spec.dns;
-  const ready = sipService(
-    world,
-    `${cluster}-${HEADLESS_SERVICES.ready}`,
-    { annotations, listeners },
-    { clusterIP: 'None' },
-  );
+  const headless = (suffix: string, exposure: Exposure, fields?: Json<V1ServiceSpec>): Service =>
+    sipService(world, `${cluster}-${suffix}`, { ...exposure, listeners }, { clusterIP: 'None', ...fields });
+  const ready = headless(HEADLESS_SERVICES.ready, { annotations });
   if (podNames !== true) return [ready];
-  const all = { clusterIP: 'None', publishNotReadyAddresses: true };
-  return [
-    ready,
-    sipService(
-      world,
-      `${cluster}-${HEADLESS_SERVICES.pods}`,
-      { annotations: podAnnotations, listeners },
-      all,
-    ),
-  ];
+  const all = { publishNotReadyAddresses: true };
+  return [ready, headless(HEADLESS_SERVICES.pods, { annotations: podAnnotations }, all)];
 }
 
 function sipService(world: World, name: string, exposure: Exposure, fields: Json<V1ServiceSpec>): Service {

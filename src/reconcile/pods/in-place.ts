@@ -3,7 +3,7 @@ import { isNeededVoter } from './node-drain.ts';
 import { fitsNode, isSelected } from './node-fit.ts';
 import { isUnschedulable, timeOf, troubleOf, type PodView } from '../views/pod-view.ts';
 import { inRemovalOrder } from './removal-order.ts';
-import { dialogsOn, type World } from '../views/world.ts';
+import { dialogsOn, nodeOf, type World } from '../views/world.ts';
 
 /** How long a new pod waits for a node before an old pod makes room for it. */
 const NODE_WAIT_MS = 30_000;
@@ -32,11 +32,11 @@ export function planInPlace(world: World, staying: readonly PodView[]): InPlace 
   const placed = staying.filter((pod) => !isUnschedulable(pod));
   const old = inRemovalOrder(
     world,
-    placed.filter((pod) => isOld(pod, world)),
+    placed.filter((pod) => world.outdated.has(pod)),
   );
   const [first] = old;
   if (first === undefined || placed.length > replicas) return undefined;
-  const successor = staying.find((pod) => isUnschedulable(pod) && !isOld(pod, world));
+  const successor = staying.find((pod) => isUnschedulable(pod) && !world.outdated.has(pod));
   if (successor === undefined && rollout.maxSurge > 0) return undefined;
   const leaving = world.pods.find((pod) => !pod.dead && !isLost(pod, world) && !staying.includes(pod));
   if (leaving !== undefined) return waiting(`no further pod is replaced while ${leaving.name} is drained`);
@@ -72,10 +72,10 @@ function makeRoom(
 }
 
 /** A template that no node can run must not cost a working pod. Without the permission to read nodes, only the scheduler's word counts. */
-function wouldMakeRoom(pod: PodView, successor: PodView, { observed, spec }: World): boolean {
+function wouldMakeRoom(pod: PodView, successor: PodView, world: World): boolean {
   if (successor.object.unschedulable !== 'NoRoom') return false;
-  const node = observed.nodes.find(({ metadata }) => metadata.name === pod.node);
-  return node === undefined || fitsNode(spec, node);
+  const node = nodeOf(pod, world);
+  return node === undefined || fitsNode(world.spec, node);
 }
 
 function nodeWaitEndsAtMs({ createdAtMs }: PodView, world: World): number {
@@ -101,12 +101,8 @@ function obstacle(pod: PodView, placed: readonly PodView[], world: World): InPla
 
 /** Only its own successor can mend an unready pod with an old template, so these do not wait for each other. */
 function areBothBroken(pod: PodView, other: PodView, world: World): boolean {
-  if (pod.ready || !isOld(other, world)) return false;
+  if (pod.ready || !world.outdated.has(other)) return false;
   return other.reachable || (troubleOf(pod) !== undefined && troubleOf(other) !== undefined);
-}
-
-function isOld(pod: PodView, { outdated }: World): boolean {
-  return outdated.has(pod);
 }
 
 function waiting(reason: string): InPlace {

@@ -1,22 +1,18 @@
 import { isLost } from '../views/evidence.ts';
-import type { ObservedNode } from '../views/observed.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { isLive, majorityOf } from '../views/roster-view.ts';
 import { isInMinority } from '../sites/site-reports.ts';
-import { shardsOn, type World } from '../views/world.ts';
+import { nodeOf, shardsOn, type World } from '../views/world.ts';
 
 /** How long the drain of the next node waits for a new pod that is starting. */
 const NEW_POD_TIMEOUT_MS = 60_000;
 
 /** Why the pods on a node must be drained, as the end of a sentence about the node; undefined if they stay. */
-export function drainReason(
-  { node: name }: Pick<PodView, 'node'>,
-  { observed, spec }: World,
-): string | undefined {
-  const node = observed.nodes.find((each) => each.metadata.name === name);
+export function drainReason(pod: Pick<PodView, 'node'>, world: World): string | undefined {
+  const node = nodeOf(pod, world);
   if (node === undefined) return undefined;
   if (node.unschedulable) return 'is cordoned';
-  const taint = drainTaintOf(node, spec.drain.taints);
+  const taint = world.spec.drain.taints.find((each) => node.taints.includes(each));
   return taint === undefined ? undefined : `has the taint ${taint}`;
 }
 
@@ -55,10 +51,6 @@ export function newPodDueTimes(world: World): number[] {
   if (world.pods.every((pod) => drainReason(pod, world) === undefined)) return [];
   const newcomers = world.pods.filter((pod) => isStartingUp(pod, world));
   return newcomers.map((pod) => pod.startedAtMs + NEW_POD_TIMEOUT_MS);
-}
-
-function drainTaintOf({ taints }: ObservedNode, desired: readonly string[]): string | undefined {
-  return desired.find((each) => taints.includes(each));
 }
 
 /** By the status: a drain that has started continues. */

@@ -1,15 +1,16 @@
+import { podsWithAddress } from '../config/config-map.ts';
+import type { PlacementView } from '../shards/assignment.ts';
 import { isLost } from '../views/evidence.ts';
+import type { World } from '../views/world.ts';
 import { newPod } from './outdated-pods.ts';
-import { countedPods, type MoveReason } from './pods-to-drain.ts';
-import { freeNames } from './pod-names.ts';
+import { countedPods } from './pods-to-drain.ts';
 import { defaultRequests } from './pod-resources.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { clusterSubject, eventStep, type Step } from '../step.ts';
-import type { World } from '../views/world.ts';
 
 /** Creates missing pods, each with an Event. */
-export function creationSteps(world: World, draining: ReadonlyMap<string, MoveReason>): Step[] {
-  const { count, reason, replaced } = podsToCreate(world, draining);
+export function creationSteps(world: PlacementView): Step[] {
+  const { count, reason, replaced } = podsToCreate(world);
   return freeNames(world, count).flatMap((name, index): Step[] => {
     const dead = replaced[index];
     const note = `creating ${name}${dead === undefined ? `: ${reason}` : ` to replace ${dead}`}`;
@@ -36,10 +37,10 @@ interface Creation {
 }
 
 /** The missing pods, and during a rollout with surge one more at a time. */
-function podsToCreate(world: World, draining: ReadonlyMap<string, MoveReason>): Creation {
+function podsToCreate(world: PlacementView): Creation {
   const { spec, pods } = world;
   const living = pods.filter((pod) => !pod.dead);
-  const capacity = countedPods(world, draining);
+  const capacity = countedPods(world, world.draining);
   const isOutdated = capacity.some((pod) => world.outdated.has(pod));
   const { maxSurge } = spec.rollout;
   // The next pod is replaced only when the previous one is gone, and its successor runs.
@@ -87,4 +88,23 @@ export function hasFailedOnStart({ object, createdAtMs }: PodView, { nowMs }: Wo
 export function failedDueTimes(world: World): number[] {
   const failed = world.pods.filter((pod) => hasFailedOnStart(pod, world));
   return failed.map((pod) => pod.createdAtMs + FAILED_START_PAUSE_MS);
+}
+
+/** Number of ordinals to try after those in use. */
+const MAX_UNUSED_ORDINALS = 100;
+
+/** The first free names. Where addresses are listed by pod name, only names with an address. */
+export function freeNames({ prefix, spec, observed }: World, count: number): string[] {
+  const taken = new Set([...observed.pods.map((pod) => pod.metadata.name), ...(observed.takenNames ?? [])]);
+  const named = podsWithAddress(spec);
+  const names: string[] = [];
+  for (
+    let ordinal = 0;
+    names.length < count && ordinal <= taken.size + count + MAX_UNUSED_ORDINALS;
+    ordinal++
+  ) {
+    const name = `${prefix}-${ordinal}`;
+    if (!taken.has(name) && (named === undefined || named.includes(name))) names.push(name);
+  }
+  return names;
 }

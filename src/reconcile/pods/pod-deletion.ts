@@ -1,6 +1,6 @@
 import type { RosterMember } from '../../schema/resources/sip-cluster.ts';
 import { countedPods, countsAsReplica, inPlaceRollout, type MoveReason } from './pods-to-drain.ts';
-import { requestedSinceMs, type Move } from '../shards/moves.ts';
+import { requestedSinceMs, type Decisions, type Move } from '../shards/moves.ts';
 import { hasFailedOnStart } from './pod-creation.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { isInMinority } from '../sites/site-reports.ts';
@@ -11,26 +11,22 @@ import { dialogsOn, shardsOn, type World } from '../views/world.ts';
 const HANDOVER_TIMEOUT_MS = 10_000;
 
 /** Input of the checks. */
-export interface DeletionView {
-  world: World;
-  draining: ReadonlyMap<string, MoveReason>;
-  moves: readonly Move[];
-  /** Members of the current roster, and those of the desired one. */
-  members: readonly RosterMember[];
+export interface DeletionView extends Decisions {
+  /** Members of the desired roster. */
   target: readonly RosterMember[];
 }
 
 /** Why a pod cannot be deleted yet; empty if it can. */
-type Check = (pod: PodView, view: DeletionView) => string;
+type Check = (pod: PodView, world: DeletionView) => string;
 
 /** All of them must pass. */
 const CHECKS: readonly Check[] = [successorIsMissing, isStranded, ownsShards, holdsLastCopy, isStillVoter];
 
 /** Deletes dead pods, and drained pods that are not needed any more, each with an Event. */
-export function deletionSteps(view: DeletionView): Step[] {
-  return view.world.pods.flatMap((pod) => {
+export function deletionSteps(world: DeletionView): Step[] {
+  return world.pods.flatMap((pod) => {
     const { name, uid } = pod;
-    const reason = reasonToDelete(pod, view);
+    const reason = reasonToDelete(pod, world);
     if (reason === undefined) return [];
     return [
       { type: 'deletePod', name, uid, reason },
@@ -40,16 +36,16 @@ export function deletionSteps(view: DeletionView): Step[] {
 }
 
 /** When handovers time out. */
-export function deletionDueTimes({ moves, world }: DeletionView): number[] {
-  return moves.map((move) => (requestedSinceMs(move) ?? world.nowMs) + HANDOVER_TIMEOUT_MS);
+export function deletionDueTimes({ moves, nowMs }: Decisions): number[] {
+  return moves.map((move) => (requestedSinceMs(move) ?? nowMs) + HANDOVER_TIMEOUT_MS);
 }
 
-function reasonToDelete(pod: PodView, view: DeletionView): string | undefined {
+function reasonToDelete(pod: PodView, world: DeletionView): string | undefined {
   if (pod.terminating) return undefined;
-  if (pod.dead) return hasFailedOnStart(pod, view.world) ? undefined : `${pod.name} has ended`;
-  const draining = view.draining.get(pod.name);
-  if (draining === undefined || !isPermanent(draining, view.world)) return undefined;
-  return CHECKS.every((check) => check(pod, view) === '')
+  if (pod.dead) return hasFailedOnStart(pod, world) ? undefined : `${pod.name} has ended`;
+  const draining = world.draining.get(pod.name);
+  if (draining === undefined || !isPermanent(draining, world)) return undefined;
+  return CHECKS.every((check) => check(pod, world) === '')
     ? `${draining.reason}; it has been drained`
     : undefined;
 }
@@ -64,10 +60,10 @@ function isPermanent(draining: MoveReason, { spec }: World): boolean {
  * With surge, the new pod must be ready before the old one is deleted, unless the new one needs its room. Other pods with an old template
  * may be unready: only their own successors can mend that.
  */
-function successorIsMissing(pod: PodView, { world, draining }: DeletionView): string {
-  if (world.spec.rollout.maxSurge === 0 || draining.get(pod.name)?.cause === 'ScaleIn') return '';
+function successorIsMissing(pod: PodView, world: DeletionView): string {
+  if (world.spec.rollout.maxSurge === 0 || world.draining.get(pod.name)?.cause === 'ScaleIn') return '';
   if (isUnschedulable(pod) || isReplacedInPlace(pod, world)) return '';
-  const settled = countedPods(world, draining).filter((each) => each.ready || world.outdated.has(each));
+  const settled = countedPods(world, world.draining).filter((each) => each.ready || world.outdated.has(each));
   return settled.length >= world.spec.replicas ? '' : 'its successor is not ready';
 }
 
@@ -77,16 +73,16 @@ function isReplacedInPlace(pod: PodView, world: World): boolean {
 }
 
 /** Without a majority, no standby could take over. Without the keys of the sites, the operator cannot see what a pod owns. */
-function isStranded(pod: PodView, { world }: DeletionView): string {
+function isStranded(pod: PodView, world: DeletionView): string {
   if (!isInMinority(world)) return '';
   const mayOwn = shardsOn(pod, world) > 0 || (pod.ready && pod.report === undefined);
   return mayOwn ? 'its shards cannot move without a majority of the voters' : '';
 }
 
-function ownsShards(pod: PodView, { world, moves }: DeletionView): string {
+function ownsShards(pod: PodView, world: DeletionView): string {
   const count = shardsOn(pod, world);
   if (count === 0 || isIdleAndAlone(pod, world)) return '';
-  const late = moves.filter((move) => move.from === pod && isLate(move, world));
+  const late = world.moves.filter((move) => move.from === pod && isLate(move, world));
   return late.length === count ? '' : `it still owns ${count} shards`;
 }
 
@@ -101,8 +97,8 @@ function isLate(move: Move, { nowMs }: World): boolean {
 }
 
 /** Every shard with a copy on this pod must have a complete copy on a pod that stays. */
-function holdsLastCopy(pod: PodView, { world, draining }: DeletionView): string {
-  const staying = world.pods.filter((each) => !each.dead && each !== pod && !draining.has(each.name));
+function holdsLastCopy(pod: PodView, world: DeletionView): string {
+  const staying = world.pods.filter((each) => !each.dead && each !== pod && !world.draining.has(each.name));
   const needed = world.shards.find(({ owner, standbysInSync }) => {
     const holders = [...standbysInSync, owner?.member ?? ''];
     const others = staying.filter((each) => each !== owner && holders.includes(each.member));
@@ -114,7 +110,7 @@ function holdsLastCopy(pod: PodView, { world, draining }: DeletionView): string 
 }
 
 /** A pod that must be removed from the roster is deleted only after that. If it keeps its place until its successor joins, it can be deleted now. */
-function isStillVoter(pod: PodView, { members, target }: DeletionView): string {
+function isStillVoter(pod: PodView, { roster, target }: DeletionView): string {
   const isIn = (list: readonly RosterMember[]): boolean => list.some((member) => member.pod === pod.member);
-  return isIn(members) && !isIn(target) ? 'it must be removed from the roster first' : '';
+  return isIn(roster?.members ?? []) && !isIn(target) ? 'it must be removed from the roster first' : '';
 }

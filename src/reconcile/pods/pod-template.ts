@@ -26,12 +26,11 @@ import {
   tlsDirectory,
 } from '../config/config-map.ts';
 import { KEY_RINGS, KEY_SECRET, keyEntry } from '../config/key-secret.ts';
+import { ordinalOf, type PodView } from '../views/pod-view.ts';
 import { avoidingNodes } from './node-affinity.ts';
 import { ownedMetadata } from '../owner.ts';
 import { containerPorts } from '../network/pod-ports.ts';
 import { podResources } from './pod-resources.ts';
-import { podUser } from './pod-user.ts';
-import { ordinalOf, type PodView } from '../views/pod-view.ts';
 import { credentialSecrets, tlsSecrets } from './template-hash.ts';
 
 /** Seconds for each phase of a drain; the grace period is their sum. */
@@ -285,4 +284,25 @@ function keySource(cluster: string, { sites }: SipClusterSpec): MountedVolume['s
 /** Pods start without it, and report what is missing. */
 function optionalSecret(secretName: string): object {
   return { secret: { secretName, optional: true } };
+}
+
+/** User and group of the image. */
+const IMAGE_USER = 1000;
+
+/**
+ * Default user and groups of a new pod. Usually there are none, so that the image or the platform decides: OpenShift assigns a user, and
+ * rejects pods that name another. Any user can read the mounted Secrets (mode 0644) and write to the `emptyDir` (mode 0777).
+ */
+function podUser(
+  { securityContext = {}, containerSecurityContext = {} }: PodTemplate,
+  existing: readonly PodView[],
+): Json<V1PodSecurityContext> {
+  // A cluster whose pods name the user keeps it: its image may have no numeric USER, which `runAsNonRoot` would need.
+  if (existing.some(({ object }) => object.runAsUser === IMAGE_USER))
+    return { runAsUser: IMAGE_USER, runAsGroup: IMAGE_USER, fsGroup: IMAGE_USER };
+  // A user that the image does not know would have the group of root.
+  const isNamed = [securityContext, containerSecurityContext].some(
+    (each) => typeof each['runAsUser'] === 'number',
+  );
+  return isNamed ? { runAsGroup: IMAGE_USER } : {};
 }

@@ -1,10 +1,9 @@
 import type { RelocationStatus } from '../../schema/resources/sip-cluster.ts';
+import type { PlacementView } from '../shards/assignment.ts';
 import { unsettled } from '../shards/moves.ts';
 import { presentPods } from '../views/evidence.ts';
 import { fitsNode } from './node-fit.ts';
-import { creationStep } from './pod-creation.ts';
-import { freeNames } from './pod-names.ts';
-import type { MoveReason } from './pods-to-drain.ts';
+import { creationStep, freeNames } from './pod-creation.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import { REPLACEMENT_TIMEOUT_MS, replacementPod, sharedNode } from './shared-node.ts';
 import { clusterSubject, eventStep, type Step } from '../step.ts';
@@ -28,14 +27,10 @@ export interface Relocation {
  * Plans to replace a pod on a node whose loss would cost the majority, if another node may have room. The new pod starts first; then the
  * surplus is removed from the fullest node. Each relocation makes the distribution more even, so that pods do not move back and forth.
  */
-export function planRelocation(
-  world: World,
-  draining: ReadonlyMap<string, MoveReason>,
-): Relocation | undefined {
+export function planRelocation(world: PlacementView): Relocation | undefined {
   const { observed, spec, nowMs } = world;
   const { roster } = observed.cluster.status ?? {};
-  if (spec.rollout.maxSurge === 0 || nowMs < retryDueAtMs(world) || !isAtRest(world, draining))
-    return undefined;
+  if (spec.rollout.maxSurge === 0 || nowMs < retryDueAtMs(world) || !isAtRest(world)) return undefined;
   const shared = sharedNode(world, roster);
   const [pod] = freeNames(world, 1);
   if (shared === undefined || pod === undefined) return undefined;
@@ -90,10 +85,11 @@ function retryDueAtMs({ observed }: World): number {
 }
 
 /** Whether all replicas are ready and up to date, and nothing moves. */
-function isAtRest(world: World, draining: ReadonlyMap<string, MoveReason>): boolean {
+function isAtRest(world: PlacementView): boolean {
   const { spec, outdated, shards } = world;
   const pods = presentPods(world);
-  const isSettled = (pod: PodView): boolean => pod.ready && !outdated.has(pod) && !draining.has(pod.name);
+  const isSettled = (pod: PodView): boolean =>
+    pod.ready && !outdated.has(pod) && !world.draining.has(pod.name);
   const isMoving = shards.some(({ resource: { status } }) => {
     const pending = status?.pendingMove;
     return pending !== undefined && pending.refused === undefined;

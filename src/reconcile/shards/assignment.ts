@@ -1,19 +1,20 @@
 import type { MoveReason } from '../pods/pods-to-drain.ts';
 import type { PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
+import type { World } from '../views/world.ts';
 
 /** The desired owner of a shard. */
 export interface Assignment {
   shard: ShardView;
   owner: PodView | undefined;
   /** Why the shard must move; undefined if it stays, or has no owner. */
-  move: MoveReason | undefined;
+  move?: MoveReason | undefined;
   /** A request of the user that cannot be fulfilled. */
-  refused: { to: string; why: string } | undefined;
+  refused?: { to: string; why: string };
 }
 
-/** Pods by the shards that they can get. */
-export interface AssignablePods {
+/** The world with its pods by the shards that they can get. */
+export interface PlacementView extends World {
   draining: ReadonlyMap<string, MoveReason>;
   /** Voters that are not being drained, ready or not. */
   eligible: readonly PodView[];

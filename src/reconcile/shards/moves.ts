@@ -2,7 +2,8 @@ import { defined } from '../../common/defined.ts';
 import { memoised } from '../../common/memoised.ts';
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
-import type { Assignment, AssignablePods } from './assignment.ts';
+import type { RosterStatus } from '../../schema/status/cluster-status-schema.ts';
+import type { Assignment, PlacementView } from './assignment.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import { isLeavingSite } from '../sites/site-reports.ts';
@@ -19,6 +20,15 @@ export interface Move {
   requested: boolean;
 }
 
+/** The world with what the plan has decided about voters and shards. */
+export interface Decisions extends PlacementView {
+  roster: RosterStatus | undefined;
+  assignments: readonly Assignment[];
+  moves: readonly Move[];
+  /** The value of the annotation that pauses the operator; undefined while it acts. */
+  paused: string | undefined;
+}
+
 /** After this time, calls that are still being re-homed do not delay a rebalance any more. */
 const REHOMING_TIMEOUT_MS = 60_000;
 
@@ -29,17 +39,13 @@ const TRANSIT_TIMEOUT_MS = 30_000;
  * The moves in progress, at most one per shard: all necessary ones, and as many of a rebalance as are allowed at the same time. A move that
  * has started continues.
  */
-export function planMoves(
-  world: World,
-  candidates: AssignablePods,
-  assignments: readonly Assignment[],
-): Move[] {
+export function planMoves(world: PlacementView, assignments: readonly Assignment[]): Move[] {
   const desired = assignments
-    .flatMap((assignment) => moveOf(assignment, candidates) ?? [])
+    .flatMap((assignment) => moveOf(assignment, world) ?? [])
     .filter(({ from }) => !isLeavingSite(from));
   const isNeeded = (move: Move): boolean => move.cause !== 'Rebalance' || hasStarted(move);
   const needed = desired.filter(isNeeded);
-  if (!mayRebalance(world, candidates)) return needed;
+  if (!mayRebalance(world)) return needed;
   const begun = needed.filter((move) => move.cause === 'Rebalance').length + unsettled(world).length;
   const others = sortedBy(desired, progressOf).filter((move) => !isNeeded(move));
   return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];
@@ -85,7 +91,7 @@ function isRehoming({ takeover }: ShardView, nowMs: number): boolean {
   return nowMs - takeover.startedAtMs < REHOMING_TIMEOUT_MS;
 }
 
-function moveOf({ shard, owner: to, move }: Assignment, { receivers }: AssignablePods): Move | undefined {
+function moveOf({ shard, owner: to, move }: Assignment, { receivers }: PlacementView): Move | undefined {
   if (move === undefined || to === undefined || shard.owner === undefined || shard.owner === to)
     return undefined;
   const mayReceive = receivers.includes(to) || (to.reachable && hasStarted({ shard, to }));
@@ -95,7 +101,7 @@ function moveOf({ shard, owner: to, move }: Assignment, { receivers }: Assignabl
 }
 
 /** A rebalance waits until all replicas can take shards, no pod is being drained, and no shard is in another site. */
-function mayRebalance({ spec, shards }: World, { draining, receivers }: AssignablePods): boolean {
+function mayRebalance({ draining, receivers, shards, spec }: PlacementView): boolean {
   const isDraining = shards.some((shard) => shard.owner !== undefined && draining.has(shard.owner.name));
   const areHome = shards.every(({ abroad }) => abroad === undefined);
   return spec.rebalance.enabled && receivers.length >= spec.replicas && !isDraining && areHome;
@@ -112,12 +118,8 @@ function progressOf({ requested, shard }: Move): Rank {
 }
 
 /** The entry in the status for a move in progress, or for a request that cannot be fulfilled. */
-export function pendingMove(
-  world: World,
-  assignment: Assignment,
-  move: Move | undefined,
-): PendingMove | undefined {
-  const { shard, refused } = assignment;
+export function pendingMove(world: Decisions, { shard, refused }: Assignment): PendingMove | undefined {
+  const move = world.moves.find((each) => each.shard === shard);
   const before = shard.resource.status?.pendingMove;
   const desired = move === undefined ? rejectedRequest(shard, refused) : requestedMove(move);
   if (desired === undefined) return undefined;

@@ -1,7 +1,7 @@
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { isDeadForMesh } from '../views/evidence.ts';
 import { drainReason } from '../pods/node-drain.ts';
-import type { Assignment, AssignablePods } from './assignment.ts';
+import type { Assignment, PlacementView } from './assignment.ts';
 import { lastMove } from '../status/last-move.ts';
 import type { MoveReason } from '../pods/pods-to-drain.ts';
 import { compareText } from '../../common/order.ts';
@@ -15,7 +15,7 @@ export function findCandidates(
   world: World,
   draining: ReadonlyMap<string, MoveReason>,
   members: readonly { pod: string }[],
-): AssignablePods {
+): PlacementView {
   const isVoter = (pod: PodView): boolean =>
     !pod.dead &&
     pod.joined &&
@@ -25,15 +25,15 @@ export function findCandidates(
   );
   // The mesh notices a dead pod long before its kubelet or the operator does.
   const receivers = eligible.filter((pod) => pod.ready && pod.reachable && !isDeadForMesh(pod, world));
-  return { draining, eligible, receivers };
+  return { ...world, draining, eligible, receivers };
 }
 
 /** The desired owner of every shard: first those that a user requested, then an even distribution of each group with as few moves as possible. */
-export function planOwners(world: World, candidates: AssignablePods): Assignment[] {
-  const requested = world.shards.flatMap((shard) => requestedAssignment(shard, world, candidates) ?? []);
+export function planOwners(world: PlacementView): Assignment[] {
+  const requested = world.shards.flatMap((shard) => requestedAssignment(shard, world) ?? []);
   const decided = new Set(requested.map(({ shard }) => shard));
   const others = world.shards.filter((shard) => !decided.has(shard));
-  const spread = new Spread(world, candidates);
+  const spread = new Spread(world);
   for (const { shard, owner } of requested) if (owner !== undefined) spread.count(shard, owner);
   const groups = [...new Set(others.map((shard) => shard.group))].sort();
   const assignments = groups.flatMap((group) => spread.even(others.filter((shard) => shard.group === group)));
@@ -41,34 +41,27 @@ export function planOwners(world: World, candidates: AssignablePods): Assignment
 }
 
 /** For shards whose owner is determined by a request, an earlier move by hand or `preferredPods`, and for shards that cannot move. */
-function requestedAssignment(
-  shard: ShardView,
-  world: World,
-  candidates: AssignablePods,
-): Assignment | undefined {
+function requestedAssignment(shard: ShardView, world: PlacementView): Assignment | undefined {
   return (
-    byHand(shard, candidates) ??
-    movedByHand(shard, world, candidates) ??
-    preferred(shard, candidates) ??
-    unmoved(shard, candidates)
+    byHand(shard, world) ?? movedByHand(shard, world) ?? preferred(shard, world) ?? unmoved(shard, world)
   );
 }
 
-function byHand(shard: ShardView, { draining, receivers }: AssignablePods): Assignment | undefined {
+function byHand(shard: ShardView, { draining, receivers }: PlacementView): Assignment | undefined {
   const to = shard.resource.metadata.annotations?.[ANNOTATIONS.moveTo.key] ?? '';
   if (to === '' || shard.owner?.name === to) return undefined;
   const owner = receivers.find((pod) => pod.name === to);
   if (owner !== undefined) {
     const reason = `a user requested the move of ${shard.resource.metadata.name} to ${to}`;
-    return { shard, owner, move: { cause: 'ByHand', reason }, refused: undefined };
+    return { shard, owner, move: { cause: 'ByHand', reason } };
   }
   // The owner may have to be drained in any case.
   if (shard.owner === undefined || draining.has(shard.owner.name)) return undefined;
   const refused = { to, why: `${to} is not available: it must be a ready voter that is not being drained` };
-  return { shard, owner: shard.owner, move: undefined, refused };
+  return { shard, owner: shard.owner, refused };
 }
 
-function preferred(shard: ShardView, { eligible, receivers }: AssignablePods): Assignment | undefined {
+function preferred(shard: ShardView, { eligible, receivers }: PlacementView): Assignment | undefined {
   const pods = shard.owner === undefined ? eligible : receivers;
   for (const name of shard.spec.preferredPods) {
     const isThere = shard.owner?.name === name && eligible.includes(shard.owner);
@@ -76,24 +69,25 @@ function preferred(shard: ShardView, { eligible, receivers }: AssignablePods): A
     if (owner === undefined) continue;
     const reason = `${shard.resource.metadata.name} prefers ${name}`;
     const move = shard.owner === undefined || isThere ? undefined : ({ cause: 'Preferred', reason } as const);
-    return { shard, owner, move, refused: undefined };
+    return { shard, owner, move };
   }
   return undefined;
 }
 
 /** A shard that was moved by hand stays until its owner is drained, regardless of `preferredPods` and the balance. */
-function movedByHand(shard: ShardView, world: World, { draining }: AssignablePods): Assignment | undefined {
+function movedByHand(shard: ShardView, world: PlacementView): Assignment | undefined {
+  const { draining } = world;
   const { owner, resource } = shard;
   if (owner === undefined || draining.has(owner.name)) return undefined;
   // `pendingMove` counts until the new owner reports the takeover.
   const moves = [lastMove(shard, world, draining), resource.status?.pendingMove];
   const isByHand = moves.some((move) => move?.cause === 'ByHand' && move.to === owner.name);
-  return isByHand ? { shard, owner, move: undefined, refused: undefined } : undefined;
+  return isByHand ? { shard, owner } : undefined;
 }
 
 /** A shard stays if its owner is not being drained, even if the owner could not get new shards. */
-function unmoved(shard: ShardView, { draining, eligible }: AssignablePods): Assignment | undefined {
+function unmoved(shard: ShardView, { draining, eligible }: PlacementView): Assignment | undefined {
   const { owner } = shard;
   if (owner === undefined || draining.has(owner.name) || eligible.includes(owner)) return undefined;
-  return { shard, owner, move: undefined, refused: undefined };
+  return { shard, owner };
 }

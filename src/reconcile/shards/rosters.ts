@@ -160,9 +160,7 @@ function resetRequest({ observed }: World): string | undefined {
 /** The highest roster number in the status and in all reports. */
 function highestNumber(world: World, present: RosterStatus | undefined): number {
   const reported = world.pods.map((pod) => pod.report?.status.roster.number ?? 0);
-  return [present?.number ?? 0, ...reported]
-    .filter(Number.isFinite)
-    .reduce((most, each) => Math.max(most, each), 0);
+  return Math.max(0, ...[present?.number ?? 0, ...reported].filter(Number.isFinite));
 }
 
 /** The highest epochs that the adopters have voted for, and at least the previous floor. */
@@ -213,12 +211,12 @@ export function targetMembers(
 }
 
 /** Whether a pod can vote. */
-export function isVoter(pod: PodView): boolean {
+function isVoter(pod: PodView): boolean {
   return pod.joined && !pod.dead && pod.mesh !== '';
 }
 
 /** Whether a pod answers. A silent voter could prevent the adoption of the roster. */
-export function isResponsive(pod: PodView): boolean {
+function isResponsive(pod: PodView): boolean {
   return pod.reachable || pod.ready;
 }
 
@@ -228,17 +226,17 @@ function mayVoteAtOnce(pod: PodView): boolean {
 }
 
 /** The roster member for a pod. */
-export function memberOf({ member, mesh }: PodView): RosterMember {
+function memberOf({ member, mesh }: PodView): RosterMember {
   return { pod: member, role: 'proxy', mesh };
 }
 
 /** The roster member for the operator. */
-export function witness({ observed: { operator } }: World): RosterMember {
+function witness({ observed: { operator } }: World): RosterMember {
   return { pod: operator.member, role: 'witness', mesh: operator.mesh };
 }
 
 /** Whether the operator is a voter in clusters of this size. */
-export function needsWitness(pods: number): boolean {
+function needsWitness(pods: number): boolean {
   return pods === PODS_WITH_WITNESS;
 }
 

@@ -1,24 +1,21 @@
 import { sortedBy, type Rank } from '../../common/order.ts';
 import { Tally } from '../../common/tally.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import type { Assignment, AssignablePods } from './assignment.ts';
+import type { Assignment, PlacementView } from './assignment.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
-import type { World } from '../views/world.ts';
 
 /** After this time, a pod that must be drained hands over to another pod with a complete copy, rather than wait for the chosen one. */
 const SYNC_TIMEOUT_MS = 5000;
 
 /** Distributes shards over pods. It counts the shards and dialogs that each pod gets. */
 export class Spread {
-  readonly #world: World;
-  readonly #candidates: AssignablePods;
+  readonly #world: PlacementView;
   readonly #shards = new Tally<PodView>();
   readonly #dialogs = new Tally<PodView>();
 
-  constructor(world: World, candidates: AssignablePods) {
+  constructor(world: PlacementView) {
     this.#world = world;
-    this.#candidates = candidates;
   }
 
   /** Counts a shard that stays with its owner. */
@@ -29,19 +26,17 @@ export class Spread {
 
   /** Distributes the shards of one group evenly: the numbers of shards differ by at most one, and as few shards as possible move. */
   even(shards: readonly ShardView[]): Assignment[] {
-    const { eligible } = this.#candidates;
+    const { eligible } = this.#world;
     const kept = new Map(eligible.map((pod) => [pod, shards.filter((shard) => shard.owner === pod)]));
-    const quota = this.#quotas(kept, shards.length);
+    const room = this.#quotas(kept, shards.length);
     const assignments: Assignment[] = [];
     const unassigned = shards.filter((shard) => shard.owner === undefined || !kept.has(shard.owner));
     for (const [pod, own] of kept) {
-      const surplus = this.#world.spec.rebalance.enabled ? own.length - (quota.get(pod) ?? 0) : 0;
+      const surplus = this.#world.spec.rebalance.enabled ? own.length - (room.get(pod) ?? 0) : 0;
       const released = new Set(releaseOrder(own).slice(0, Math.max(0, surplus)));
       unassigned.push(...released);
-      for (const shard of own.filter((each) => !released.has(each)))
-        assignments.push(this.#assign(shard, pod, undefined));
+      for (const shard of own) if (!released.has(shard)) assignments.push(this.#assign(shard, pod, room));
     }
-    const room = new Map(eligible.map((pod) => [pod, (quota.get(pod) ?? 0) - ownedIn(assignments, pod)]));
     return [...assignments, ...this.#assignAll(unassigned, room)];
   }
 
@@ -57,15 +52,13 @@ export class Spread {
   #assignAll(shards: readonly ShardView[], room: Map<PodView, number>): Assignment[] {
     return sortedBy(shards, ({ dialogs, name }) => [-dialogs, name]).map((shard) => {
       const pod = this.#bestPod(shard, room);
-      if (pod === undefined) return { shard, owner: shard.owner, move: undefined, refused: undefined };
-      room.set(pod, (room.get(pod) ?? 0) - 1);
-      return this.#assign(shard, pod, this.#whyMove(shard, pod));
+      return pod === undefined ? { shard, owner: shard.owner } : this.#assign(shard, pod, room);
     });
   }
 
   /** A pod with room. If possible, it is the destination of a move in progress, then one with a complete copy, then the one with the least load. */
   #bestPod(shard: ShardView, room: ReadonlyMap<PodView, number>): PodView | undefined {
-    const { eligible, receivers, draining } = this.#candidates;
+    const { eligible, receivers, draining } = this.#world;
     const mustMoveNow = shard.owner !== undefined && draining.has(shard.owner.name);
     const pods = mustMoveNow ? receivers : eligible;
     const isLate = mustMoveNow && isHeldUp(shard, this.#world.nowMs);
@@ -80,14 +73,15 @@ export class Spread {
 
   #whyMove({ owner }: ShardView, to: PodView): Assignment['move'] {
     if (owner === undefined || owner === to) return undefined;
-    const draining = this.#candidates.draining.get(owner.name);
+    const draining = this.#world.draining.get(owner.name);
     if (draining !== undefined) return draining;
     return { cause: 'Rebalance', reason: `${to.name} has fewer shards than ${owner.name}` };
   }
 
-  #assign(shard: ShardView, owner: PodView, move: Assignment['move']): Assignment {
+  #assign(shard: ShardView, owner: PodView, room: Map<PodView, number>): Assignment {
     this.count(shard, owner);
-    return { shard, owner, move, refused: undefined };
+    room.set(owner, (room.get(owner) ?? 0) - 1);
+    return { shard, owner, move: this.#whyMove(shard, owner) };
   }
 
   #loadRank(pod: PodView): Rank {
@@ -100,10 +94,6 @@ function isHeldUp({ resource, standbysInSync }: ShardView, nowMs: number): boole
   const pending = resource.status?.pendingMove;
   if (pending === undefined || nowMs - timeOf(pending.requestedAt) < SYNC_TIMEOUT_MS) return false;
   return !standbysInSync.some((member) => podNameOf(member) === pending.to);
-}
-
-function ownedIn(assignments: readonly Assignment[], pod: PodView): number {
-  return assignments.filter((assignment) => assignment.owner === pod).length;
 }
 
 /** The order in which shards leave a pod with too many: first those that are moving already, then those with the fewest dialogs. */

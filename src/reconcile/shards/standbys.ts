@@ -1,10 +1,10 @@
 import { sortedBy, type Rank } from '../../common/order.ts';
 import { Tally } from '../../common/tally.ts';
-import type { Assignment, AssignablePods } from './assignment.ts';
+import type { PlacementView } from './assignment.ts';
 import { countsAsReplica } from '../pods/pods-to-drain.ts';
 import type { PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
-import type { World } from '../views/world.ts';
+import type { Decisions } from './moves.ts';
 
 /** Owner and standbys of a shard, as they are sent to the pods. */
 export interface OwnerAndStandbys {
@@ -19,26 +19,16 @@ export interface OwnerAndStandbys {
  * the other standbys, then pods that already have a copy, then those with the fewest copies. The first standby succeeds the owner,
  * so the shards of one owner get different first standbys: all survivors then share the work of a takeover.
  */
-export function placeStandbys(
-  world: World,
-  candidates: AssignablePods,
-  assignments: readonly Assignment[],
-  receiverOf: (shard: ShardView) => PodView | undefined,
-): OwnerAndStandbys[] {
-  const holders = world.pods.filter((pod) => mayHold(pod, candidates));
+export function placeStandbys(world: Decisions): OwnerAndStandbys[] {
+  const holders = world.pods.filter((pod) => mayHold(pod, world));
   const held = new Tally<PodView>();
   const successorsOf = new Map<PodView, Tally<PodView>>();
-  return assignments.map((assignment) => {
+  return world.assignments.map((assignment) => {
     const { shard } = assignment;
     const owner = shard.owner ?? assignment.owner;
     if (owner === undefined) return { shard, owner, standbys: [] };
     const successors = successorsOf.get(owner) ?? new Tally<PodView>();
-    const standbys = chooseFor(
-      { world, candidates, holders, held, successors },
-      shard,
-      owner,
-      receiverOf(shard),
-    );
+    const standbys = chooseFor({ world, holders, held, successors }, shard, owner);
     const [first] = standbys;
     if (first !== undefined) successors.add(first, 1);
     successorsOf.set(owner, successors);
@@ -48,14 +38,13 @@ export function placeStandbys(
 }
 
 /** Maximum number of standbys of a shard. */
-export function possibleStandbys({ spec, pods }: World, candidates: AssignablePods): number {
-  const holders = pods.filter((pod) => mayHold(pod, candidates)).length;
-  return Math.max(0, Math.min(spec.replication.factor, holders - 1));
+export function possibleStandbys(world: PlacementView): number {
+  const holders = world.pods.filter((pod) => mayHold(pod, world)).length;
+  return Math.max(0, Math.min(world.spec.replication.factor, holders - 1));
 }
 
 interface Choice {
-  world: World;
-  candidates: AssignablePods;
+  world: Decisions;
   holders: readonly PodView[];
   /** Number of copies that each pod has got so far. */
   held: Tally<PodView>;
@@ -64,16 +53,12 @@ interface Choice {
 }
 
 /** A cordoned pod comes back, so it can have copies if no other pod can. */
-function mayHold(pod: PodView, { draining }: AssignablePods): boolean {
+function mayHold(pod: PodView, { draining }: PlacementView): boolean {
   return !pod.dead && !pod.terminating && pod.joined && countsAsReplica(draining.get(pod.name));
 }
 
-function chooseFor(
-  choice: Choice,
-  shard: ShardView,
-  owner: PodView,
-  receiver: PodView | undefined,
-): PodView[] {
+function chooseFor(choice: Choice, shard: ShardView, owner: PodView): PodView[] {
+  const receiver = choice.world.moves.find((move) => move.shard === shard)?.to;
   const count = choice.world.spec.replication.factor;
   const chosen: PodView[] = [];
   if (receiver !== undefined && receiver !== owner) chosen.push(receiver);
@@ -88,7 +73,7 @@ function chooseFor(
 
 /** The disadvantages of a pod, most important first. */
 function costs(
-  { candidates, held, successors }: Choice,
+  { world, held, successors }: Choice,
   pod: PodView,
   { standbys }: ShardView,
   copies: readonly PodView[],
@@ -98,7 +83,7 @@ function costs(
   return [
     // A pod that waits for its address cannot re-home a call.
     pod.report?.status.advertised?.length === 0,
-    candidates.draining.has(pod.name),
+    world.draining.has(pod.name),
     owner !== undefined && isSame(pod.node, owner.node),
     copies.filter((copy) => isSame(pod.node, copy.node)).length,
     copies.filter((copy) => isSame(pod.zone, copy.zone)).length === copies.length,

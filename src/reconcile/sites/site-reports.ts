@@ -1,4 +1,5 @@
 import type { MemberStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
+import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import type { PodView } from '../views/pod-view.ts';
 
 // What the pods of a cluster with sites report about other sites and the voters. The operator has no other view of them.
@@ -31,13 +32,7 @@ export function hearsVoters(pod: PodView): boolean {
 }
 
 /** Whether no shard can change its owner, because the site hears no majority of the fixed voters; false without sites. */
-export function isInMinority({
-  pods,
-  spec,
-}: {
-  pods: readonly PodView[];
-  spec: { sites?: unknown };
-}): boolean {
+export function isInMinority({ pods, spec }: { pods: readonly PodView[]; spec: SipClusterSpec }): boolean {
   return spec.sites !== undefined && !answering(pods).some(hearsVoters);
 }
 

@@ -1,4 +1,4 @@
-import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import { answering, isLeavingSite } from '../sites/site-reports.ts';
 import {
   disagreement,
   isLost,
@@ -7,58 +7,48 @@ import {
   orphanStatus,
   presentPods,
 } from '../views/evidence.ts';
+import { troubleOf, type PodView } from '../views/pod-view.ts';
+import { rejection, type World } from '../views/world.ts';
 import { appliedFinding, type Delivery } from './applied-condition.ts';
-import type { AssignablePods } from '../shards/assignment.ts';
-import { availableFinding } from './available-condition.ts';
 import { isServed } from '../views/lease-gap.ts';
 import { listed } from './listed.ts';
-import { unsettled, type Move } from '../shards/moves.ts';
+import { unsettled, type Decisions } from '../shards/moves.ts';
 import { loadBalancerFinding } from './load-balancers.ts';
 import { rejectionText } from './pod-status.ts';
-import { troubleOf, type PodView } from '../views/pod-view.ts';
 import type { Relocation } from '../pods/relocation.ts';
 import { rolloutFinding } from './rollout-condition.ts';
 import { isLive, majorityOf } from '../views/roster-view.ts';
 import { sharedNode } from '../pods/shared-node.ts';
 import { siteFindings, votersFinding } from '../sites/site-conditions.ts';
-import { answering, isLeavingSite } from '../sites/site-reports.ts';
 import { possibleStandbys } from '../shards/standbys.ts';
 import { met, undecided, unmet, type Finding, type Findings } from './status.ts';
 import { objectProblems } from './object-problems.ts';
 import { areTargetsPending, targetsOfPods, unreadyRelays } from '../config/target-addresses.ts';
 import { registeredFinding } from './target-registrations.ts';
-import type { World } from '../views/world.ts';
 import { tlsFinding } from './target-tls.ts';
 
 /** What the conditions are derived from. */
-export interface ConditionView {
-  world: World;
-  candidates: AssignablePods;
-  roster: RosterStatus | undefined;
-  moves: readonly Move[];
+export interface ConditionView extends Decisions {
   /** A pod that is moved off a shared node from now on. */
-  relocation: Relocation | undefined;
-  /** Problems of the current spec; empty if it is in force. */
-  rejected: string;
-  paused: string | undefined;
+  relocation?: Relocation | undefined;
   delivery: Delivery;
 }
 
 /** The conditions of a SipCluster with a valid spec. */
-export function clusterFindings(view: ConditionView): Findings {
-  const { delivery, rejected, roster, world } = view;
+export function clusterFindings(world: ConditionView): Findings {
+  const rejected = rejection(world.observed.cluster);
   return {
-    Accepted: acceptedFinding(view),
-    Ready: readyFinding(view),
-    Protected: protectedFinding(view),
-    Quorum: quorumFinding(view),
-    Moving: movingFinding(view),
-    NodesVisible: nodesFinding(view),
-    ReferencesFound: referencesFinding(view),
-    EvidenceAgrees: evidenceFinding(view),
+    Accepted: acceptedFinding(rejected),
+    Ready: readyFinding(world),
+    Protected: protectedFinding(world),
+    Quorum: quorumFinding(world),
+    Moving: movingFinding(world),
+    NodesVisible: nodesFinding(world),
+    ReferencesFound: referencesFinding(world),
+    EvidenceAgrees: evidenceFinding(world),
     UpToDate: rolloutFinding(world),
-    Applied: appliedFinding(world, delivery, rejected),
-    Spread: spreadFinding(world, roster),
+    Applied: appliedFinding(world, world.delivery, rejected),
+    Spread: spreadFinding(world),
     TargetsRegistered: registeredFinding(world),
     Available: availableFinding(world),
     TlsReady: tlsFinding(world),
@@ -69,12 +59,12 @@ export function clusterFindings(view: ConditionView): Findings {
 }
 
 /** Whether the current spec is in force. */
-export function acceptedFinding({ rejected }: Pick<ConditionView, 'rejected'>): Finding {
+export function acceptedFinding(rejected: string): Finding {
   if (rejected === '') return met('the current spec is in force');
   return unmet('SpecInvalid', rejected);
 }
 
-function readyFinding({ world }: ConditionView): Finding {
+function readyFinding(world: World): Finding {
   const { spec, pods, shards } = world;
   const living = pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world));
   const ready = living.filter((pod) => pod.ready && !isReadyButDead(pod, world)).length;
@@ -110,8 +100,8 @@ function troubleText(pod: PodView): string[] {
   return trouble === undefined ? [] : [`${pod.name}: ${trouble}`];
 }
 
-function protectedFinding({ world, candidates }: ConditionView): Finding {
-  const desired = possibleStandbys(world, candidates);
+function protectedFinding(world: Decisions): Finding {
+  const desired = possibleStandbys(world);
   const here = world.shards.filter(({ abroad }) => abroad === undefined);
   if (
     desired === 0 &&
@@ -126,7 +116,8 @@ function protectedFinding({ world, candidates }: ConditionView): Finding {
   return unmet('StandbysMissing', `fewer than ${desired} standbys in sync: ${listed(short)}`);
 }
 
-function quorumFinding({ world, roster }: ConditionView): Finding {
+function quorumFinding(world: Decisions): Finding {
+  const { roster } = world;
   if (world.spec.sites !== undefined) return votersFinding(world, world.spec.sites);
   if (roster === undefined) return unmet('RosterMissing', 'there is no roster yet');
   const live = roster.members.filter((member) => isLive(world, member)).length;
@@ -136,7 +127,8 @@ function quorumFinding({ world, roster }: ConditionView): Finding {
   return met(message);
 }
 
-function movingFinding({ world, moves, paused }: ConditionView): Finding {
+function movingFinding(world: Decisions): Finding {
+  const { moves, paused } = world;
   if (paused !== undefined)
     return undecided('OperatorPaused', `sip.rehome.dev/paused is set${paused === '' ? '' : `: ${paused}`}`);
   if (moves.length > 0) {
@@ -150,14 +142,14 @@ function movingFinding({ world, moves, paused }: ConditionView): Finding {
   return unmet('NothingMoves', 'no shard is moving');
 }
 
-function nodesFinding({ world }: ConditionView): Finding {
+function nodesFinding(world: World): Finding {
   const { nodesHidden } = world.observed;
   if (nodesHidden === undefined) return met('the operator can read nodes');
   const message = `the operator cannot read nodes and ignores their cordons, taints and health: ${nodesHidden}`;
   return unmet('NodesForbidden', message);
 }
 
-function referencesFinding({ world }: ConditionView): Finding {
+function referencesFinding(world: World): Finding {
   const problems = objectProblems(world);
   const [first] = problems;
   if (first === undefined) return met('all references exist');
@@ -165,7 +157,7 @@ function referencesFinding({ world }: ConditionView): Finding {
   return unmet(first.reason, message);
 }
 
-function evidenceFinding({ world }: ConditionView): Finding {
+function evidenceFinding(world: World): Finding {
   const doubts = world.pods.flatMap((pod) => {
     const doubt = pod.dead ? undefined : disagreement(pod, world);
     return doubt === undefined ? [] : [`${pod.name}: ${doubt}`];
@@ -197,8 +189,8 @@ function mediaFinding(world: World): Finding | undefined {
 }
 
 /** Whether the loss of any single node would leave a majority. Several pods can share a node, for example after a drain. */
-export function spreadFinding(world: World, roster: RosterStatus | undefined): Finding {
-  const shared = sharedNode(world, roster);
+function spreadFinding(world: Decisions): Finding {
+  const shared = sharedNode(world, world.roster);
   const hasSites = world.spec.sites !== undefined;
   if (shared === undefined)
     return met(hasSites ? 'no node has all of several pods' : 'a majority survives the loss of any node');
@@ -206,4 +198,17 @@ export function spreadFinding(world: World, roster: RosterStatus | undefined): F
   const cost = hasSites ? 'send all calls to another site' : 'cost the majority of the voters';
   const message = `${pods.map(({ name }) => name).join(', ')} run on node ${node}: its loss would ${cost}`;
   return unmet('NodeHasMajority', message);
+}
+
+/** Whether any pod accepts new calls. Kubernetes keeps the pods of dead nodes ready for a while, so a pod must say so, too. */
+function availableFinding({ pods }: World): Finding {
+  const ready = pods.filter((pod) => pod.ready && !pod.dead);
+  if (ready.some(saysReady)) return met('at least one pod is ready');
+  if (ready.some((pod) => !pod.reachable))
+    return undecided('PodsSilent', 'no ready pod answers the operator');
+  return unmet('NoPodReady', 'no pod accepts new calls');
+}
+
+function saysReady(pod: PodView): boolean {
+  return pod.reachable && (pod.report?.status.ready === true || isLeavingSite(pod));
 }

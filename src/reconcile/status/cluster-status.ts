@@ -2,6 +2,7 @@ import { defined, unlessEmpty } from '../../common/defined.ts';
 import { without } from '../../common/without.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
+import { rejection } from '../views/world.ts';
 import { appliedConfigMaps } from './applied-condition.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from '../views/evidence.ts';
@@ -21,19 +22,17 @@ import {
   type WriteDecision,
 } from './status.ts';
 import { targetRegistrations } from './target-registrations.ts';
-import type { SpecInForce } from '../views/world.ts';
 
 /** The part of the status that is written together; the roster is written separately. */
 export type ClusterStatus = Omit<SipClusterStatus, 'roster'>;
 
 /** The status of a cluster with a valid spec. */
-export function clusterStatus(view: ConditionView, inForce: SpecInForce): ClusterStatus {
-  const { world, candidates, roster } = view;
+export function clusterStatus(world: ConditionView): ClusterStatus {
   const { observed, nowMs, shards } = world;
   const { metadata, status: before } = observed.cluster;
   const { generation = 0 } = metadata;
-  const pods = podStatuses(world, candidates.draining, roster);
-  const conditions = conditionsOf(clusterFindings(view), before?.conditions, generation, nowMs);
+  const pods = podStatuses(world);
+  const conditions = conditionsOf(clusterFindings(world), before?.conditions, generation, nowMs);
   const phase = phaseOf(conditions, before?.phase);
   return defined({
     observedGeneration: generation,
@@ -45,12 +44,12 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
     dialogs: pods.reduce((sum, pod) => sum + pod.dialogs, unreportedDialogs(world)),
     shards: shards.length,
     pods,
-    specInForce: { generation: inForce.generation, json: inForce.json },
+    specInForce: { generation: world.generation, json: world.json },
     appliedConfigMaps: appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True'),
     targetRegistrations: unlessEmpty(targetRegistrations(world)),
-    callMove: view.paused === undefined ? callMoveStatus(world) : before?.callMove,
+    callMove: world.paused === undefined ? callMoveStatus(world) : before?.callMove,
     callsLost: clusterLosses(world),
-    relocation: relocationStatus(world, view.relocation),
+    relocation: relocationStatus(world, world.relocation),
     sites: siteStatuses(world),
     ...restartStatus(world),
     conditions,
@@ -59,7 +58,8 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
 }
 
 /** The status of a cluster that never had a valid spec. */
-export function rejectedClusterStatus({ cluster }: Observed, rejected: string, nowMs: number): ClusterStatus {
+export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): ClusterStatus {
+  const rejected = rejection(cluster);
   const { metadata, status } = cluster;
   const { generation = 0 } = metadata;
   return {
@@ -68,12 +68,7 @@ export function rejectedClusterStatus({ cluster }: Observed, rejected: string, n
     observedGeneration: generation,
     phase: 'Failed',
     message: rejected,
-    conditions: conditionsOf(
-      { Accepted: acceptedFinding({ rejected }) },
-      status?.conditions,
-      generation,
-      nowMs,
-    ),
+    conditions: conditionsOf({ Accepted: acceptedFinding(rejected) }, status?.conditions, generation, nowMs),
     countedAt: new Date(nowMs).toISOString(),
   };
 }

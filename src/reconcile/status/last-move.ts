@@ -1,3 +1,4 @@
+import { defined } from '../../common/defined.ts';
 import type { TakeoverReport } from '../../schema/reports/control.ts';
 import type { DialogShardStatus, MoveCause, MoveRecord } from '../../schema/resources/dialog-shard.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
@@ -37,15 +38,8 @@ export function callsLost(
 }
 
 function progress(before: MoveRecord, takeover: TakeoverReport): MoveRecord {
-  const { dialogs, rehomed, kept, lost } = takeover;
-  return {
-    ...before,
-    dialogs,
-    rehomed,
-    kept,
-    failed: Math.max(before.failed, lost),
-    ...durationOf(takeover),
-  };
+  const { dialogs, rehomed, kept, lost, durationMs = before.durationMs } = takeover;
+  return defined({ ...before, dialogs, rehomed, kept, failed: Math.max(before.failed, lost), durationMs });
 }
 
 function newRecord(
@@ -54,8 +48,8 @@ function newRecord(
   { cause, reason }: MoveReason,
 ): MoveRecord {
   const { status } = resource;
-  const { from, epoch, dialogs, rehomed, kept, lost, startedAtMs } = takeover;
-  return {
+  const { from, epoch, dialogs, rehomed, kept, lost, startedAtMs, durationMs } = takeover;
+  return defined({
     cause,
     from: from === '' ? (status?.lastMove?.to ?? '') : podNameOf(from),
     to: owner?.name ?? '',
@@ -66,12 +60,8 @@ function newRecord(
     kept,
     failed: lost + callsLost(takeover, status),
     startedAt: timeText(startedAtMs),
-    ...durationOf(takeover),
-  };
-}
-
-function durationOf({ durationMs }: TakeoverReport): { durationMs?: number } {
-  return durationMs === undefined ? {} : { durationMs };
+    durationMs,
+  });
 }
 
 /** The clock of a pod can be wrong. */

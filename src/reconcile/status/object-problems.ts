@@ -4,10 +4,9 @@ import { addressProblems } from '../network/advertised-addresses.ts';
 import { tlsDirectory } from '../config/config-map.ts';
 import { obstructingObjects } from '../views/foreign-objects.ts';
 import { KEY_RINGS, KEY_SECRET, keyEntry } from '../config/key-secret.ts';
-import { tableProblems } from './table-problems.ts';
+import type { World } from '../views/world.ts';
 import { targetProblems } from '../config/target-addresses.ts';
 import { tlsSecrets } from '../pods/template-hash.ts';
-import type { World } from '../views/world.ts';
 
 /** A problem of an object that the cluster refers to, or that the operator creates for it. */
 export interface ObjectProblem {
@@ -34,17 +33,15 @@ export function objectProblems(world: World): ObjectProblem[] {
   const contested = (world.observed.contestedObjects ?? []).map(
     (name) => `another client keeps changing ${name}`,
   );
+  const withReason = (reason: ConditionReason, messages: readonly string[]): ObjectProblem[] =>
+    messages.map((message) => ({ reason, message }));
   return [
-    ...tableProblems(world).map((message): ObjectProblem => ({ reason: 'NumberTableRefused', message })),
-    ...missing.map((message): ObjectProblem => ({ reason: 'ReferencesMissing', message })),
-    ...awaited.map((message): ObjectProblem => ({
-      reason: 'ReferencesMissing',
-      message,
-      isSpecInForce: true,
-    })),
-    ...taken.map((message): ObjectProblem => ({ reason: 'NameTaken', message })),
-    ...rejected.map((message): ObjectProblem => ({ reason: 'ObjectRejected', message })),
-    ...contested.map((message): ObjectProblem => ({ reason: 'ObjectContested', message })),
+    ...withReason('NumberTableRefused', tableProblems(world)),
+    ...withReason('ReferencesMissing', missing),
+    ...withReason('ReferencesMissing', awaited).map((problem) => ({ ...problem, isSpecInForce: true })),
+    ...withReason('NameTaken', taken),
+    ...withReason('ObjectRejected', rejected),
+    ...withReason('ObjectContested', contested),
   ];
 }
 
@@ -89,4 +86,15 @@ function credentialProblems(
   const what = `Secret ${credentials.secretName} with the credentials of target ${name}`;
   const { why } = reported.find(({ target }) => target === name) ?? {};
   return [withCause(`${what} does not exist, or has no ${[...missing].join(' and no ')}`, why)];
+}
+
+/** Why the operator refuses the newest content of number tables, or else why pods have not taken it. */
+function tableProblems({ observed, pods }: World): string[] {
+  const statuses = pods
+    .filter((pod) => pod.reachable)
+    .flatMap(({ report }) => report?.status.numberTables ?? []);
+  return (observed.numberTables ?? []).flatMap(({ digest, problem, source }) => {
+    const behind = statuses.filter((each) => each.source === source && each.digest !== digest);
+    return problem ?? [...new Set(behind.flatMap((each) => each.problem ?? []))];
+  });
 }

@@ -1,7 +1,8 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
-import type { ClusterPodStatus, RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import type { ClusterPodStatus } from '../../schema/resources/sip-cluster.ts';
 import { addressWait, advertisedStatus } from '../network/address-changes.ts';
 import { drainReason, reasonToWait } from '../pods/node-drain.ts';
+import type { Decisions } from '../shards/moves.ts';
 import { disagreement, isLost } from '../views/evidence.ts';
 import { hasFixedSettings } from '../pods/outdated-pods.ts';
 import type { MoveReason } from '../pods/pods-to-drain.ts';
@@ -10,13 +11,9 @@ import { isLeavingSite } from '../sites/site-reports.ts';
 import { dialogsOn, shardsOn, type World } from '../views/world.ts';
 
 /** `status.pods`: all pods that have an object. */
-export function podStatuses(
-  world: World,
-  draining: ReadonlyMap<string, MoveReason>,
-  roster: RosterStatus | undefined,
-): ClusterPodStatus[] {
+export function podStatuses(world: Decisions): ClusterPodStatus[] {
   return world.pods.map((pod) => {
-    const found = draining.get(pod.name);
+    const found = world.draining.get(pod.name);
     const isOutdated = !pod.dead && world.outdated.has(pod);
     return defined<ClusterPodStatus>({
       name: pod.name,
@@ -26,7 +23,7 @@ export function podStatuses(
       version: pod.report?.status.version,
       advertised: unlessEmpty(advertisedStatus(pod, world)),
       ready: pod.ready && !pod.dead,
-      ...(found === undefined ? phaseOf(pod, world, roster) : drainingPhase(found, isLost(pod, world))),
+      ...(found === undefined ? phaseOf(pod, world) : drainingPhase(found, isLost(pod, world))),
       ...(isOutdated ? { outdated: true } : {}),
       ...(hasFixedSettings(pod, world.spec) && { fixedSettings: true }),
       dialogs: dialogsOn(pod, world),
@@ -42,20 +39,20 @@ function drainingPhase({ cause, reason }: MoveReason, isGone: boolean): PhaseRea
   return { phase: cause === 'PodUnready' ? 'Unready' : 'Draining', reason, cause };
 }
 
-function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): PhaseReason {
+function phaseOf(pod: PodView, world: Decisions): PhaseReason {
   if (pod.dead)
     return { phase: 'Dead', reason: pod.object.trouble ?? 'its containers have exited, or its node is gone' };
   const doubt = doubtText(pod, world);
   if (doubt !== undefined) return { phase: 'Unready', reason: doubt };
   const serves = isLeavingSite(pod) ? 'its site is drained' : 'it accepts calls';
   if (pod.ready) return { phase: 'Ready', reason: `${serves}${waitingText(pod, world)}` };
-  return unreadyPhase(pod, world, roster);
+  return unreadyPhase(pod, world);
 }
 
-function unreadyPhase(pod: PodView, world: World, roster: RosterStatus | undefined): PhaseReason {
+function unreadyPhase(pod: PodView, world: Decisions): PhaseReason {
   const trouble = troubleOf(pod) ?? addressWait(pod, world);
   if (pod.report === undefined) return { phase: 'Starting', reason: trouble ?? startingReason(pod) };
-  const isVoter = roster?.members.some((member) => member.pod === pod.member) === true;
+  const isVoter = world.roster?.members.some((member) => member.pod === pod.member) === true;
   if (!isVoter && world.spec.sites === undefined)
     return { phase: 'Joining', reason: trouble ?? 'it is not in the roster yet' };
   const reason = pod.report.status.reason || 'its kubelet does not report it as ready';

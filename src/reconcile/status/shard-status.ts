@@ -2,11 +2,11 @@ import { defined } from '../../common/defined.ts';
 import { without } from '../../common/without.ts';
 import type { DialogShardStatus, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import type { Assignment, AssignablePods } from '../shards/assignment.ts';
+import type { Assignment } from '../shards/assignment.ts';
 import { lastMove } from './last-move.ts';
 import { isActing } from '../views/lease-gap.ts';
 import { countedDialogs, shardLoss } from './lost-calls.ts';
-import { isInTransit, pendingMove, unsettled, type Move } from '../shards/moves.ts';
+import { isInTransit, pendingMove, unsettled, type Decisions } from '../shards/moves.ts';
 import { isServedAbroad, type ShardView } from '../views/shard-view.ts';
 import { possibleStandbys } from '../shards/standbys.ts';
 import {
@@ -24,22 +24,16 @@ import type { RejectedShard, World } from '../views/world.ts';
 export type ShardStatusWithoutVote = Omit<DialogShardStatus, 'vote'>;
 
 /** The status of a valid shard. */
-export function shardStatus(
-  world: World,
-  candidates: AssignablePods,
-  assignment: Assignment,
-  move: Move | undefined,
-): ShardStatusWithoutVote {
+export function shardStatus(world: Decisions, assignment: Assignment): ShardStatusWithoutVote {
   const { shard } = assignment;
   const { metadata, status } = shard.resource;
   const { generation = 0 } = metadata;
   // A move stays in the status until the new owner reports the takeover. Then its cause is copied to `lastMove`.
   const pending =
-    pendingMove(world, assignment, move) ??
-    (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
+    pendingMove(world, assignment) ?? (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
   const findings = {
     Owned: ownedFinding(shard, world),
-    Protected: protectedFinding(shard, possibleStandbys(world, candidates)),
+    Protected: protectedFinding(shard, possibleStandbys(world)),
   };
   return defined({
     observedGeneration: generation,
@@ -47,7 +41,7 @@ export function shardStatus(
     ...ownership(shard),
     standbys: shard.standbys.map(podNameOf),
     standbysInSync: shard.standbysInSync.map(podNameOf),
-    lastMove: lastMove(shard, world, candidates.draining),
+    lastMove: lastMove(shard, world, world.draining),
     lastLoss: shardLoss(shard, world),
     pendingMove: pending,
     conditions: conditionsOf(findings, status?.conditions, generation, world.nowMs),

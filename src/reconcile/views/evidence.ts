@@ -1,7 +1,8 @@
+import type { MemberStatus } from '../../schema/reports/pod-report.ts';
 import type { ObservedNode } from './observed.ts';
 import { timeOf, type PodView } from './pod-view.ts';
 import { conditionIn, type Finding } from '../status/status.ts';
-import type { World } from './world.ts';
+import { nodeOf, type World } from './world.ts';
 
 /** After this time, a pod that became ready has connected to the others. */
 const ESTABLISHED_MS = 3000;
@@ -35,11 +36,8 @@ export function presentPods(world: World): PodView[] {
 
 /** Whether most of the established pods that know this pod consider it dead. */
 export function isDeadForMesh(pod: PodView, world: World): boolean {
-  const words = world.pods
-    .filter((other) => other !== pod && other.reachable && isEstablished(other, world))
-    .flatMap((other) => other.report?.status.members.filter((member) => member.pod === pod.member) ?? []);
-  const dead = words.filter((member) => !member.alive).length;
-  return dead > 0 && dead * 2 > words.length;
+  const words = wordsAbout(pod.member, world);
+  return words.filter(({ alive }) => !alive).length * 2 > words.length;
 }
 
 /** Whether a pod is dead for the mesh, although its condition Ready has been true for long enough for the others to know it. */
@@ -50,11 +48,8 @@ export function isReadyButDead(pod: PodView, world: World): boolean {
 /** Whether no established pod has ever seen this pod. */
 function isUnknownToMesh({ member, report }: PodView, world: World): boolean {
   if (report !== undefined) return false;
-  const witnesses = world.pods.filter((other) => other.reachable && isEstablished(other, world));
-  return (
-    witnesses.length > 0 &&
-    witnesses.every((each) => each.report?.status.members.every(({ pod }) => pod !== member))
-  );
+  const hasWitnesses = world.pods.some((other) => other.reachable && isEstablished(other, world));
+  return hasWitnesses && wordsAbout(member, world).length === 0;
 }
 
 /** Whether a pod has been ready for long enough to know the others. */
@@ -140,10 +135,6 @@ function deletionOverdueAtMs({ object }: PodView): number {
   return deletionTimestamp === undefined ? Infinity : timeOf(deletionTimestamp) + KUBELET_GRACE_MS;
 }
 
-function nodeOf({ node }: PodView, { observed }: World): ObservedNode | undefined {
-  return observed.nodes.find(({ metadata }) => metadata.name === node);
-}
-
 /** Without permission to read nodes, no node counts as gone. */
 function isNodeGone(pod: PodView, world: World): boolean {
   return pod.node !== '' && world.observed.nodes.length > 0 && nodeOf(pod, world) === undefined;
@@ -159,14 +150,11 @@ const ORPHAN_DELAY_MS = 5000;
 export function orphanedVoters(world: World): string[] {
   const { observed, pods } = world;
   const members = observed.cluster.status?.roster?.members ?? [];
-  const witnesses = pods.filter((pod) => pod.reachable && isEstablished(pod, world));
   return members
     .filter(({ pod, role }) => role === 'proxy' && pods.every((each) => each.member !== pod))
     .map(({ pod }) => pod)
     .filter((member) => {
-      const words = witnesses.flatMap((pod) =>
-        (pod.report?.status.members ?? []).filter((each) => each.pod === member),
-      );
+      const words = wordsAbout(member, world);
       return words.filter(({ alive }) => alive).length * 2 > words.length;
     });
 }
@@ -182,4 +170,11 @@ export function orphansDueAtMs({ observed, nowMs }: World): number {
   const before = conditionIn(observed.cluster.status?.conditions, 'EvidenceAgrees');
   if (before === undefined || before.status === 'True') return nowMs + ORPHAN_DELAY_MS;
   return before.status === 'False' ? nowMs : timeOf(before.lastTransitionTime) + ORPHAN_DELAY_MS;
+}
+
+/** What the other established pods last reported about a member. */
+function wordsAbout(member: string, world: World): MemberStatus[] {
+  return world.pods
+    .filter((other) => other.member !== member && other.reachable && isEstablished(other, world))
+    .flatMap(({ report }) => report?.status.members.filter(({ pod }) => pod === member) ?? []);
 }

@@ -1,7 +1,7 @@
 import { namePrefix } from '../../schema/resources/cluster-sites.ts';
 import { specText } from '../../schema/resources/parsed-specs.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
-import type { Observed, ObservedCluster, ObservedShard } from './observed.ts';
+import type { Observed, ObservedCluster, ObservedNode, ObservedShard } from './observed.ts';
 import { needsReplacement } from '../pods/outdated-pods.ts';
 import { viewPods, type PodView } from './pod-view.ts';
 import { viewShards, type ShardView } from './shard-view.ts';
@@ -9,15 +9,12 @@ import { withSiteReadiness } from '../sites/site-readiness.ts';
 import { foreignShardsOn } from '../sites/site-reports.ts';
 
 /** Observed state of a cluster, prepared for all parts of the plan. */
-export interface World {
+export interface World extends SpecInForce {
   observed: Observed;
   nowMs: number;
   cluster: string;
   /** What the names of its pods and shards begin with. */
   prefix: string;
-  spec: SipClusterSpec;
-  /** metadata.generation of the spec in force. */
-  generation: number;
   /** Sorted by ordinal. */
   pods: PodView[];
   /** Those with an older template, which are to be replaced. */
@@ -48,8 +45,7 @@ export function viewWorld(observed: Observed, inForce: SpecInForce, nowMs: numbe
     nowMs,
     cluster,
     prefix: namePrefix(cluster, inForce.spec),
-    spec: inForce.spec,
-    generation: inForce.generation,
+    ...inForce,
     pods,
     outdated: new Set(pods.filter((pod) => needsReplacement(pod, inForce.spec))),
     shards: viewShards(shards, pods, sites?.self),
@@ -74,6 +70,7 @@ export function invalidShard(shard: ObservedShard): RejectedShard {
 /** The spec that the pods run on. */
 export interface SpecInForce {
   spec: SipClusterSpec;
+  /** Its metadata.generation. */
   generation: number;
   /** As the user wrote it, as JSON. */
   json: string;
@@ -105,4 +102,9 @@ export function dialogsOn(pod: PodView, { shards }: World): number {
 /** Number of shards that a pod owns, those of other sites included. */
 export function shardsOn(pod: PodView, { shards }: World): number {
   return shards.filter((shard) => shard.owner === pod).length + foreignShardsOn(pod).length;
+}
+
+/** The node of a pod or an endpoint; undefined if it has none, or if the operator does not see it. */
+export function nodeOf({ node }: Pick<PodView, 'node'>, { observed }: World): ObservedNode | undefined {
+  return observed.nodes.find(({ metadata }) => metadata.name === node);
 }
