@@ -25,25 +25,35 @@ export type RelistCause = 'start' | 'expired' | 'silent' | 'error';
 
 const RELIST_CAUSES: Partial<Record<KubeErrorReason, RelistCause>> = { Expired: 'expired', Silent: 'silent' };
 
-export interface InformerOptions<T extends KubeObject> {
+/** What all informers of a process share. */
+export interface InformerParts {
   api: KubeApi;
+  clock: Clock;
+  /** Returns a number in [0, 1). */
+  random: () => number;
+  /** Called after all objects of a kind were listed. `found` is the number of changes that no watch had reported. */
+  onRelist?: (plural: string, cause: RelistCause, found: number) => void;
+  /** Called for each failed list or watch. */
+  onFailure?: (plural: string, error: unknown) => void;
+}
+
+export interface InformerOptions<T extends KubeObject> extends InformerParts {
   kind: ResourceKind<T>;
   selection: Selection;
   /** Returns the part of an object that is kept; by default all of it. It may be applied to its own result. */
   trim?: (object: T) => T;
-  clock: Clock;
-  /** Returns a number in [0, 1). */
-  random: () => number;
   /** Called while the cache is being updated, so it must only record the change. */
   onChange: (change: ObjectChange<T>) => void;
-  /** Called after all objects were listed. `found` is the number of changes that no watch had reported. */
-  onRelist?: (cause: RelistCause, found: number) => void;
-  /** Called for each failed list or watch. */
-  onFailure?: (error: unknown) => void;
+  /** Called after each failure, and without an error after each list. */
+  onOutcome?: (error?: Error) => void;
 }
+
+/** An informer of any kind. */
+export type AnyInformer = Omit<Informer<KubeObject>, 'get' | 'list'>;
 
 /** Caches the selected objects by list and watch, and recovers from all errors. */
 export class Informer<T extends KubeObject> {
+  readonly plural: string;
   private readonly options: InformerOptions<T>;
   private readonly cache: ObjectCache<T>;
   private readonly trim: (object: T) => T;
@@ -63,6 +73,7 @@ export class Informer<T extends KubeObject> {
     this.options = options;
     this.trim = options.trim ?? ((object): T => object);
     this.cache = new ObjectCache(options.onChange);
+    this.plural = options.kind.plural;
   }
 
   start(): void {
@@ -110,14 +121,15 @@ export class Informer<T extends KubeObject> {
   }
 
   private async relist(): Promise<void> {
-    const { api, kind, selection, clock, onRelist } = this.options;
+    const { api, kind, selection, clock, onOutcome, onRelist } = this.options;
     const { items, resourceVersion } = await api.list(kind, { ...selection, trim: this.trim });
     if (this.stopping.signal.aborted) return;
     this.contactMs = this.listedMs = clock.nowMs();
     this.version = resourceVersion;
     const found = this.cache.replaceAll(items.map(this.trim));
     this.synced = true;
-    onRelist?.(this.cause, this.cause === 'start' ? 0 : found);
+    onRelist?.(this.plural, this.cause, this.cause === 'start' ? 0 : found);
+    onOutcome?.();
   }
 
   private async watch(resourceVersion: string): Promise<void> {
@@ -150,8 +162,9 @@ export class Informer<T extends KubeObject> {
   }
 
   private failed(error: unknown): void {
-    const { clock, onFailure } = this.options;
-    onFailure?.(error);
+    const { clock, onFailure, onOutcome } = this.options;
+    onOutcome?.(error instanceof Error ? error : new Error(String(error)));
+    onFailure?.(this.plural, error);
     const known = error instanceof KubeError ? error : undefined;
     const reason = known?.reason ?? 'InternalError';
     this.pauseMs = Math.min(known?.retryAfterMs ?? 0, MAX_PAUSE_MS);

@@ -4,17 +4,10 @@ import { LEASES } from './kinds.ts';
 import { microTime, type KubeLease } from './objects.ts';
 import { apiVersionOf } from './resource-path.ts';
 
-/** The defaults of client-go. */
-export const LEADER_TIMES: LeaderTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2000 };
+/** The defaults of client-go; leaseMs > renewDeadlineMs > retryMs. */
+export const LEADER_TIMES = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2000 } as const;
 /** Retries are delayed randomly by up to this fraction, so that candidates do not collide. */
 const JITTER = 1.2;
-
-/** leaseMs > renewDeadlineMs > retryMs */
-export interface LeaderTimes {
-  leaseMs: number;
-  renewDeadlineMs: number;
-  retryMs: number;
-}
 
 export interface LeaderElectionOptions {
   api: KubeApi;
@@ -27,8 +20,6 @@ export interface LeaderElectionOptions {
   wallMs: () => number;
   /** Returns a number in [0, 1). */
   random: () => number;
-  /** Default: `LEADER_TIMES`. */
-  times?: LeaderTimes;
   /** `term` is higher than in every earlier leadership. */
   onStarted: (term: number) => void;
   onStopped: (reason: string) => void;
@@ -48,7 +39,6 @@ interface ObservedLease {
  */
 export class LeaderElection {
   private readonly options: LeaderElectionOptions;
-  private readonly times: LeaderTimes;
   private observed: ObservedLease | undefined;
   private leadingTerm: number | undefined;
   private untilMs = -Infinity;
@@ -58,7 +48,6 @@ export class LeaderElection {
 
   constructor(options: LeaderElectionOptions) {
     this.options = options;
-    this.times = options.times ?? LEADER_TIMES;
   }
 
   /** Term of this leader; undefined if this process is not the leader. */
@@ -114,7 +103,7 @@ export class LeaderElection {
     const term = before ?? (found?.spec.leaseTransitions ?? 0) + 1;
     await this.write(found, { ...this.heldSpec(term), acquireTime: this.acquiredAt(found) });
     // A leadership that ended during the request is not resumed: the next one needs a new term.
-    const inTime = clock.nowMs() < requestedMs + this.times.renewDeadlineMs;
+    const inTime = clock.nowMs() < requestedMs + LEADER_TIMES.renewDeadlineMs;
     if (inTime && this.leadingTerm === before) this.extend(term, requestedMs);
   }
 
@@ -129,12 +118,12 @@ export class LeaderElection {
 
   private isFree({ spec }: KubeLease): boolean {
     if (!spec.holderIdentity || spec.holderIdentity === this.options.identity) return true;
-    const leaseMs = 1000 * (spec.leaseDurationSeconds ?? this.times.leaseMs / 1000);
+    const leaseMs = 1000 * (spec.leaseDurationSeconds ?? LEADER_TIMES.leaseMs / 1000);
     return this.options.clock.nowMs() >= (this.observed?.atMs ?? 0) + leaseMs;
   }
 
   private extend(term: number, requestedMs: number): void {
-    this.untilMs = requestedMs + this.times.renewDeadlineMs;
+    this.untilMs = requestedMs + LEADER_TIMES.renewDeadlineMs;
     this.options.clock.after(this.untilMs - this.options.clock.nowMs(), () => {
       if (this.leadingTerm !== undefined && !this.isLeading())
         this.stopLeading('the lease was not renewed in time');
@@ -153,7 +142,7 @@ export class LeaderElection {
   private heldSpec(leaseTransitions: number): KubeLease['spec'] {
     return {
       holderIdentity: this.options.identity,
-      leaseDurationSeconds: Math.ceil(this.times.leaseMs / 1000),
+      leaseDurationSeconds: Math.ceil(LEADER_TIMES.leaseMs / 1000),
       renewTime: microTime(this.options.wallMs()),
       leaseTransitions,
     };
@@ -191,7 +180,7 @@ export class LeaderElection {
 
   private pause(): Promise<void> {
     const { clock, random } = this.options;
-    const { retryMs } = this.times;
+    const { retryMs } = LEADER_TIMES;
     if (this.stopped) return Promise.resolve();
     const factor = this.leadingTerm === undefined ? 1 + random() * JITTER : 1;
     return new Promise((resolve) => {

@@ -1,3 +1,5 @@
+import { Informer, type AnyInformer, type InformerParts } from '../kube/informer.ts';
+import type { ObjectChange } from '../kube/object-cache.ts';
 import { LABELS } from '../schema/resources/annotations.ts';
 import { API_GROUP } from '../schema/resources/api-group.ts';
 import type { ClusterPolicy } from '../schema/resources/cluster-policy.ts';
@@ -6,7 +8,6 @@ import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts'
 import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import type { ResourceKind, Selection } from '../kube/api.ts';
-import type { Informer } from '../kube/informer.ts';
 import {
   CONFIG_MAPS,
   DIALOG_SHARDS,
@@ -19,19 +20,18 @@ import {
 } from '../kube/kinds.ts';
 import type { ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, Secret, Service } from '../kube/objects.ts';
 import { KEY_SECRET } from '../reconcile/config/key-secret.ts';
-import { Informers, type InformersParts } from './informers.ts';
 import { NodeCache } from './node-cache.ts';
 import type { ClusterObjects } from './observe.ts';
 import { SelectedWatches } from './selected-watches.ts';
 import { ServiceWarnings } from './service-warnings.ts';
 import { siteSecrets, type SiteSecret } from './site-secret.ts';
-import { tableConfigMaps } from './table-config-maps.ts';
+import { tableConfigMaps } from './cluster-tables.ts';
 import { targetServices } from './target-services.ts';
 import { named, TargetWatches } from './target-watches.ts';
 import { trimMetadata, trimOwn } from './trimmed-objects.ts';
 
 /** Dependencies of `Caches`. */
-export interface CachesParts extends InformersParts {
+export interface CachesParts extends InformerParts {
   /** Empty for all namespaces. */
   readonly namespace: string;
   readonly policy: ClusterPolicy;
@@ -44,7 +44,7 @@ export class Caches {
   /** Called with `namespace/name` of each cluster for which something changed. */
   onChange: ((key: string) => void) | undefined;
   readonly #parts: CachesParts;
-  readonly #informers: Informers;
+  readonly #informers: AnyInformer[] = [];
   readonly #clusters: Informer<SipCluster>;
   readonly #shards: Informer<DialogShard>;
   readonly #pods: Informer<Pod>;
@@ -63,7 +63,6 @@ export class Caches {
 
   constructor(parts: CachesParts) {
     this.#parts = parts;
-    this.#informers = new Informers(parts);
     this.#targets = new TargetWatches({
       ...parts,
       onChange: (service) => {
@@ -81,59 +80,52 @@ export class Caches {
     this.#pods = this.#open(PODS, labelOf);
     this.#configMaps = this.#open(CONFIG_MAPS, labelOf);
     // The operator has no permission to read any other Secret, but those of `policy.siteSecrets`.
-    this.#keySecrets = this.#informers.add(
-      SECRETS,
-      { ...this.#watched, fields: { 'metadata.name': KEY_SECRET } },
-      ({ before, after }) => {
+    this.#keySecrets = new Informer({
+      ...parts,
+      kind: SECRETS,
+      selection: { ...this.#watched, fields: { 'metadata.name': KEY_SECRET } },
+      trim: trimOwn,
+      onChange: ({ before, after }) => {
         this.#notifyNamespace((after ?? before)?.metadata.namespace);
       },
-    );
+    });
+    this.#informers.push(this.#keySecrets);
     this.#budgets = this.#open(POD_DISRUPTION_BUDGETS, labelOf);
     this.#warnings = new ServiceWarnings(parts, this.#notifyNamesake.bind(this));
     this.#services = this.#open(SERVICES, labelOf, () => {
       this.#warnings.follow(this.#services.list());
     });
     this.#policies = this.#open(NETWORK_POLICIES, labelOf);
-    this.#nodes = new NodeCache({
-      informers: this.#informers,
-      clock: parts.clock,
-      wallMs: parts.wallMs,
-      onChange: () => {
-        this.#allChanged();
-      },
-    });
+    this.#nodes = new NodeCache({ ...parts, onChange: this.#allChanged.bind(this) });
+    this.#informers.push(...this.#nodes.informers);
   }
 
   start(): void {
-    this.#informers.start();
+    for (const informer of this.#informers) informer.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([
-      this.#targets.stop(),
-      this.#tableParts.stop(),
-      this.#warnings.stop(),
-      this.#siteSecrets.stop(),
-      this.#informers.stop(),
-    ]);
+    const all = [this.#targets, this.#tableParts, this.#warnings, this.#siteSecrets, ...this.#informers];
+    await Promise.all(all.map((each) => each.stop()));
   }
 
   /** Required kinds that have not been listed yet. Nodes and Leases may stay forbidden. */
   get missing(): string[] {
-    return this.#informers.unlisted.filter((plural) => !this.#nodes.isDispensable(plural));
+    const unlisted = this.#informers.filter((each) => !each.hasSynced()).map(({ plural }) => plural);
+    return unlisted.filter((plural) => !this.#nodes.isDispensable(plural));
   }
 
   /** When the API server last sent something about each kind, on its most silent watch; -Infinity if never. */
   lastContactMs(): [plural: string, atMs: number][] {
-    const oldest = new Map(this.#informers.lastContactMs());
-    for (const [plural, atMs] of this.#targets.lastContactMs())
-      oldest.set(plural, Math.min(atMs, oldest.get(plural) ?? Infinity));
+    const oldest = new Map<string, number>();
+    for (const each of [...this.#informers, ...this.#targets.informers])
+      oldest.set(each.plural, Math.min(each.lastContactMs(), oldest.get(each.plural) ?? Infinity));
     return [...oldest];
   }
 
   /** Whether the cache of a kind is at least as new as a resourceVersion. */
   hasSeen(plural: string, version: string): boolean {
-    return this.#informers.hasSeen(plural, version);
+    return this.#informers.some((each) => each.plural === plural && each.hasSeen(version));
   }
 
   /** The objects of a kind that are cached: all SipClusters and DialogShards, and other objects only if they have the label of a cluster. */
@@ -283,7 +275,7 @@ export class Caches {
     nameOf: (object: T) => string,
     onObject: () => void = () => undefined,
   ): Informer<T> {
-    return this.#informers.add(kind, this.selectionOf(kind), ({ before, after }) => {
+    const onChange = ({ before, after }: ObjectChange<T>): void => {
       const objects = [before, after].filter((object) => object !== undefined);
       const named = objects.filter((object) => nameOf(object) !== '');
       for (const key of new Set(named.map((object) => keyOf(object.metadata, nameOf(object)))))
@@ -291,7 +283,11 @@ export class Caches {
       for (const name of new Set(objects.map(({ metadata }) => keyOf(metadata, metadata.name))))
         this.#notifyNamesake(name);
       onObject();
-    });
+    };
+    const selection = this.selectionOf(kind);
+    const informer = new Informer({ ...this.#parts, kind, selection, trim: trimOwn, onChange });
+    this.#informers.push(informer);
+    return informer;
   }
 
   /** Selects the objects of the watched namespaces. */

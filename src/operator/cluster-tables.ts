@@ -1,3 +1,5 @@
+import { memoised } from '../common/memoised.ts';
+import { fieldIn } from '../common/plain-object.ts';
 import type { ConfigMap } from '../kube/objects.ts';
 import { readTable, type ReadTable } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn } from '../numbers/table-check.ts';
@@ -5,8 +7,8 @@ import type { TableVersion } from '../numbers/table-version.ts';
 import type { Observed } from '../reconcile/views/observed.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
-import type { DesiredTable } from '../schema/routing/number-settings.ts';
-import type { SipClusterSpec } from '../schema/resources/sip-cluster.ts';
+import { lastValidSpec, type SipCluster, type SipClusterSpec } from '../schema/resources/sip-cluster.ts';
+import { numbers, type DesiredTable } from '../schema/routing/number-settings.ts';
 import type { Watched } from './selected-watches.ts';
 import { TableReads } from './table-reads.ts';
 
@@ -142,4 +144,18 @@ export class ClusterTables {
 function contentOf({ failure, hasSynced, objects }: Watched<ConfigMap>): ConfigMap | string | undefined {
   if (hasSynced) return objects[0] ?? 'does not exist';
   return failure === undefined ? undefined : `cannot be read: ${failure}`;
+}
+
+/** The ConfigMaps of the number tables in the current spec and in the last valid one, as `namespace/name`. */
+export const tableConfigMaps = memoised(({ metadata, spec, status }: SipCluster): ReadonlySet<string> => {
+  const names = [spec, lastValidSpec(status)].flatMap(namesIn);
+  return new Set(names.map((name) => `${metadata.namespace ?? ''}/${name}`));
+});
+
+/** Reads no more of a spec than it needs, since a spec may have thousands of routes. */
+function namesIn(spec: unknown): readonly string[] {
+  const routes = fieldIn(spec, 'routes');
+  return (Array.isArray(routes) ? routes : []).flatMap(
+    (route) => numbers.schema.sanitise(fieldIn(route, 'numbers'))?.configMaps ?? [],
+  );
 }

@@ -1,23 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
-import type { AddressAndPort } from '../schema/base/address.ts';
-import { memberId } from '../schema/base/member-id.ts';
-import { formatHostPort } from '../common/host-port.ts';
 import { WorkQueue } from '../kube/work-queue.ts';
 import { planWithoutCluster } from '../reconcile/shards/ignored-shards.ts';
-import type { Observed } from '../reconcile/views/observed.ts';
-import { highestEpochs } from '../reconcile/views/roster-view.ts';
-import type { Plan } from '../reconcile/step.ts';
-import type { Caches } from './caches.ts';
-import { PodLinks } from './links/pod-links.ts';
-import type { SigningKeys } from './links/signing-keys.ts';
-import { ManagedCluster, OPERATOR_NAME, StepsFailed, type ManagedClusterParts } from './managed-cluster.ts';
+import { ManagedCluster, StepsFailed, type Leadership } from './managed-cluster.ts';
 import { observeShard, type ClusterObjects } from './observe.ts';
-import type { OperatorRuntime } from './runtime.ts';
 import { keyIdsIn } from './steps/key-secret.ts';
 import { LeadershipLost, perform } from './steps/perform.ts';
 import { MeshPorts } from './vote/mesh-ports.ts';
-import { openWitnessNode } from './vote/witness-node.ts';
-import { Witness } from './vote/witness.ts';
 
 /** Number of clusters that are reconciled in parallel; each mostly waits for the API server. */
 const WORKERS = 8;
@@ -26,35 +14,14 @@ const KEYS_INTERVAL_MS = 600_000;
 /** Protects against a plan that requests the next plan at once. */
 const MIN_PAUSE_MS = 20;
 
-/** Dependencies of `Leader`. */
-export interface LeaderParts extends OperatorRuntime {
-  readonly caches: Caches;
-  readonly plan: (observed: Observed, nowMs: number) => Plan;
-  /** First mesh address of the operator's votes. */
-  readonly mesh: AddressAndPort;
-  /** Namespace of the Lease, and of the operator's pods. */
-  readonly leaseNamespace: string;
-  readonly signing: SigningKeys;
-  /** Number of this leadership, which is higher than that of any previous leader. */
-  readonly term: number;
-  /** Whether the Lease is certainly held at this moment. */
-  readonly leads: () => boolean;
-}
-
-interface Managed {
-  cluster: ManagedCluster;
-  links: PodLinks;
-  witness: Witness;
-}
-
 /** One leadership: manages all clusters from the acquisition of the Lease to its loss. */
 export class Leader {
-  readonly #parts: LeaderParts;
+  readonly #parts: Leadership;
   readonly #queue: WorkQueue;
-  readonly #managed = new Map<string, Managed>();
+  readonly #managed = new Map<string, ManagedCluster>();
   readonly #ports: MeshPorts;
 
-  constructor(parts: LeaderParts) {
+  constructor(parts: Leadership) {
     const { clock, log } = parts;
     this.#parts = parts;
     this.#ports = new MeshPorts(parts.mesh);
@@ -131,7 +98,7 @@ export class Leader {
     const { caches, wallMs, metrics } = this.#parts;
     const objects = caches.objectsOf(key);
     const uid = objects?.cluster.metadata.uid ?? '';
-    const former = this.#managed.get(key)?.cluster.uid;
+    const former = this.#managed.get(key)?.uid;
     if (former !== undefined && former !== uid) {
       await this.#release(key);
       // The objects may have changed in the meantime.
@@ -141,31 +108,26 @@ export class Leader {
       await this.#cleanUp(key);
       return undefined;
     }
-    const { cluster } = this.#managed.get(key) ?? this.#manage(key, objects);
+    const cluster = this.#managed.get(key) ?? this.#manage(key, objects);
     const observe = metrics.planSeconds.startTimer();
-    const againAtMs = await cluster.reconcile(objects, (plural, version) => caches.hasSeen(plural, version));
+    const againAtMs = await cluster.reconcile(objects);
     observe();
     return againAtMs === Infinity ? undefined : Math.max(againAtMs - wallMs(), MIN_PAUSE_MS);
   }
 
   /** Removes the keys of a missing cluster, and writes into the status of its DialogShards that it does not exist. */
   async #cleanUp(key: string): Promise<void> {
-    const { api, caches, leads, event, wallMs } = this.#parts;
+    const { caches, wallMs } = this.#parts;
     const [namespace = '', cluster = ''] = key.split('/');
     const shards = caches.shardsOf(key).map(observeShard);
     const keys = keyIdsIn(caches.keySecretOf(key), cluster);
     const { steps } = planWithoutCluster(cluster, { shards, keys }, wallMs());
     const [failed] = await perform(steps, {
-      api,
+      ...this.#parts,
       namespace,
-      leads,
-      wallMs,
       cluster: { name: cluster, namespace },
       writes: { record: () => undefined },
       links: { setState: () => undefined },
-      event: (step) => {
-        event(step, namespace);
-      },
     });
     if (failed !== undefined) throw failed.error;
   }
@@ -174,49 +136,20 @@ export class Leader {
     const managed = this.#managed.get(key);
     if (managed === undefined) return;
     this.#managed.delete(key);
-    await managed.cluster.stop();
-    this.#ports.release(managed.cluster.uid);
+    await managed.stop();
+    this.#ports.release(managed.uid);
   }
 
-  #manage(key: string, objects: ClusterObjects): Managed {
-    const uid = objects.cluster.metadata.uid ?? '';
-    const onChange = (): void => {
-      this.#queue.add(key);
-    };
-    const runtime = { ...this.#parts, onChange, log: this.#parts.log.child({ cluster: key }) };
-    const links = new PodLinks({ ...runtime, term: () => runtime.term });
-    const witness = this.#newWitness(key, objects, { links, runtime });
-    const leadership: ManagedClusterParts['leadership'] = () => {
-      const { address, port } = this.#ports.of(uid);
-      const mesh = formatHostPort(address, port);
-      const namespace = this.#parts.leaseNamespace;
-      const controlKeys = this.#parts.signing.publicKeys;
-      return { namespace, controlKeys, term: this.#parts.term, mesh };
-    };
-    const cluster = new ManagedCluster(uid, { ...runtime, links, witness, leadership });
-    const managed = { cluster, links, witness };
-    this.#managed.set(key, managed);
-    return managed;
-  }
-
-  #newWitness(
-    key: string,
-    objects: ClusterObjects,
-    { links, runtime }: { links: PodLinks; runtime: OperatorRuntime & { onChange: () => void } },
-  ): Witness {
-    const { caches, leads } = this.#parts;
-    const { metadata } = objects.cluster;
-    const uid = metadata.uid ?? '';
-    const knownEpochs = (): Record<string, number> => {
-      const present = caches.objectsOf(key) ?? objects;
-      const reports = present.pods.map((pod) => links.view(pod.metadata.uid ?? '')?.report?.granted ?? {});
-      return Object.fromEntries(highestEpochs([present.cluster.status?.roster?.floor ?? {}, ...reports]));
-    };
-    const parts = { ...runtime, cluster: metadata, member: memberId(OPERATOR_NAME, uid), leads, knownEpochs };
-    return new Witness({
-      ...runtime,
-      open: (state, onConflict) =>
-        openWitnessNode({ ...parts, bind: this.#ports.of(uid) }, state, onConflict),
+  #manage(key: string, objects: ClusterObjects): ManagedCluster {
+    const cluster = new ManagedCluster(key, objects, {
+      ...this.#parts,
+      log: this.#parts.log.child({ cluster: key }),
+      voteAddress: () => this.#ports.of(objects.cluster.metadata.uid ?? ''),
+      onChange: () => {
+        this.#queue.add(key);
+      },
     });
+    this.#managed.set(key, cluster);
+    return cluster;
   }
 }

@@ -31,7 +31,7 @@ const STOP_TIMEOUT_MS = 10_000;
 
 /** Runs `rehome operator`. Resolves after SIGTERM or SIGINT; rejects if it cannot run. */
 export async function runOperator(options: OperatorOptions): Promise<void> {
-  const access = await operatorAccess(options, process.env);
+  const access = await operatorAccess(options);
   const shutdown = untilShutdownSignal();
   const identity = options.identity || `operator_${randomBytes(IDENTITY_BYTES).toString('hex')}`;
   const log = newLogger(options.logLevel, { operator: identity });
@@ -39,10 +39,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   const metrics = new OperatorMetrics();
   reportOutput(log, metrics);
   const operator = newOperator(options, access, identity, { log, metrics });
-  const health = healthServer({
-    unreadyReason: () => operator.unreadyReason(),
-    metrics: () => metrics.text(),
-  });
+  const health = healthServer(operator, metrics);
   await listenAt(health, options.http);
   log.info('started', { version: VERSION, node: process.version });
   const started = operator.start();
@@ -60,7 +57,6 @@ function newOperator(
   identity: string,
   { log, metrics }: { log: Logger; metrics: OperatorMetrics },
 ): Operator {
-  const { namespace, mesh, policy } = options;
   const leaseNamespace = options.leaseNamespace || (access.namespace ?? 'default');
   const random = (): number => randomInt(RANDOM_STEPS) / RANDOM_STEPS;
   const api = new RestClient({ ...access, random });
@@ -81,13 +77,11 @@ function newOperator(
     },
   });
   return new Operator({
+    ...options,
     api,
     leaseApi,
-    namespace,
     leaseNamespace,
     identity,
-    mesh,
-    policy,
     event: ({ about, eventType, eventReason, note }, where) => {
       const happening = { type: eventType, reason: eventReason, action: eventReason, note };
       recorder.record(subjectOf(about, where), happening);
@@ -111,13 +105,8 @@ function keepRunning(log: Logger): void {
   });
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** Access to the API server in the options, or to the one that is found. Rejects with KubeconfigError if there is none. */
-export async function operatorAccess(
-  options: Pick<OperatorOptions, 'apiServer' | 'tokenFile' | 'caFile' | 'kubeconfig' | 'context'>,
-  environment: Environment,
-): Promise<ApiAccess> {
+async function operatorAccess(options: OperatorOptions): Promise<ApiAccess> {
   const { apiServer: server, tokenFile, caFile, kubeconfig, context } = options;
   if (server !== '')
     return {
@@ -126,7 +115,7 @@ export async function operatorAccess(
       ...(caFile !== '' && { ca: { file: caFile } }),
     };
   const named = { kubeconfig: kubeconfig || undefined, context: context || undefined };
-  const found = await findAccess(named, environment);
+  const found = await findAccess(named, process.env);
   if (found !== undefined) return found;
   throw new KubeconfigError('no Kubernetes API found: there is neither a kubeconfig nor a ServiceAccount');
 }

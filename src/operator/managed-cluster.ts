@@ -1,15 +1,20 @@
+import { formatHostPort } from '../common/host-port.ts';
 import { issuedList } from '../reconcile/sites/site-list.ts';
+import { highestEpochs } from '../reconcile/views/roster-view.ts';
+import type { AddressAndPort } from '../schema/base/address.ts';
 import { memberId } from '../schema/base/member-id.ts';
 import type { ObjectMeta } from '../schema/resources/object-type.ts';
 import type { MeshKey } from '../schema/config/proxy-config.ts';
 import { specDeprecations } from '../compat/stored/warnings.ts';
 import { KubeError } from '../kube/api.ts';
 import { KEY_RINGS, KEY_SECRET } from '../reconcile/config/key-secret.ts';
-import type { IssuedList, KeyRingName, Observed, ObservedOperator } from '../reconcile/views/observed.ts';
+import type { IssuedList, KeyRingName, Observed } from '../reconcile/views/observed.ts';
 import { eventStep, type EventSubject, type Plan, type Step } from '../reconcile/step.ts';
+import type { Caches } from './caches.ts';
 import { ClusterTables } from './cluster-tables.ts';
 import { ContestedObjects } from './contested-objects.ts';
-import { linkedPods, type PodLinks } from './links/pod-links.ts';
+import { linkedPods, PodLinks } from './links/pod-links.ts';
+import type { SigningKeys } from './links/signing-keys.ts';
 import { TableTransfers } from './links/table-transfers.ts';
 import { Namesakes } from './namesakes.ts';
 import { observe, type ClusterObjects } from './observe.ts';
@@ -20,32 +25,45 @@ import type { OperatorRuntime } from './runtime.ts';
 import { currentKeys, isPending } from './site-secret.ts';
 import { LeadershipLost, perform, type FailedStep } from './steps/perform.ts';
 import type { StepContext } from './steps/step-context.ts';
+import { openWitnessNode } from './vote/witness-node.ts';
 import { witnessState } from './vote/witness-state.ts';
-import type { Witness } from './vote/witness.ts';
+import { Witness } from './vote/witness.ts';
 
 /** Name of the operator in the mesh. */
-export const OPERATOR_NAME = 'operator';
+const OPERATOR_NAME = 'operator';
 
 /** Pause before the caches are checked again. They usually report a change earlier. */
 const CACHE_PAUSE_MS = 500;
 
 const NAMESPACE_TERMINATING = /namespace \S+ because it is being terminated/;
 
-/** Dependencies of `ManagedCluster`. */
-export interface ManagedClusterParts extends OperatorRuntime {
-  readonly links: PodLinks;
-  readonly witness: Witness;
-  /** Asks for a new plan. */
-  readonly onChange: () => void;
+/** What all clusters share during one leadership. */
+export interface Leadership extends OperatorRuntime {
+  readonly caches: Caches;
   readonly plan: (observed: Observed, nowMs: number) => Plan;
+  /** First mesh address of the operator's votes. */
+  readonly mesh: AddressAndPort;
+  /** Namespace of the Lease, and of the operator's pods. */
+  readonly leaseNamespace: string;
+  readonly signing: SigningKeys;
+  /** Number of this leadership, which is higher than that of any previous leader. */
+  readonly term: number;
+  /** Whether the Lease is certainly held at this moment. */
   readonly leads: () => boolean;
-  /** The operator's namespace, number of the leadership, and host:port of its vote. */
-  readonly leadership: () => Omit<ObservedOperator, 'member' | 'vote'>;
+}
+
+/** Dependencies of `ManagedCluster`. */
+export interface ManagedClusterParts extends Leadership {
+  /** Asks for a new plan. */
+  onChange: () => void;
+  voteAddress: () => AddressAndPort;
 }
 
 /** Manages one cluster: observes it, makes a plan and performs the steps, again and again. */
 export class ManagedCluster {
   readonly uid: string;
+  readonly links: PodLinks;
+  readonly witness: Witness;
   readonly #parts: ManagedClusterParts;
   readonly #writes = new OwnWrites();
   readonly #rejected = new RejectedPods();
@@ -63,32 +81,33 @@ export class ManagedCluster {
   /** The namespace is being deleted, which cannot be undone. */
   #isEnding = false;
 
-  constructor(uid: string, parts: ManagedClusterParts) {
-    this.uid = uid;
+  constructor(key: string, objects: ClusterObjects, parts: ManagedClusterParts) {
+    this.uid = objects.cluster.metadata.uid ?? '';
     this.#parts = parts;
+    this.links = new PodLinks({ ...parts, term: () => parts.term });
+    this.witness = this.#newWitness(key, objects);
     this.#namesakes = new Namesakes(parts.api, this.#writes);
     this.#tables = new ClusterTables(parts.onChange);
-    this.#transfers = new TableTransfers(this.#tables, parts);
+    this.#transfers = new TableTransfers(this.#tables, { ...parts, links: this.links });
   }
 
   /**
    * Performs the next plan. Resolves to the time of the next one, in milliseconds since 1970, if nothing changes before; rejects with
    * StepsFailed if steps must be repeated.
    */
-  async reconcile(cached: ClusterObjects, hasSeen: HasSeen): Promise<number> {
+  async reconcile(cached: ClusterObjects): Promise<number> {
     const objects = this.#namesakes.addTo(cached);
     const keys = this.#readKeys(objects);
-    this.#ownerCounts.update(objects, (uid) => this.#parts.links.view(uid));
-    this.#parts.links.setPods(linkedPods(objects.pods), keys);
+    this.#ownerCounts.update(objects, (uid) => this.links.view(uid));
+    this.links.setPods(linkedPods(objects.pods), keys);
     if (this.#isEnding) return Infinity;
-    if (!this.#isUpToDate(hasSeen) || isPending(objects.siteSecret))
-      return this.#parts.wallMs() + CACHE_PAUSE_MS;
+    if (!this.#isUpToDate() || isPending(objects.siteSecret)) return this.#parts.wallMs() + CACHE_PAUSE_MS;
     this.#hasPlanned = true;
     this.#reportDeprecated(objects);
     const observed = this.#tables.addTo(this.#observe(objects), objects.tablePartOf);
     if (observed === undefined) return this.#parts.wallMs() + CACHE_PAUSE_MS;
     this.#transfers.start(observed);
-    this.#parts.witness.setState(witnessState(observed, keys));
+    this.witness.setState(witnessState(observed, keys));
     const nowMs = this.#parts.wallMs();
     const plan = this.#parts.plan(observed, nowMs);
     const { metadata } = objects.cluster;
@@ -117,8 +136,23 @@ export class ManagedCluster {
 
   /** Leaves the cluster as it is. */
   async stop(): Promise<void> {
-    this.#parts.links.stop();
-    await this.#parts.witness.stop();
+    this.links.stop();
+    await this.witness.stop();
+  }
+
+  #newWitness(key: string, objects: ClusterObjects): Witness {
+    const { caches, voteAddress } = this.#parts;
+    const knownEpochs = (): Record<string, number> => {
+      const { cluster, pods } = caches.objectsOf(key) ?? objects;
+      const reports = pods.map((pod) => this.links.view(pod.metadata.uid ?? '')?.report?.granted ?? {});
+      return Object.fromEntries(highestEpochs([cluster.status?.roster?.floor ?? {}, ...reports]));
+    };
+    const member = memberId(OPERATOR_NAME, this.uid);
+    const parts = { ...this.#parts, cluster: objects.cluster.metadata, member, knownEpochs };
+    return new Witness({
+      ...parts,
+      open: (state, onConflict) => openWitnessNode({ ...parts, bind: voteAddress() }, state, onConflict),
+    });
   }
 
   /** The current keys of the mesh. Keys that were deleted or made invalid stay in force, as they do in the pods. */
@@ -131,19 +165,24 @@ export class ManagedCluster {
   }
 
   /** Whether the caches contain all writes of the operator, and, before the first plan, whether every pod has been contacted. */
-  #isUpToDate(hasSeen: HasSeen): boolean {
-    return this.#writes.areSeen(hasSeen) && (this.#hasPlanned || this.#parts.links.areTried);
+  #isUpToDate(): boolean {
+    const hasSeen: HasSeen = (plural, version) => this.#parts.caches.hasSeen(plural, version);
+    return this.#writes.areSeen(hasSeen) && (this.#hasPlanned || this.links.areTried);
   }
 
   #observe(objects: ClusterObjects): Observed {
-    const { links, witness, leadership } = this.#parts;
+    const { leaseNamespace, signing, term, voteAddress } = this.#parts;
+    const { address, port } = voteAddress();
     const operator = {
-      ...leadership(),
+      namespace: leaseNamespace,
+      controlKeys: signing.publicKeys,
+      term,
+      mesh: formatHostPort(address, port),
       member: memberId(OPERATOR_NAME, this.uid),
-      vote: witness.vote,
+      vote: this.witness.vote,
       siteList: this.#siteList,
     };
-    const observed = observe(objects, (uid) => links.view(uid), operator);
+    const observed = observe(objects, (uid) => this.links.view(uid), operator);
     return {
       ...observed,
       shards: this.#ownerCounts.shardsOf(observed),
@@ -154,20 +193,14 @@ export class ManagedCluster {
   }
 
   #contextOf(cluster: ObjectMeta): StepContext {
-    const { api, leads, links, event, wallMs } = this.#parts;
-    const namespace = cluster.namespace ?? '';
+    const { namespace = '' } = cluster;
     return {
-      api,
+      ...this.#parts,
       namespace,
       cluster,
       lastKeys: this.#keys,
-      leads,
-      wallMs,
-      links,
+      links: this.links,
       writes: this.#writes,
-      event: (step) => {
-        event(step, namespace);
-      },
     };
   }
 

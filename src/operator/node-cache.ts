@@ -1,9 +1,8 @@
-import type { Informer } from '../kube/informer.ts';
+import { failedWith } from '../kube/api.ts';
+import { Informer, type AnyInformer, type InformerParts } from '../kube/informer.ts';
 import { LEASES, NODE_LEASE_NAMESPACE, NODES } from '../kube/kinds.ts';
 import type { ObjectChange } from '../kube/object-cache.ts';
 import type { KubeLease, Node } from '../kube/objects.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { Informers } from './informers.ts';
 import { observeNode, type ClusterObjects } from './observe.ts';
 import { trimLease, trimNode } from './trimmed-objects.ts';
 
@@ -11,9 +10,7 @@ import { trimLease, trimNode } from './trimmed-objects.ts';
 const LEASES_TIMEOUT_MS = 20_000;
 
 /** Dependencies of `NodeCache`. */
-export interface NodeCacheParts {
-  readonly informers: Informers;
-  readonly clock: Clock;
+export interface NodeCacheParts extends InformerParts {
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
   /** Called when something changed that matters to a plan. */
@@ -22,6 +19,7 @@ export interface NodeCacheParts {
 
 /** The nodes and the renewals of their Leases. The operator also works without the permission to read them. */
 export class NodeCache {
+  readonly informers: readonly AnyInformer[];
   readonly #parts: NodeCacheParts;
   readonly #nodes: Informer<Node>;
   readonly #leases: Informer<KubeLease>;
@@ -32,17 +30,29 @@ export class NodeCache {
 
   constructor(parts: NodeCacheParts) {
     this.#parts = parts;
-    this.#nodes = parts.informers.add(
-      NODES,
-      { trim: trimNode },
-      this.#nodeChanged.bind(this),
-      this.#setRefusal.bind(this),
-    );
-    this.#leases = parts.informers.add(
-      LEASES,
-      { namespace: NODE_LEASE_NAMESPACE, trim: trimLease },
-      this.#leaseChanged.bind(this),
-    );
+    this.#nodes = new Informer({
+      ...parts,
+      kind: NODES,
+      selection: {},
+      trim: trimNode,
+      onChange: ({ before, after }) => {
+        // Only some fields of a node matter; kubelets update the others all the time.
+        if (nodeText(before) !== nodeText(after)) parts.onChange();
+      },
+      onOutcome: (error) => {
+        if ((error && !failedWith(error, 'Forbidden')) || this.#refusal === error?.message) return;
+        this.#refusal = error?.message;
+        parts.onChange();
+      },
+    });
+    this.#leases = new Informer({
+      ...parts,
+      kind: LEASES,
+      selection: { namespace: NODE_LEASE_NAMESPACE },
+      trim: trimLease,
+      onChange: this.#leaseChanged.bind(this),
+    });
+    this.informers = [this.#nodes, this.#leases];
   }
 
   /** Whether the operator can start before it has listed a kind: it never waits for Leases, nor for forbidden nodes. */
@@ -54,15 +64,9 @@ export class NodeCache {
   visible(): Pick<ClusterObjects, 'nodes' | 'nodesHidden' | 'nodesRenewedAtMs'> {
     if (this.#refusal !== undefined) return { nodes: [], nodesHidden: this.#refusal };
     const nodes = this.#nodes.list();
-    // If no Lease at all is renewed, this process is cut off rather than the nodes.
+    // If no Lease at all is renewed, this process is isolated rather than the nodes.
     const silentMs = this.#parts.clock.nowMs() - this.#leases.lastContactMs();
     return silentMs > LEASES_TIMEOUT_MS ? { nodes } : { nodes, nodesRenewedAtMs: this.#renewedAtMs };
-  }
-
-  #setRefusal(refusal: string | undefined): void {
-    if (this.#refusal === refusal) return;
-    this.#refusal = refusal;
-    this.#parts.onChange();
   }
 
   /** A renewal is recorded, but does not need a new plan: only its absence matters. */
@@ -71,11 +75,6 @@ export class NodeCache {
     if (after === undefined) this.#renewedAtMs.delete(name);
     else if (after.spec.renewTime !== before?.spec.renewTime)
       this.#renewedAtMs.set(name, this.#parts.wallMs());
-  }
-
-  /** Only some fields of a node matter; kubelets update the others all the time. */
-  #nodeChanged({ before, after }: ObjectChange<Node>): void {
-    if (nodeText(before) !== nodeText(after)) this.#parts.onChange();
   }
 }
 

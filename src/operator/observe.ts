@@ -44,7 +44,7 @@ import {
   type ObservedShard,
 } from '../reconcile/views/observed.ts';
 import { TAKEN_OUT } from '../reconcile/network/service-endpoints.ts';
-import type { LinkView } from './links/pod-link.ts';
+import { NO_LINK, type LinkView } from './links/pod-link.ts';
 import { podTrouble, whyUnschedulable } from './pod-trouble.ts';
 import type { Watched } from './selected-watches.ts';
 import { siteKeyProblems, type SiteSecret } from './site-secret.ts';
@@ -80,13 +80,6 @@ export interface ClusterObjects {
   serviceWarnings?: Record<string, string>;
   disruptionBudget: PodDisruptionBudget | undefined;
 }
-
-const NO_LINK: LinkView = {
-  report: undefined,
-  reportedAtMs: 0,
-  unreachableSinceMs: undefined,
-  sentState: '',
-};
 
 /** Combines objects and reports of the pods into the input of the plan. */
 export function observe(

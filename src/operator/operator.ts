@@ -50,7 +50,7 @@ export class Operator {
   #stopped = false;
 
   constructor(parts: OperatorParts) {
-    const { api, clock, wallMs, random, log, metrics } = parts;
+    const { api, wallMs, log, metrics } = parts;
     this.#parts = parts;
     this.#signing = new SigningKeys({ api, namespace: parts.leaseNamespace, wallMs });
     this.#caches = new Caches({
@@ -65,12 +65,10 @@ export class Operator {
       },
     });
     this.#election = new LeaderElection({
+      ...parts,
       api: parts.leaseApi ?? api,
-      clock,
-      wallMs,
-      random,
       lease: { namespace: parts.leaseNamespace, name: LEASE_NAME },
-      identity: parts.identity,
+
       onStarted: (term) => {
         this.#enqueue(() => this.#lead(term));
       },

@@ -1,10 +1,9 @@
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { ResourceKind, Selection } from '../kube/api.ts';
-import { Informer } from '../kube/informer.ts';
-import type { InformersParts } from './informers.ts';
+import { Informer, type AnyInformer, type InformerParts } from '../kube/informer.ts';
 
 /** Dependencies of `SelectedWatches`. */
-export interface SelectedWatchesParts<T extends KubeObject> extends InformersParts {
+export interface SelectedWatchesParts<T extends KubeObject> extends InformerParts {
   readonly kind: ResourceKind<T>;
   /** Returns the part of an object that is kept. */
   readonly trim: (object: T) => T;
@@ -54,27 +53,19 @@ export class SelectedWatches<T extends KubeObject> {
     return { objects: informer.list(), hasSynced: informer.hasSynced(), failure };
   }
 
-  /** The kind (plural) and the last contact with the API server of each watch. */
-  lastContactMs(): [plural: string, atMs: number][] {
-    return [...this.#watches.values()].map(({ informer }) => [
-      this.#parts.kind.plural,
-      informer.lastContactMs(),
-    ]);
+  /** The informer of each watch. */
+  get informers(): AnyInformer[] {
+    return [...this.#watches.values()].map(({ informer }) => informer);
   }
 
   async stop(): Promise<void> {
-    const all = [...this.#watches.values()];
+    const all = this.informers;
     this.#watches.clear();
-    await Promise.all(all.map(({ informer }) => informer.stop()));
+    await Promise.all(all.map((informer) => informer.stop()));
   }
 
   #open(key: string, selection: Selection): void {
-    const { kind, onChange, onFailure, onRelist } = this.#parts;
-    const setFailure = (failure: string | undefined): void => {
-      if (watch.failure === failure) return;
-      watch.failure = failure;
-      onChange(key);
-    };
+    const { onChange } = this.#parts;
     const informer = new Informer({
       ...this.#parts,
       selection,
@@ -82,15 +73,11 @@ export class SelectedWatches<T extends KubeObject> {
         // The first list is reported as a whole.
         if (informer.hasSynced()) onChange(key);
       },
-      onRelist: (cause, found) => {
-        onRelist?.(kind.plural, cause, found);
-        watch.failure = undefined;
+      onOutcome: (error) => {
+        const before = watch.failure;
+        watch.failure = error?.message;
         // An empty list is a change, too.
-        onChange(key);
-      },
-      onFailure: (error) => {
-        setFailure(error instanceof Error ? error.message : String(error));
-        onFailure(kind.plural, error);
+        if (error === undefined || watch.failure !== before) onChange(key);
       },
     });
     const watch: Watch<T> = { informer, selection: JSON.stringify(selection), failure: undefined };

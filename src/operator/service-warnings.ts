@@ -1,4 +1,4 @@
-import type { InformersParts } from './informers.ts';
+import type { InformerParts } from '../kube/informer.ts';
 import { EVENTS } from '../kube/kinds.ts';
 import type { KubeEvent, Service } from '../kube/objects.ts';
 import { isPendingLoadBalancer } from '../reconcile/status/load-balancers.ts';
@@ -13,7 +13,7 @@ export class ServiceWarnings {
   readonly #watches: SelectedWatches<KubeEvent>;
 
   /** `onChange` is called with `namespace/name` of the Service. */
-  constructor(parts: InformersParts, onChange: (service: string) => void) {
+  constructor(parts: InformerParts, onChange: (service: string) => void) {
     this.#watches = new SelectedWatches({ ...parts, kind: EVENTS, trim: (event) => event, onChange });
   }
 

@@ -1,10 +1,10 @@
+import type { AnyInformer, InformerParts } from '../kube/informer.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import type { Selection } from '../kube/api.ts';
 import { ENDPOINT_SLICES, PODS, SERVICES } from '../kube/kinds.ts';
 import type { EndpointSlice, Pod, Service } from '../kube/objects.ts';
-import type { InformersParts } from './informers.ts';
 import { isCordoned, type ServiceObjects } from './observe.ts';
 import { SelectedWatches } from './selected-watches.ts';
 import { relayServices, targetServices } from './target-services.ts';
@@ -14,7 +14,7 @@ import { trimRelayPod, trimService, trimMetadata } from './trimmed-objects.ts';
 const SERVICE_LABEL = 'kubernetes.io/service-name';
 
 /** Dependencies of `TargetWatches`. */
-export interface TargetWatchesParts extends InformersParts {
+export interface TargetWatchesParts extends InformerParts {
   /** Empty for all namespaces. */
   readonly namespace: string;
   /** Called when something changed that belongs to a Service of a target. */
@@ -78,9 +78,9 @@ export class TargetWatches {
     };
   }
 
-  /** The kind (plural) and the last contact with the API server of each watch. */
-  lastContactMs(): [plural: string, atMs: number][] {
-    return [this.#services, this.#slices, this.#relayPods].flatMap((each) => each.lastContactMs());
+  /** The informer of each watch. */
+  get informers(): AnyInformer[] {
+    return [this.#services, this.#slices, this.#relayPods].flatMap((each) => each.informers);
   }
 
   async stop(): Promise<void> {

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ObservedPod } from '../../reconcile/views/observed.ts';
-import type { ControlReport, ControlState } from '../../schema/reports/control.ts';
+import type { ControlReport } from '../../schema/reports/control.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { BackOff } from '../../common/back-off.ts';
-import { stateDigest } from '../../reconcile/digest.ts';
+import { stateDigest, type StateForPod } from '../../reconcile/digest.ts';
 import { ControlRefusal, type ControlClient } from './control-client.ts';
 
 const LONGEST_PAUSE_MS = 1_000;
@@ -23,11 +23,16 @@ const RIVAL_TIMEOUT_MS = 120_000;
 /** A new leader is outranked once or twice. More often means that there is a second leader. */
 const RIVAL_THRESHOLD = 5;
 
-/** Desired state of one pod; the link adds term and revision. */
-export type StateForPod = Omit<ControlState, 'term' | 'revision'>;
-
 /** Input for the plan. */
 export type LinkView = Pick<ObservedPod, 'report' | 'reportedAtMs' | 'unreachableSinceMs' | 'sentState'>;
+
+/** The view of a pod that has not been contacted. */
+export const NO_LINK: LinkView = {
+  report: undefined,
+  reportedAtMs: 0,
+  unreachableSinceMs: undefined,
+  sentState: '',
+};
 
 /** Dependencies of `PodLink`. */
 export interface PodLinkParts {
@@ -49,7 +54,7 @@ export interface PodLinkParts {
 export class PodLink {
   readonly #parts: PodLinkParts;
   readonly #backOff: BackOff;
-  #view: LinkView;
+  #view = NO_LINK;
   /** The report as JSON with which `onChange` was last called, and when. */
   #announced = { text: '', atMs: -Infinity };
   #desired: { state: StateForPod; digest: string } | undefined;
@@ -66,7 +71,6 @@ export class PodLink {
   constructor(parts: PodLinkParts) {
     this.#parts = parts;
     this.#backOff = new BackOff(parts.random);
-    this.#view = { report: undefined, reportedAtMs: 0, unreachableSinceMs: undefined, sentState: '' };
   }
 
   get view(): LinkView {

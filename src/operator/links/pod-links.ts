@@ -1,3 +1,4 @@
+import type { StateForPod } from '../../reconcile/digest.ts';
 import type { AddressAndPort } from '../../schema/base/address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { memberId } from '../../schema/base/member-id.ts';
@@ -6,7 +7,7 @@ import { containerPort, type Pod } from '../../kube/objects.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
 import { ControlClient, type ControlIdentity } from './control-client.ts';
-import { PodLink, type LinkView, type PodLinkParts, type StateForPod } from './pod-link.ts';
+import { PodLink, type LinkView, type PodLinkParts } from './pod-link.ts';
 
 /** A pod with an address. */
 export interface LinkedPod {

@@ -30,8 +30,8 @@ const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>)
   sendState: ({ links }, { uid, state }) => {
     links.setState(uid, state);
   },
-  event: ({ event }, step) => {
-    event(step);
+  event: ({ event, namespace }, step) => {
+    event(step, namespace);
   },
 };
 

@@ -42,7 +42,8 @@ async function writeReady(context: PodReadyContext, step: StepOf<'setPodReady'>)
     { subresource: 'status' },
   );
   writes.record(PODS, written);
-  context.event(eventStep({ kind: 'Pod', name, uid }, ready ? 'PodPutBack' : 'PodTakenOut', reason));
+  const event = eventStep({ kind: 'Pod', name, uid }, ready ? 'PodPutBack' : 'PodTakenOut', reason);
+  context.event(event, namespace);
 }
 
 function readyCondition(type: string, ready: boolean, nowMs: number): PodCondition {

@@ -1,18 +1,16 @@
 import type { ObjectMeta } from '../../schema/resources/object-type.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
-import type { KubeApi } from '../../kube/api.ts';
 import type { KeyRingName } from '../../reconcile/views/observed.ts';
-import type { StepOf } from '../../reconcile/step.ts';
 import type { PodLinks } from '../links/pod-links.ts';
 import type { OwnWrites } from '../own-writes.ts';
+import type { OperatorRuntime } from '../runtime.ts';
 
 /** Field managers for server-side apply of objects and statuses. */
 export const FIELD_MANAGER = 'rehome-operator';
 export const STATUS_MANAGER = 'rehome-operator-status';
 
 /** Dependencies of the steps for one cluster. */
-export interface StepContext {
-  readonly api: KubeApi;
+export interface StepContext extends Pick<OperatorRuntime, 'api' | 'event' | 'wallMs'> {
   readonly namespace: string;
   /** Metadata of the SipCluster. */
   readonly cluster: ObjectMeta;
@@ -20,9 +18,6 @@ export interface StepContext {
   readonly lastKeys?: Partial<Record<KeyRingName, readonly MeshKey[]>>;
   /** Whether this operator is certainly still the leader. */
   readonly leads: () => boolean;
-  /** Milliseconds since 1970. */
-  readonly wallMs: () => number;
   readonly writes: Pick<OwnWrites, 'record'>;
   readonly links: Pick<PodLinks, 'setState'>;
-  readonly event: (step: StepOf<'event'>) => void;
 }

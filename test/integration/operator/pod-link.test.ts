@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { ControlClient } from '../../../src/operator/links/control-client.ts';
-import { PodLink, type StateForPod } from '../../../src/operator/links/pod-link.ts';
-import { stateDigest } from '../../../src/reconcile/digest.ts';
+import { PodLink } from '../../../src/operator/links/pod-link.ts';
+import { stateDigest, type StateForPod } from '../../../src/reconcile/digest.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { OPERATOR_SIGNING } from '../../operator-key.ts';
 import { emptyReport, FakeControlServer, testRing } from './fake-control-server.ts';

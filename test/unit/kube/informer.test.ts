@@ -37,7 +37,7 @@ describe('Informer', () => {
       onChange: ({ ref: { name }, before, after }) => {
         changes.push(`${name} ${before?.data?.['v'] ?? '-'} ${after?.data?.['v'] ?? '-'}`);
       },
-      onRelist: (cause, found) => {
+      onRelist: (_plural, cause, found) => {
         relists.push(`${cause} ${String(found)}`);
       },
       onFailure: () => {
