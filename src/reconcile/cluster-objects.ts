@@ -7,6 +7,7 @@ import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 import { configMap, SHARED_CONFIG, type StartShard } from './config/config-map.ts';
 import { isEqual } from './equal.ts';
 import { withFormerNames } from './network/former-names.ts';
+import { areSeveralToDrain } from './pods/node-drain.ts';
 import { presentPods } from './views/evidence.ts';
 import { foreignObjects } from './views/foreign-objects.ts';
 import type { PlacementView } from './shards/assignment.ts';
@@ -86,7 +87,8 @@ export function budgetSteps(world: PlacementView): Step[] {
   const isCovered =
     possibleStandbys(world) > 0 &&
     world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.abroad !== undefined);
-  const mayGo = isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world);
+  const mayGo =
+    isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world) && !areSeveralToDrain(world);
   const minAvailable = mayGo ? all - 1 : all;
   if (observed.cluster.disruptionBudget?.minAvailable === minAvailable) return [];
   const object: Resource<'PodDisruptionBudget', V1PodDisruptionBudget, 'spec'> = {

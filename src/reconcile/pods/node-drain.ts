@@ -1,4 +1,5 @@
-import { isLost } from '../views/evidence.ts';
+import { isLost, presentPods } from '../views/evidence.ts';
+import { foreignObjects } from '../views/foreign-objects.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { isLive, majorityOf } from '../views/roster-view.ts';
 import { isInMinority } from '../sites/site-reports.ts';
@@ -31,7 +32,26 @@ export function reasonToWait(pod: PodView, world: World): string | undefined {
   if (isNeededVoter(pod, world)) return 'its loss would cost the majority of the voters';
   if (isInMinority(world)) return 'the site hears no majority of the voters';
   const newcomer = others.find((other) => isStartingUp(other, world));
-  return newcomer === undefined ? undefined : `${newcomer.name} must become ready first`;
+  if (newcomer !== undefined) return `${newcomer.name} must become ready first`;
+  return awaitsBudget(world) ? 'the PodDisruptionBudget must forbid evictions first' : undefined;
+}
+
+/** Whether several pods are on nodes to drain, so that one could be evicted while another one is drained. */
+export function areSeveralToDrain(world: World): boolean {
+  return presentPods(world).filter((pod) => drainReason(pod, world) !== undefined).length > 1;
+}
+
+/** Whether the budget still allows such an eviction. No drain waits for a budget that the operator cannot write. */
+function awaitsBudget(world: World): boolean {
+  const { cluster, contestedObjects = [], rejectedObjects = [] } = world.observed;
+  const isOpen = (cluster.disruptionBudget?.minAvailable ?? Infinity) < presentPods(world).length;
+  if (!isOpen || !areSeveralToDrain(world)) return false;
+  const unwritable = [
+    ...foreignObjects(world).map(({ kind, name }) => `${kind} ${name}`),
+    ...rejectedObjects.map(({ name }) => name),
+    ...contestedObjects,
+  ];
+  return !unwritable.includes(`PodDisruptionBudget ${world.cluster}`);
 }
 
 /** Whether the only ready pod of a site stays in service until its successor has started, so that its calls do not go to another site. */

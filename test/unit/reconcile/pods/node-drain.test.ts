@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { plan } from '../../../../src/reconcile/plan.ts';
 import { eventCounts, settled } from '../settled.ts';
 import { SimDisruption } from '../sim-disruption.ts';
 import { newNode } from '../sim-pod.ts';
@@ -54,6 +55,46 @@ describe('when nodes are drained,', () => {
     expect(eventCounts(cluster)['CallsLost']).toBeUndefined();
   });
 
+  it('an eviction that overtakes the first plan leaves two pods ready', () => {
+    const cluster = settled();
+    for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = true;
+    const first = cluster.plan();
+    cluster.delete('edge-1');
+    cluster.perform(first);
+    expect(cluster.budget?.minAvailable).toBe(3);
+    cluster.tick();
+    expect(cluster.pods.filter(({ ready }) => ready)).toHaveLength(2);
+    expect(drain(cluster, ['n1', 'n2'], 0)).toEqual({ fewestReady: 2, mostGoing: 1, empty: true });
+  });
+
+  it('no drain waits for a budget that the operator cannot write', () => {
+    const cluster = settled();
+    for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = true;
+    const observed = cluster.observed();
+    const drains = (change: object): boolean =>
+      plan({ ...observed, ...change }, cluster.nowMs).steps.some(
+        (step) => step.type === 'sendState' && step.state.cordoned,
+      );
+    const name = 'PodDisruptionBudget edge';
+    const foreign = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'edge' } };
+    expect(drains({})).toBe(false);
+    expect(drains({ rejectedObjects: [{ name, why: 'forbidden' }] })).toBe(true);
+    expect(drains({ contestedObjects: [name] })).toBe(true);
+    expect(drains({ cluster: { ...observed.cluster, objects: [foreign] } })).toBe(true);
+    expect(drains({ cluster: { ...observed.cluster, disruptionBudget: undefined } })).toBe(true);
+  });
+
+  it('two drains without a spare node finish one after the other', () => {
+    const cluster = settled();
+    cluster.scheduler.apart = true;
+    for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = true;
+    cluster.run(1);
+    for (const name of ['n1', 'n2']) {
+      expect(drain(cluster, [name], 0)).toEqual({ fewestReady: 2, mostGoing: 1, empty: true });
+      cluster.node(name).unschedulable = false;
+    }
+  });
+
   it('taints from the spec have the same effect as a cordon', () => {
     const cluster = settled({ drain: { taints: ['example.com/maintenance'] } });
     cluster.node('n1').taints = ['karpenter.sh/disrupted'];
@@ -67,7 +108,7 @@ describe('when nodes are drained,', () => {
   it('the status of a waiting pod names the pod that is drained first', () => {
     const cluster = settled();
     for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = true;
-    cluster.run(1);
+    cluster.run(2);
     const [first, second] = cluster.status?.pods ?? [];
     expect(first).toMatchObject({ phase: 'Draining', cause: 'NodeCordoned' });
     expect(second?.reason).toBe('it accepts calls; its node is cordoned, but edge-0 is drained first');
@@ -97,7 +138,7 @@ describe('when nodes are drained,', () => {
   it('pods stay if their nodes are uncordoned in time', () => {
     const cluster = settled();
     for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = true;
-    cluster.run(1);
+    cluster.run(2);
     for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = false;
     cluster.settle();
     expect(cluster.pods).toHaveLength(3);
