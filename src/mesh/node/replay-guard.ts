@@ -41,8 +41,9 @@ function slide(seen: Seen, counter: number): boolean {
     return true;
   }
   const age = BigInt(seen.highest - counter);
+  if (age >= WINDOW) return false;
   const bit = 1n << age;
-  if (age >= WINDOW || (seen.window & bit) !== 0n) return false;
+  if ((seen.window & bit) !== 0n) return false;
   seen.window |= bit;
   return true;
 }

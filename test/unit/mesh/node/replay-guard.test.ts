@@ -41,6 +41,12 @@ describe('ReplayGuard', () => {
     expect(guard.accept('a', 'new', 500)).toBe(false);
   });
 
+  it('refuses a counter that is older than any window can be', () => {
+    const guard = new ReplayGuard();
+    guard.accept('a', 'x', 2 ** 40);
+    expect(guard.accept('a', 'x', 1)).toBe(false);
+  });
+
   it('counts separately for each sender', () => {
     const guard = new ReplayGuard();
     expect(guard.accept('a', 'x', 1)).toBe(true);
