@@ -23,7 +23,9 @@ nightlyDescribe('pods that return after a failure', () => {
   let fleet: Fleet;
 
   beforeEach(async () => {
-    fleet = await Fleet.start();
+    // On a busy machine, quick timers give up on a hold that waits behind the INFOs of its call.
+    const phone = { timing: { t1Ms: 500, t2Ms: 4_000 } };
+    fleet = await Fleet.start({ caller: phone, callee: phone });
   }, TIMEOUT_MS);
 
   afterEach(async () => {
