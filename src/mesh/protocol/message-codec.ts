@@ -10,7 +10,6 @@ import {
   text,
   uint,
   union,
-  type Fields,
   type FieldType,
 } from '../../common/codec.ts';
 import type { Owner } from './owner.ts';

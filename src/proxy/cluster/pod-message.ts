@@ -81,7 +81,6 @@ const order: FieldType<Order> = struct<Order>({
 
 /** The host:port of a pod, and how long ago that pod sent it, in ms. */
 const heardAddress = shape({ address: [1, text], ageMs: [2, uint] });
-export type HeardAddress = Decoded<typeof heardAddress>;
 
 /** How many calls of a route or target a pod has. */
 const callCount = shape({

@@ -23,7 +23,6 @@ import {
   text,
 } from '../base/schema-value.ts';
 import {
-  endpoints,
   liveListenerFields,
   sharedSettings,
   targetCredentials,

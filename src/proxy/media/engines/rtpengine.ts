@@ -1,5 +1,5 @@
 import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
-import type { EndpointMedia } from '../../../schema/config/shared-settings.ts';
+import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import { flat, type KeyPress } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { describeViolations } from '../judge.ts';
-import { SERVICE } from '../sip-network.ts';
+import { PHONES, SERVICE } from '../sip-network.ts';
 import { SiteWorld } from './site-world.ts';
 import { TwinWorld } from './twin-world.ts';
 
@@ -50,4 +50,17 @@ it('Trace 90: a caller that cancels gets the answer that a partition has held ba
   await run.run(25_000);
   run.heal();
   expect(describeViolations({ violations: await run.finish() })).toEqual([]);
+});
+
+it('Trace 61: a call that rang at the PBX of a dead site gets 503 and one CDR when the site is back', async () => {
+  const run = await SiteWorld.start();
+  await run.call('A', { ringMs: 8_000 });
+  run.kill('fra');
+  await run.run(20_000);
+  await run.revive();
+  await run.run(30_000);
+  expect(
+    run.calls.sip.wire.some(({ endpoint, message }) => endpoint === PHONES && message.status === 503),
+  ).toBe(true);
+  expect(run.calls.cdrs.map(({ cause, status }) => [cause, status])).toEqual([['site_lost', 503]]);
 });

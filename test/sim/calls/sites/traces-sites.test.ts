@@ -143,19 +143,6 @@ describe('Trace 61: a site dies', () => {
     await expectUnharmed(run, call);
   });
 
-  it('a call that rang at its PBX gets 503 and one CDR when its pods have started again', async () => {
-    const run = await SiteWorld.start();
-    await run.call('A', { ringMs: 8_000 });
-    run.kill('fra');
-    await run.run(20_000);
-    await run.revive();
-    await run.run(HEALED_MS);
-    expect(
-      run.calls.sip.wire.some(({ endpoint, message }) => endpoint === PHONES && message.status === 503),
-    ).toBe(true);
-    expect(run.calls.cdrs.map(({ cause, status }) => [cause, status])).toEqual([['site_lost', 503]]);
-  });
-
   it('its calls go on when its pods have started again', async () => {
     const run = await SiteWorld.start();
     const call = await run.call('A');

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { encodePodMessage, type HeardAddress } from '../../../../src/proxy/cluster/pod-message.ts';
+import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { parseUri } from '../../../../src/sip/index.ts';
 import { SHARD } from '../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 
 /** Another pod sends its addresses, and those that it knows. */
-function learn(addresses: string[], others: HeardAddress[] = []): void {
+function learn(addresses: string[], others = []): void {
   const bytes = encodePodMessage({ kind: 'addresses', addresses, others });
   pod.events.dispatch({ kind: 'payload', from: 'b', bytes });
 }
