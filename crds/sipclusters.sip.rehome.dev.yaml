@@ -2651,7 +2651,7 @@ spec:
                       maximum: 60
                       x-kubernetes-preserve-unknown-fields: true
                     delay:
-                      description: "Time between the detection of a death and the claim to the shards of the dead pod. A pod that was stalled or cut off, and is heard again within this time, keeps them. A duration from 0s to 1h. Default: 0s."
+                      description: "Time between the detection of a death and the claim to the shards of the dead pod. A pod that was stalled or unreachable, and is heard again within this time, keeps them. A duration from 0s to 1h. Default: 0s."
                       default: 0s
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
