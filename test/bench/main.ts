@@ -31,13 +31,14 @@ async function runAll(benchmarks: readonly Benchmark[], options: BenchOptions): 
   const failures: string[] = [];
   for (const benchmark of benchmarks) {
     try {
-      figures.push(...(await runOne(benchmark, options.short)));
+      const found = await runOne(benchmark, options.short);
+      figures.push(...found);
+      if (found.length > 0) process.stdout.write(`${figureTable(found)}\n\n`);
     } catch (error) {
       failures.push(`${benchmark.name} failed`);
       process.stderr.write(`${benchmark.name}: ${error instanceof Error ? error.message : String(error)}\n`);
     }
   }
-  process.stdout.write(`\n${figureTable(figures)}\n`);
   if (options.json !== undefined) writeFileSync(options.json, json(figures, options));
   failures.push(...missedOf(figures).map(({ name }) => `missed its bar: ${name}`));
   for (const failure of failures) process.stdout.write(`✗ ${failure}\n`);
