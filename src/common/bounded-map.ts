@@ -29,7 +29,7 @@ export class BoundedMap<Key, Value> {
   }
 
   get size(): number {
-    this.#trim();
+    if (this.#oldest) this.#trim();
     return this.#entries.size;
   }
 

@@ -11,7 +11,8 @@ export function skipWhitespace(text: string, at: number, end: number): number {
 
 /** Position of the first space or tab; the length of the text when there is none. */
 export function indexOfWhitespace(text: string): number {
-  return Math.min(indexOrEnd(text, ' ', 0), indexOrEnd(text, '\t', 0));
+  const at = text.search(/[ \t]/);
+  return at < 0 ? text.length : at;
 }
 
 /** Position after the last character before `end` that is not white space, at least `start`. */

@@ -1,5 +1,4 @@
 import { NO_BYTES } from '../../common/codec-reader.ts';
-import { groupBy } from '../../common/group-by.ts';
 import { dropBulk, sendBulk } from './bulk.ts';
 import type { CopyStore } from './copy-store.ts';
 import type { MeshCore } from './core.ts';
@@ -178,11 +177,18 @@ export class Standby {
   acknowledgeDue(): void {
     if (this.#core.nowMs < this.#ackAtMs) return;
     this.#ackAtMs = Infinity;
-    const due = [...this.#unacknowledged].flatMap((shard) => this.#core.shards.get(shard) ?? []);
+    const due = new Map<string, Position[]>();
+    for (const shard of this.#unacknowledged) {
+      const state = this.#core.shards.get(shard);
+      if (state === undefined) continue;
+      const positions = due.get(state.owner?.pod ?? '') ?? [];
+      positions.push(position(state));
+      due.set(state.owner?.pod ?? '', positions);
+    }
     this.#unacknowledged.clear();
-    for (const [pod, states] of groupBy(due, ({ owner }) => owner?.pod ?? '')) {
+    for (const [pod, positions] of due) {
       const peer = this.#core.peers.get(pod);
-      if (peer !== undefined) this.#acknowledge(peer, states.map(position));
+      if (peer !== undefined) this.#acknowledge(peer, positions);
     }
   }
 
