@@ -102,6 +102,11 @@ test('a running pod turns to another receiver, with the CDRs that wait', async (
   expect(await database.query('SELECT call_id FROM cdrs')).toEqual([{ call_id: caller.identity.callId }]);
 });
 
+async function whyRefused({ files }): Promise<string> {
+  await pause(1_000);
+  return String(readFileSync(files.log, 'utf8').match(/"rule":"\w+"/)?.[0]);
+}
+
 test('10,000 calls leave 10,000 right rows, although pods and the database are killed', async () => {
   // Under load, quick timers would only add retransmissions.
   const phone = { keepMessages: false, timing: { t1Ms: 500, t2Ms: 4_000 } };
@@ -123,7 +128,8 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
   const call = async (talk = () => pause(10)): Promise<void> => {
     const beganMs = Date.now();
     const caller = fleet.ring(carrier, { from: `"=cmd|\\\0" <sip:${++placed}@callers.test>` });
-    expect(await caller.established).toBe(200);
+    const status = await caller.established;
+    if (status !== 200) throw new Error(`a call got ${status}\n${await whyRefused(carrier)}`);
     const upMs = Date.now();
     await talk();
     const leastMs = Date.now() - upMs;
