@@ -30,7 +30,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
   {
     what: 'ends of calls that a pod [keeps for a silent site](../internals/protocol.md#during-a-partition-the-majority), in two hours',
     constant: ['proxy/cluster/record-ends.ts', 'MAX_PROLONGED_ENDS'],
-    beyond: 'Further ends are forgotten after ten minutes, so a longer cut can bring their calls back.',
+    beyond: 'Further ends are forgotten after ten minutes, so a longer partition can bring their calls back.',
   },
   {
     what: 'log lines about lost and gained leases in 10 s',
