@@ -161,10 +161,15 @@ export class Informer<T extends KubeObject> {
     else this.failures = 0;
   }
 
-  private failed(error: unknown): void {
-    const { clock, onFailure, onOutcome } = this.options;
+  private report(error: unknown): void {
+    const { onFailure, onOutcome } = this.options;
     onOutcome?.(error instanceof Error ? error : new Error(String(error)));
     onFailure?.(this.plural, error);
+  }
+
+  private failed(error: unknown): void {
+    const { clock } = this.options;
+    this.report(error);
     const known = error instanceof KubeError ? error : undefined;
     const reason = known?.reason ?? 'InternalError';
     this.pauseMs = Math.min(known?.retryAfterMs ?? 0, MAX_PAUSE_MS);
