@@ -163,7 +163,9 @@ export class E2eCluster {
     const nodes = pods.map(({ spec }) => spec.nodeName);
     const crowded = pods.filter((_, index) => nodes.indexOf(nodes[index]) < index);
     for (const { metadata } of crowded) {
-      await kubectlWith({ timeoutMs: DELETE_MS }, 'delete', 'pod', '-n', this.namespace, metadata.name);
+      // The operator may have moved the pod by itself.
+      const pod = ['pod', metadata.name, '-n', this.namespace, '--ignore-not-found'];
+      await kubectlWith({ timeoutMs: DELETE_MS }, 'delete', ...pod);
       await this.settled(replicas);
     }
   }
