@@ -38,10 +38,11 @@ nightlyTest(
         await fleet.settled(4);
       });
       expect(faults).toEqual([]);
-      const said = (await fleet.cluster.list(EVENTS)).find(
+      // On a busy machine, the pod is also unready for over a second at its start.
+      const said = (await fleet.cluster.list(EVENTS)).filter(
         ({ reason, regarding }) => reason === 'PodUnready' && regarding.name === standby,
       );
-      expect(said?.note).toContain('not in sync');
+      expect(said.map(({ note }) => note)).toContainEqual(expect.stringContaining('not in sync'));
       expect((await fleet.pod(standby)).metadata.uid).toBe(unready.metadata.uid);
       expect(await fleet.shardsOf(standby)).not.toEqual([]);
       expect(await fleet.useAll(calls)).toEqual([]);
