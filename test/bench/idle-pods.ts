@@ -52,7 +52,7 @@ async function measureIdlePods(program: string, settleSeconds: number, seconds: 
     const share = await percentOfCore(pids, seconds);
     const wakeUps = (sum(pids.map(wakeUpsOf)) - wakeUpsBefore) / pids.length / seconds;
     const note = `mean of ${String(pids.length)} pods with 12 shards, ${String(settleSeconds)} s after their start`;
-    const megabytes = sum(pids.map(residentBytesOf)) / pids.length / 1e6;
+    const megabytes = sum(pids.map((pid) => residentBytesOf(pid))) / pids.length / 1e6;
     const [pod] = cluster.pods;
     if (pod === undefined) throw new Error('no pod');
     return [
