@@ -31,7 +31,7 @@ export async function benchSites(calls: number, short: boolean): Promise<Figure[
     if (!short) {
       figures.push(...figuresOf(`${what}, a pod dies`, await podDies(await begin())));
       figures.push(...figuresOf(`${what}, short outage`, await shortOutage(await begin())));
-      figures.push(...figuresOf(`${what}, cut off`, await siteIsCutOff(await begin()), LAST_LEG_BAR));
+      figures.push(...figuresOf(`${what}, partitioned`, await siteIsCutOff(await begin()), LAST_LEG_BAR));
       figures.push(...figuresOf(`${what}, drained`, await siteIsDrained(await begin())));
     }
     return [...figures, ...(await benchDeath(`${what}, the site dies`, await begin()))];
