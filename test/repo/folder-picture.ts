@@ -24,6 +24,9 @@ export function depcruise(argv: readonly string[], folder: string): string {
     `${ROOT}.dependency-cruiser.mjs`,
     ...argv,
   ];
-  const { stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder, encoding: 'utf8' });
+  // Its JSON exceeds the default of 1 MiB, beyond which Node cuts the output off.
+  const options = { cwd: folder, encoding: 'utf8', maxBuffer: Infinity } as const;
+  const { error, stdout, stderr } = spawnSync(process.execPath, command, options);
+  if (error !== undefined) throw error;
   return `${stdout}${stderr}`;
 }
