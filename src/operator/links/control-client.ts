@@ -46,19 +46,21 @@ export class ControlClient {
   readonly #signing: ControlIdentity['signing'];
   /** Connections with a finished handshake. */
   readonly #secure = new WeakSet<TLSSocket>();
-  readonly #agent = new Agent({ keepAlive: true, maxSockets: MAX_SOCKETS });
+  readonly #agent: Agent;
   readonly #base: RequestOptions;
 
   /** `pod` is the member id of the pod. */
   constructor(pod: string, address: AddressAndPort, { ring, signing }: ControlIdentity) {
     this.#pod = pod;
     this.#signing = signing;
-    this.#base = {
+    // Node reuses no connection whose `checkServerIdentity` came with the request. A resumed session would skip the check of the key.
+    this.#agent = new Agent({
       ...clientSettings(ring),
-      agent: this.#agent,
-      host: address.address,
-      port: address.port,
-    };
+      keepAlive: true,
+      maxSockets: MAX_SOCKETS,
+      maxCachedSessions: 0,
+    });
+    this.#base = { agent: this.#agent, host: address.address, port: address.port };
   }
 
   /** Requests a report. The pod answers when its version differs from `since`, or after `waitSeconds`. */

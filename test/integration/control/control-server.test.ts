@@ -26,6 +26,7 @@ describe('the server of the control API', () => {
   let server: ControlServer;
   let port: number;
   let strangers: string[];
+  let used: Set<TLSSocket>;
   const sockets: Socket[] = [];
   const clients: ControlClient[] = [];
 
@@ -33,11 +34,14 @@ describe('the server of the control API', () => {
     const parsed = parseKeyFile(OPERATOR_KEY_FILE, 'control');
     const keys = new ControlKeys(parsed.ok ? parsed.value : []);
     strangers = [];
+    used = new Set();
     const actions = {
       put: () => report,
       report: () => Promise.resolve(report),
-      isOperator: (connection: TLSSocket, authorization: string) =>
-        keys.accept(authorization, connection, 'edge-0'),
+      isOperator: (connection: TLSSocket, authorization: string) => {
+        used.add(connection);
+        return keys.accept(authorization, connection, 'edge-0');
+      },
       displaced: () => undefined,
       stranger: (reason: string) => strangers.push(reason),
     };
@@ -75,6 +79,12 @@ describe('the server of the control API', () => {
     const refusal = { status: 401, problem: { code: 'CONTROL_SIGNATURE' } };
     await expect(operatorOf('edge-1').report('', 0)).rejects.toMatchObject(refusal);
     expect(strangers).toHaveLength(1);
+  });
+
+  test('gets one poll after the other on the same connection', async () => {
+    const operator = operatorOf('edge-0');
+    for (let count = 0; count < 3; count++) await operator.report('', 0);
+    expect(used.size).toBe(1);
   });
 
   test('answers the operator while others with a key of the mesh open more connections than it keeps', async () => {
