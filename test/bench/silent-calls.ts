@@ -47,10 +47,13 @@ export class SilentCalls implements Holder {
   async hold(count: number, perSecond: number, pod: SocketAddress): Promise<number> {
     const uri = `sip:held@${pod.address}:${String(pod.port)}`;
     const numbers = Array.from({ length: count }, () => ++this.#serial);
-    const answered = await paced(numbers, perSecond, (number) =>
+    const results = await paced(numbers, perSecond, (number) =>
       this.#caller.call(`held-${String(number)}`, uri),
     );
-    return answered.filter(Boolean).length;
+    const failures = results.filter((result) => result !== '');
+    for (const [failure, { length }] of Map.groupBy(failures, String))
+      process.stderr.write(`  ${String(length)} calls got ${failure}\n`);
+    return count - failures.length;
   }
 
   async hangUp(perSecond: number): Promise<number> {
@@ -104,11 +107,12 @@ class Line {
     return line;
   }
 
-  /** Calls a URI; returns whether the call was answered. */
-  async call(callId: string, uri: string): Promise<boolean> {
+  /** Calls a URI; returns what the caller got instead of an answer, or ''. */
+  async call(callId: string, uri: string): Promise<string> {
     const contact = `<${uri}>`;
     const response = await this.#ask(callId, 'INVITE', { contact, far: contact });
-    return response?.status === 200;
+    if (response === undefined) return 'no response';
+    return response.status === 200 ? '' : `${String(response.status)} ${response.reason}`;
   }
 
   /** Returns whether the BYE was answered. */
