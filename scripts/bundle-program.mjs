@@ -72,6 +72,9 @@ export async function bundleProgram(folder) {
     banner: {
       js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
     },
+    // V8 keeps the text in memory, with two bytes for each character if a single comment is not ASCII.
+    minifyWhitespace: true,
+    lineLimit: 500,
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
