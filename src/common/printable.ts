@@ -5,13 +5,16 @@
 export function printable(text: string): string {
   return text
     .replaceAll(/\p{Cc}/gu, (character) => `\\x${hexOf(character)}`)
-    .replaceAll(/\p{Bidi_Control}/gu, (character) => `\\u${hexOf(character).padStart(4, '0')}`);
+    .replaceAll(/\p{Bidi_Control}/gu, unicodeEscape);
 }
 
-/** Escapes the control characters above 0x7e in JSON, which has escaped all others. */
+/** Escapes those of these characters that JSON has left as they are. Its value stays the same. */
 export function printableJson(json: string): string {
-  if (!/[\u007f-\u009f]/.test(json)) return json;
-  return json.replaceAll(/[\u007f-\u009f]/g, (character) => `\\u00${hexOf(character)}`);
+  return json.replaceAll(/[\u007f-\u009f\p{Bidi_Control}]/gu, unicodeEscape);
+}
+
+function unicodeEscape(character: string): string {
+  return `\\u${hexOf(character).padStart(4, '0')}`;
 }
 
 function hexOf(character: string): string {

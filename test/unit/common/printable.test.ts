@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { printable } from '../../../src/common/printable.ts';
+import { printable, printableJson } from '../../../src/common/printable.ts';
 
 test('control characters are written as escapes', () => {
   expect(printable('a\x1b[2J\n\x9b')).toBe(String.raw`a\x1b[2J\x0a\x9b`);
@@ -15,4 +15,11 @@ test.each(['061c', '200e', '200f', '202a', '202b', '202c', '202d', '202e', '2066
 test('letters of any direction stay, and so do their joiners', () => {
   const text = 'Zoë \u05d3\u05df \u0645\u06cc\u200c\u0631';
   expect(printable(text)).toBe(text);
+});
+
+test('JSON has them as escapes, and keeps its value', () => {
+  const name = 'Zoë\x1b\x9b\u202e';
+  const json = printableJson(JSON.stringify(name));
+  expect(json).toBe('"Zoë\\u001b\\u009b\\u202e"');
+  expect(JSON.parse(json)).toBe(name);
 });
