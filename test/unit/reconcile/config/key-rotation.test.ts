@@ -68,6 +68,12 @@ describe('key rotation', () => {
     expect(againAtMs).toBeLessThanOrEqual(nowMs + 60_000);
   });
 
+  it('schedules the next plan for one ring while the other one is overdue', () => {
+    const cluster = clusterWith([K3], '3602s');
+    cluster.keys = { mesh: [K1, K2], tokens: [K3] };
+    expect(planned(cluster, []).againAtMs).toBe(createdAtMs(K3) + 3_602_000);
+  });
+
   it('is disabled by default', () => {
     expect(changesIn(planned(clusterWith([K1], '0s'), []).steps)).toEqual([]);
   });
