@@ -30,6 +30,8 @@ describe('pods that are short of CPU and stall while calls begin, talk and end',
     'lose their shards, and harm no call',
     async () => {
       const { people, wire } = fleet.endpoints;
+      // The clock may have been set since this process began.
+      const epochMs = Date.now() - performance.now();
       for (const stallMs of STALLS_MS) {
         for (let act = 0; act < ACTS; act++) {
           people.act();
@@ -42,7 +44,7 @@ describe('pods that are short of CPU and stall while calls begin, talk and end',
       await fleet.endCalls();
 
       // It is a known fault that a request which waits for a stalled pod may be overtaken.
-      const violations = judge(wire, fleet.cdrs(), { epochMs: performance.timeOrigin }).filter(
+      const violations = judge(wire, fleet.cdrs(), { epochMs }).filter(
         ({ rule }) => rule !== 'the messages of an endpoint keep their order',
       );
       const ladders = violations.slice(0, SHOWN_VIOLATIONS).map((each) => fleet.describe(each));
