@@ -16,7 +16,7 @@ export interface DataRecording {
 
 export const TABLE_FILE = 'numbers.csv';
 const TABLE = 'number,target\n+4930*,callees\n+4940123456,callees\n';
-const WRITTEN_AFTER_MS = 3_000;
+export const WRITTEN_AFTER_MS = 3_000;
 
 /** Runs the checkout in a folder. */
 export async function dataDirectoryOf(root: string): Promise<DataRecording> {
@@ -35,19 +35,26 @@ export async function dataDirectoryOf(root: string): Promise<DataRecording> {
     await fleet.hold(2, fleet.pod(0));
     await setTimeout(WRITTEN_AFTER_MS);
     await fleet.pod(0).kill();
-    const files = readdirSync(folder, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && !entry.name.includes('.'))
-      .map(({ name, parentPath }) => join(parentPath, name))
-      .map((path) => [relative(folder, path), readFileSync(path, 'base64')]);
-    return { files: Object.fromEntries(files), calls: await callsIn(folder, root) };
+    return { files: filesIn(folder), calls: await callsIn(folder, root) };
   } finally {
     await fleet.stop();
   }
 }
 
-/** Writes the files to a new folder, and returns that. */
-export function unpack({ files }: DataRecording): string {
-  const folder = mkdtempSync(join(tmpdir(), 'rehome-release-'));
+/** The files of a data directory in base64, by their paths. */
+export function filesIn(folder: string): Record<string, string> {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && /^[^.]+(?:\.jsonl(?:\.gz)?)?$/.test(entry.name))
+    .map(({ name, parentPath }) => join(parentPath, name))
+    .map((path) => [relative(folder, path), readFileSync(path, 'base64')]);
+  return Object.fromEntries(files);
+}
+
+/** Writes the files to a folder, by default a new one, and returns that. */
+export function unpack(
+  { files }: Pick<DataRecording, 'files'>,
+  folder: string = mkdtempSync(join(tmpdir(), 'rehome-release-')),
+): string {
   for (const [path, base64] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), base64, 'base64');

@@ -2,6 +2,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ROOT } from '../repo/repository.ts';
+import { cdrStoresOf } from './cdr-stores.ts';
 import { commandsOf } from './commands.ts';
 import { dataDirectoryOf } from './data-directory.ts';
 import { envelopesOf, RESET_VOTER, VOTER, voterFileOf } from './fixed-bytes.ts';
@@ -53,6 +54,8 @@ if (existsSync(join(root, 'src/common/codec.ts'))) {
 
 if (existsSync(join(root, 'src/mesh/node/call-file.ts')))
   files['data.json'] = json(await dataDirectoryOf(root), 2);
+if (existsSync(join(root, 'src/proxy/calls/cdr/history-files.ts')))
+  files['cdrs.json'] = json(await cdrStoresOf(root), 2);
 
 mkdirSync(pathOf(release, ''));
 for (const [file, text] of Object.entries(files)) writeFileSync(pathOf(release, file), `${text}\n`);

@@ -86,6 +86,13 @@ export class Postgres {
     return (await client.query(text).finally(() => client.end())).rows;
   }
 
+  /** The statements that make a table again, with its rows. */
+  dump(table: string): string[] {
+    const options = ['--column-inserts', '--no-owner', '--table', table, this.uri];
+    const script = execFileSync(join(this.#programs, 'pg_dump'), options, { encoding: 'utf8' });
+    return script.match(/^(?:CREATE|ALTER|INSERT) [^]*?;$/gm) ?? [];
+  }
+
   async remove(): Promise<void> {
     if (this.#server?.kill('SIGQUIT')) await once(this.#server, 'exit');
     rmSync(this.#folder, { recursive: true });
