@@ -486,7 +486,7 @@ spec:
                         default: false
                         type: boolean
                       advertise:
-                        description: Address and port that a pod puts into Contact and Via. Endpoints send all later messages of a call there. A change replaces the pods. The endpoints of running calls send to this address.
+                        description: Address and port that a pod puts into Contact and Via. Endpoints send all later messages of a call there, unless the listener has a `contact`. A change replaces the pods. The endpoints of running calls send to this address.
                         default: {}
                         type: object
                         properties:
@@ -529,6 +529,10 @@ spec:
                             message: "map is required for from: Map, and only for that"
                           - rule: (has(self.from) && self.from.upperAscii() in ['ANNOTATION']) == has(self.annotation)
                             message: "annotation is required for from: Annotation, and only for that"
+                      contact:
+                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. All endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod over each transport of the listener, as a load balancer does. The `contact` of a target wins."
+                        maxLength: 270
+                        type: string
                       reservedAddresses:
                         description: "The addresses or networks that the listener may advertise, such as those that a carrier allows; only for `advertise.from` NodeExternalIP and Annotation. A pod is unready until it has one of them. Default: any."
                         minItems: 1
@@ -1569,7 +1573,7 @@ spec:
                           - rule: self.upperAscii() in ['PASS', 'RFC4733']
                             message: must be one of Pass, RFC4733
                       contact:
-                        description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of a pod. It must lead to any living pod, as a load balancer does. A change affects only new calls."
+                        description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls."
                         maxLength: 270
                         type: string
                       nextOn:
@@ -2303,7 +2307,7 @@ spec:
                       - rule: has(self.service) != (size(self.addresses) > 0)
                         message: a target needs either addresses or a service
                 service:
-                  description: The Service for new calls. It has the name of the cluster and leads to any pod. Later messages of a call go to the address that its pod advertises.
+                  description: The Service for new calls. It has the name of the cluster and leads to any pod. Later messages of a call go to the address that its pod advertises, or to the `contact` of the listener.
                   default: {}
                   type: object
                   properties:

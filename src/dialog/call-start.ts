@@ -35,7 +35,7 @@ export interface LegStart {
   /** Its address in that target, if that is known. */
   server?: PeerAddress | undefined;
   /** The name that led to the address. */
-  serverName?: string;
+  serverName?: string | undefined;
   /** The site that the address belongs to, if any (protocol §11). */
   site?: string | undefined;
   /** The endpoint itself has sent from there. */

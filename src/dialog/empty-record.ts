@@ -93,6 +93,7 @@ export function emptyLeg(): Leg {
     serverName: '',
     site: '',
     gateway: '',
+    listenerContact: '',
     connectedTo: '',
     account: '',
     secret: '',

@@ -1,14 +1,14 @@
 import { isSecure, type Transport } from '../common/transport.ts';
 import { H, isSips, MessageEdit, parseMessage, SipMessage, type NameAddr } from '../sip/index.ts';
 import { endpointParameters } from './endpoint-parameters.ts';
-import { otherLeg, type AddedCredentials, type DialogRecord, type LegIndex } from './record.ts';
+import { otherLeg, type AddedCredentials, type DialogRecord, type Leg, type LegIndex } from './record.ts';
 
 /** The pod's addresses on one listener, as an endpoint sees them. */
 export interface LegHop {
   transport: Transport;
   /** host:port in Via. */
   sentBy: string;
-  /** Advertised host:port in Contact. */
+  /** host:port in Contact: the listener's `contact`, or the same as in Via. */
   contact: string;
   /** The endpoints there are outside the trust domain (RFC 3325 §2.3). */
   isUntrusted?: boolean | undefined;
@@ -82,6 +82,11 @@ export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, 
   const transport = isSecured && hop.transport === 'TLS' ? '' : transportParameter(hop.transport);
   const parameters = endpointParameters(far.contact?.uri ?? record.legs[otherLeg(shownTo)].remoteTarget);
   return `<${scheme}:${user}${stableContact || hop.contact}${transport}${parameters};rh=${token}>${far.contactParams}`;
+}
+
+/** Whether the endpoint of a leg has a Contact that leads to the owner of the call, whichever pod that is. A gateway shows its own. */
+export function hasStableContact({ gateway, listenerContact, stableContact }: Leg): boolean {
+  return stableContact !== '' || (listenerContact !== '' && gateway === '');
 }
 
 /** A request to the callee of `draft`, with the token that it needs once it has this leg of the call `id`. */

@@ -75,8 +75,10 @@ export interface Leg {
   secret: string;
   /** User part of the pod's Contact towards this endpoint. */
   contactUser: string;
-  /** `host:port` that outlives pods, for the pod's Contact towards this endpoint; '' for the pod's own address. */
+  /** `host:port` that outlives pods, for the pod's Contact towards this endpoint; '' for that of the listener. */
   stableContact: string;
+  /** The `contact` of the listener, if every owner of the call has given the endpoint this one; otherwise ''. */
+  listenerContact: string;
   /** Header parameters of this endpoint's Contact, '' for none; the pod's Contact towards the other endpoint has them too. */
   contactParams: string;
   /** Last CSeq number that the pod sent to this endpoint, 0 for none. */

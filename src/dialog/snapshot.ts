@@ -164,6 +164,7 @@ const legFields: Fields<Leg> = {
   server: [45, optional(peer)],
   site: [46, sharedText],
   gateway: [47, text],
+  listenerContact: [48, sharedText],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

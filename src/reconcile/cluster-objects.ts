@@ -6,6 +6,7 @@ import { numberedShards } from '../schema/base/shard-names.ts';
 import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 import { configMap, SHARED_CONFIG, type StartShard } from './config/config-map.ts';
 import { isEqual } from './equal.ts';
+import { withListenerContacts } from './network/service-contact.ts';
 import { withFormerNames } from './network/former-names.ts';
 import { areSeveralToDrain } from './pods/node-drain.ts';
 import { presentPods } from './views/evidence.ts';
@@ -28,7 +29,7 @@ export function objectSteps(world: World): Step[] {
 function configMapSteps(world: World): Step[] {
   const { cluster } = world.observed;
   if (cluster.configMap !== undefined && areTargetsPending(world)) return [];
-  const listeners = withFormerNames(world.spec, cluster.configMap?.data[SHARED_CONFIG]);
+  const listeners = withFormerNames(withListenerContacts(world), cluster.configMap?.data[SHARED_CONFIG]);
   const spec = { ...world.spec, listeners, targets: targetsAtStart(world) };
   const { controlKeys } = world.observed.operator;
   const desired = configMap(cluster.metadata, spec, startShards(world), controlKeys);

@@ -1,4 +1,5 @@
 import { skipLostMove } from '../dialog/epoch-cseq.ts';
+import { hasStableContact } from '../dialog/hop.ts';
 import { otherLeg } from '../dialog/record.ts';
 import { H, parseDeltaSeconds, type HeaderLine, type SipMessage } from '../sip/index.ts';
 import { endSubscriber, sendAttempt } from './attempt.ts';
@@ -132,7 +133,7 @@ export function refuse(
 
 /** An endpoint with a stable Contact reaches this pod without accepting anything, unless it has to get a new offer. */
 function needsRequest({ record }: RehomeJob, { leg, reoffer }: LegProgress): boolean {
-  return reoffer || record.legs[leg].stableContact === '';
+  return reoffer || !hasStableContact(record.legs[leg]);
 }
 
 function settle(job: RehomeJob, progress: LegProgress, nowMs: number): RehomeEffect[] {

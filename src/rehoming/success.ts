@@ -1,4 +1,5 @@
 import { contactUri } from '../dialog/contact-uri.ts';
+import { hasStableContact } from '../dialog/hop.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
 import { acknowledge } from '../dialog/open-request.ts';
 import { noteCapabilities } from '../dialog/peer-capabilities.ts';
@@ -65,8 +66,8 @@ export function succeed(
  * description there is no re-INVITE that could make sure, and with a stable Contact the old target is the new one.
  */
 function needsProof({ policy, record }: RehomeJob, { leg, method, proved }: LegProgress): boolean {
-  const { sdpSent, stableContact } = record.legs[leg];
-  return method === 'UPDATE' && policy.method === 'Auto' && !proved && sdpSent !== '' && stableContact === '';
+  if (method !== 'UPDATE' || policy.method !== 'Auto' || proved) return false;
+  return record.legs[leg].sdpSent !== '' && !hasStableContact(record.legs[leg]);
 }
 
 /** Records that the endpoint of a leg sends to this pod. */

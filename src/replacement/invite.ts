@@ -124,6 +124,7 @@ function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): Leg {
     secret: old.secret,
     contactUser: old.contactUser,
     stableContact: old.stableContact,
+    listenerContact: old.listenerContact,
     localCSeqEpoch: epoch,
     session: old.session && { ...old.session },
     home: { pod, epoch },

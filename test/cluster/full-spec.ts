@@ -69,6 +69,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           hostname: '{pod}.sip.example',
           port: 5062,
         },
+        contact: 'sip.example:5060',
         reservedAddresses: ['203.0.113.0/28'],
       },
       {

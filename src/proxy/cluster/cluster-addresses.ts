@@ -45,6 +45,8 @@ export class ClusterAddresses {
     const nowMs = this.#parts.monotonicMs();
     // Rounded up, so that no address lives longer by being passed on.
     const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
+    // Pods of other sites have other ones. No single pod is at such an address.
+    for (const address of this.#parts.listeners.contacts) others.push({ address, ageMs: 0 });
     const clock = this.#parts.runtime.clock.read();
     this.#parts.peers.broadcast({
       kind: 'addresses',
@@ -119,9 +121,11 @@ export class ClusterAddresses {
     const { listeners } = this.#parts;
     for (const leg of legs) {
       leg.listener = listeners.nameOf(leg.listener);
+      // Another site has another `contact`, which the endpoint has yet to accept.
+      if (leg.listenerContact !== listeners.contactOf(leg.listener, leg.transport)) leg.listenerContact = '';
       const hop = listeners.hop(leg.listener, leg.transport);
       if (hop && this.isOtherCall(leg.remoteTarget, id))
-        leg.remoteTarget = withHostPort(leg.remoteTarget, hop.contact);
+        leg.remoteTarget = withHostPort(leg.remoteTarget, hop.sentBy);
     }
   }
 
@@ -140,7 +144,8 @@ export class ClusterAddresses {
   #ageOf(host: string, port: number): number {
     const address = hostPortKey(host, port);
     const { knownTargets, listeners } = this.#parts;
-    if (listeners.addresses.has(address) || knownTargets.hasContact(address)) return 0;
+    if (listeners.addresses.has(address) || listeners.contacts.has(address)) return 0;
+    if (knownTargets.hasContact(address)) return 0;
     return this.#parts.monotonicMs() - (this.#heard.get(address) ?? -Infinity);
   }
 }

@@ -24,7 +24,7 @@ export function emit(
     if (isAnswer) wire.send(flow, emitted.text);
     return;
   }
-  const own = gateway && listeners.hop(flow.listener, flow.transport)?.contact;
+  const own = gateway && listeners.hop(flow.listener, flow.transport);
   const text =
     gateway && own !== undefined ? withGatewayAddress(message, gateway.written, own) : emitted.text;
   if (isAnswer) {

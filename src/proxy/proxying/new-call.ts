@@ -38,14 +38,14 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, gateways, knownTargets, mesh, routes }: AskingLayer,
+  { config, gateways, knownTargets, listeners, mesh, routes }: AskingLayer,
   { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
   { epoch, id, shard, targets, isResumed }: RecordStart,
 ): DialogRecord {
   const destination = targets.current;
   const callerLeg = legAt(flow, mesh.pod);
   callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
-  callerLeg.serverName = flow.serverName ?? '';
+  callerLeg.serverName = flow.serverName;
   gateways.locate(callerLeg, flow);
   // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
   const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
@@ -64,6 +64,7 @@ export function newRecord(
     mask: isMasked ? newMask(random) : undefined,
   });
   record.legs[0].stableContact = knownTargets.contactOf(callerLeg.target, flow.listener);
+  if (listeners.contacts.size > 0) listeners.noteContacts(record);
   record.legs[0].gateway = gateways.of(flow);
   // No route has read a call to a phone.
   if (destination.target === '') record.numbers = routes.dialings.read(request, flow).numbers;

@@ -18,9 +18,9 @@ export interface RegisterRequest {
 }
 
 /** The URI at which this pod takes the calls for an address of record. */
-export function contactOfPod(address: string, { contact, transport }: Hop): string {
+export function contactOfPod(address: string, { sentBy, transport }: Hop): string {
   const user = address.slice(0, address.lastIndexOf('@'));
-  return `sip:${user}@${contact}${transportParameter(transport)}`;
+  return `sip:${user}@${sentBy}${transportParameter(transport)}`;
 }
 
 /** Writes a REGISTER (RFC 3261 §10.2). */

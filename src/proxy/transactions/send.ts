@@ -1,3 +1,6 @@
+import { withWriterAddress } from '../../dialog/gateway-address.ts';
+import type { LegHop } from '../../dialog/hop.ts';
+import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import { fallbackOf, hasFallback } from './fallback.ts';
@@ -48,11 +51,18 @@ function sendThroughGateway(
   text: string,
 ): boolean {
   const { listener, otherwise, transport, via = '' } = gateways.route(flow);
-  const written = listeners.hop(listener, transport)?.contact ?? '';
+  const hop = listeners.hop(listener, transport);
+  const written = hop?.sentBy ?? '';
   const mayConnect = otherwise === undefined && flow.site !== undefined;
   const isAlive = mesh.isAlive(via);
-  if (isAlive && peers.emit(via, flow, text, { written, mayConnect })) return true;
+  if (isAlive && peers.emit(via, flow, forGateway(text, hop), { written, mayConnect })) return true;
   if (otherwise === undefined) runtime.metrics.drops.inc({ reason: 'other_site' });
   // A datagram is repeated, and the stream to that pod may be back by then.
   return isAlive && transport === 'UDP' && otherwise === undefined;
+}
+
+function forGateway(text: string, hop: LegHop | undefined): string {
+  if (hop === undefined || hop.contact === hop.sentBy) return text;
+  const message = parseMessage(text);
+  return message instanceof SipMessage ? withWriterAddress(message, hop) : text;
 }

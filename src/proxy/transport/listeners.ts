@@ -3,6 +3,7 @@ import { defined } from '../../common/defined.ts';
 import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { AdvertisedStatus } from '../../schema/reports/pod-report.ts';
 import type { AssignedAddress } from '../../schema/reports/control.ts';
@@ -21,11 +22,13 @@ interface Listener extends ListenerConfig {
 
 /** The addresses that endpoints see of each listener, in Via and Contact. */
 export class Listeners {
+  /** The `contact` of each listener that has one. */
+  readonly contacts = new Set<string>();
   readonly #random: RandomSource;
   readonly #byName = new Map<string, Listener>();
   /** The name of each listener, by its names on other pods. */
   readonly #renamed = new Map<string, string>();
-  /** `host:port` of each advertised address. */
+  /** `host:port` of each advertised address, and of each `contact`. */
   readonly #own = new Set<string>();
   /** `host:port` of each advertised address, and of each bound one. */
   readonly #addresses = new Set<string>();
@@ -49,17 +52,19 @@ export class Listeners {
     this.#byName.clear();
     this.#own.clear();
     this.#addresses.clear();
+    this.contacts.clear();
     for (const listener of listeners) {
-      const { bind, name, port, transports, trusted } = listener;
+      const { bind, contact, name, port } = listener;
       const advertise: AssignedAddress = this.#assigned.get(name) ?? listener.advertise;
       for (const former of listener.formerNames ?? []) this.#renamed.set(former, name);
-      const hostPort = formatHostPort(advertise.address, advertise.port);
       const own = hostPortKey(advertise.address, advertise.port);
       this.#own.add(own);
       this.#addresses.add(own).add(hostPortKey(bind, port));
-      const hops = new Map<Transport, LegHop>();
-      for (const transport of [...transports, 'TLS'] as const)
-        hops.set(transport, { transport, sentBy: hostPort, contact: hostPort, isUntrusted: !trusted });
+      if (contact !== undefined) {
+        this.#own.add(contact);
+        this.contacts.add(contact);
+      }
+      const hops = hopsOf(listener, formatHostPort(advertise.address, advertise.port));
       this.#byName.set(name, { ...listener, advertise, family: isIPv6(bind) ? 6 : 4, hops });
     }
   }
@@ -85,6 +90,16 @@ export class Listeners {
   /** Undefined if this pod has no such listener, or not on that transport. Every listener can open TLS connections. */
   hop(listener: string, transport: Transport): LegHop | undefined {
     return this.#byName.get(listener)?.hops.get(transport);
+  }
+
+  /** The Contact that outlives pods, for the endpoints of a listener over this transport; '' for none. */
+  contactOf(listener: string, transport: Transport): string {
+    return this.has(listener, transport) ? (this.#byName.get(listener)?.contact ?? '') : '';
+  }
+
+  /** Notes in the record of a new call which of those its endpoints get. */
+  noteContacts({ legs }: DialogRecord): void {
+    for (const leg of legs) leg.listenerContact = this.contactOf(leg.listener, leg.transport);
   }
 
   /** The hop of one request: as `hop()`, with a branch that no other request has (RFC 3261 §8.1.1.7). */
@@ -137,11 +152,20 @@ export class Listeners {
     return found?.fromOperator === true && found.advertise.internalMedia !== true;
   }
 
-  /** Whether a URI names one of this pod's advertised addresses. */
+  /** Whether a URI names an address that this pod puts into Contact. */
   isOwnUri(text: string): boolean {
     const uri = parseUri(text);
     return uri !== undefined && this.#own.has(hostPortKey(uri.host, uriPort(uri)));
   }
+}
+
+/** A listener that takes no TLS still opens such connections. Its `contact` would not lead back over them. */
+function hopsOf({ contact, transports, trusted }: ListenerConfig, sentBy: string): Map<Transport, LegHop> {
+  const hops = new Map<Transport, LegHop>();
+  hops.set('TLS', { transport: 'TLS', sentBy, contact: sentBy, isUntrusted: !trusted });
+  for (const transport of transports)
+    hops.set(transport, { transport, sentBy, contact: contact ?? sentBy, isUntrusted: !trusted });
+  return hops;
 }
 
 /** Advertised addresses by listener, as an operator assigns them. */

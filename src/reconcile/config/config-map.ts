@@ -208,6 +208,7 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
     origins,
     advertise: advertised(advertise, pod),
     ...(formerNames && { formerNames }),
+    ...(listener.contact !== undefined && { contact: listener.contact }),
     ...(listener.dialing && { dialing: listener.dialing }),
     ...(listener.proxyProtocol && { proxyProtocol: listener.proxyProtocol }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),

@@ -1,5 +1,6 @@
 import { memoised } from '../../common/memoised.ts';
 import { DocumentPosition } from '../../schema/base/document-position.ts';
+import { OWN_SERVICE } from '../../schema/config/contact-settings.ts';
 import { podSettings, type PodSettings } from '../../schema/config/pod-settings.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { cdrOfPods, listenerTlsOfPods } from './config-map.ts';
@@ -8,6 +9,8 @@ import { cdrOfPods, listenerTlsOfPods } from './config-map.ts';
 export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((spec) => {
   const listeners = spec.listeners.map(({ tls, ...listener }) => ({
     ...listener,
+    // Enough to tell which fields a pod must know. The pods get the result of `withListenerContacts`.
+    ...(listener.contact === OWN_SERVICE && { contact: `service.invalid:${listener.port}` }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),
   }));
   const cdr = spec.cdr && cdrOfPods(spec.cdr);

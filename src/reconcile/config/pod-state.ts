@@ -9,6 +9,7 @@ import { missingShards } from '../cluster-objects.ts';
 import { SHARED_CONFIG } from './config-map.ts';
 import { stateDigest, type StateForPod } from '../digest.ts';
 import { withFormerNames } from '../network/former-names.ts';
+import { withListenerContacts } from '../network/service-contact.ts';
 import { understoodRouting, type OldPod } from './held-routing.ts';
 import { awaitsLocalSuccessor } from '../pods/node-drain.ts';
 import { settingsOfPods } from './pod-settings.ts';
@@ -97,7 +98,7 @@ function sharedState(world: StateView): SharedState {
     targets: targetsOfPods(world),
     ...(numberTables.length > 0 && { numberTables }),
     rehoming,
-    settings: settingsOfPods(world.spec),
+    settings: settingsOfPods(withListenerContacts(world)),
     ...(servers && { servers }),
     ...(capture && { capture }),
     ...(callMove && { callMove }),

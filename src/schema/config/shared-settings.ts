@@ -28,7 +28,7 @@ import {
   withoutRule,
 } from '../base/schema-value.ts';
 import { serverSettings } from '../routing/server-settings.ts';
-import { targetContact } from '../routing/target-contact.ts';
+import { listenerContact, targetContact } from './contact-settings.ts';
 import { listenerTls } from './tls-settings.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
@@ -105,6 +105,7 @@ export const trusted = {
 
 /** The fields of a listener that running pods follow. */
 export const liveListenerFields = {
+  contact: listenerContact,
   sources,
   trusted,
   dialing,

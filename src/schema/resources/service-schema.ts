@@ -88,6 +88,6 @@ export const service = {
     enabled: { schema: flag, doc: 'Whether the operator creates the Service.', default: true },
     ...serviceFields,
   }),
-  doc: 'The Service for new calls. It has the name of the cluster and leads to any pod. Later messages of a call go to the address that its pod advertises.',
+  doc: 'The Service for new calls. It has the name of the cluster and leads to any pod. Later messages of a call go to the address that its pod advertises, or to the `contact` of the listener.',
   default: {},
 } as const;

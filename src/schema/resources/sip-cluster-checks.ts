@@ -12,7 +12,7 @@ import { advertisedName } from '../config/proxy-config-environment.ts';
 import { checkRelays } from '../routing/relay-checks.ts';
 import type { Draft } from '../base/schema.ts';
 import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.ts';
-import { checkServiceContacts } from '../routing/target-contact.ts';
+import { checkServiceContacts } from './service-contacts.ts';
 import { checkTargetSites } from '../routing/target-sites.ts';
 import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from '../routing/transport-checks.ts';
 
@@ -47,7 +47,7 @@ export function checkSipClusterSpec(
   checkTransports(spec, at);
   checkTargets(spec, at.key('targets'));
   checkExposure(spec, at);
-  checkServiceContacts(spec, at.key('targets'));
+  checkServiceContacts(spec, at);
   checkPodTemplate(spec.podTemplate, at.key('podTemplate'));
   checkKeys(spec.nodeSelector, at.key('nodeSelector'));
   checkWithSites(spec, at);

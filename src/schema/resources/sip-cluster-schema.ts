@@ -43,7 +43,7 @@ import {
 } from '../config/shared-settings.ts';
 import { AFTER_ADDRESS, BEFORE_ADDRESS, withoutScheme } from '../base/sip-address.ts';
 import { targetAddress, targetAddressDoc } from '../routing/target-address.ts';
-import { clusterTargetContact } from '../routing/target-contact.ts';
+import { clusterListenerContact, clusterTargetContact } from '../config/contact-settings.ts';
 import { clusterListenerTls, clusterTargetTls } from '../config/tls-settings.ts';
 
 /** Image of the proxies if the spec has none. */
@@ -132,10 +132,11 @@ const listener = object({
         optional: true,
       },
     }),
-    doc: 'Address and port that a pod puts into Contact and Via. Endpoints send all later messages of a call there.',
+    doc: 'Address and port that a pod puts into Contact and Via. Endpoints send all later messages of a call there, unless the listener has a `contact`.',
     restart: KNOWN_TO_ENDPOINTS,
     default: {},
   },
+  contact: clusterListenerContact,
   reservedAddresses: {
     schema: list(network, { minItems: 1, maxItems: MAX_ENTRIES }),
     doc: 'The addresses or networks that the listener may advertise, such as those that a carrier allows; only for `advertise.from` NodeExternalIP and Annotation. A pod is unready until it has one of them. Default: any.',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { withGatewayAddress } from '../../../src/dialog/gateway-address.ts';
+import { withGatewayAddress, withWriterAddress } from '../../../src/dialog/gateway-address.ts';
 import { parseMessage, type SipMessage } from '../../../src/sip/index.ts';
 
 const OWNER = '10.0.0.1:5060';
@@ -37,6 +37,21 @@ describe('withGatewayAddress', () => {
     ],
   ] as const)('changes %s', (_, startLine, [via, contact], [newVia, newContact]) => {
     const written = parseMessage(message(startLine, via, contact)) as SipMessage;
-    expect(withGatewayAddress(written, OWNER, GATEWAY)).toBe(message(startLine, newVia, newContact));
+    expect(withGatewayAddress(written, OWNER, { transport: 'UDP', sentBy: GATEWAY, contact: GATEWAY })).toBe(
+      message(startLine, newVia, newContact),
+    );
   });
+});
+
+it.each([
+  ['the contact of its own listener', '10.97.0.20:5070'],
+  ['its own address if its listener has no contact', GATEWAY],
+])("in place of the contact of the writer's listener, a gateway shows %s", (_, contact) => {
+  const request = 'INVITE sip:b@10.1.0.9 SIP/2.0';
+  const writer = { transport: 'UDP', sentBy: OWNER, contact: '10.96.0.20:5060' } as const;
+  const written = parseMessage(message(request, OWNER, writer.contact)) as SipMessage;
+  const emitted = parseMessage(withWriterAddress(written, writer)) as SipMessage;
+  expect(withGatewayAddress(emitted, OWNER, { transport: 'UDP', sentBy: GATEWAY, contact })).toBe(
+    message(request, GATEWAY, contact),
+  );
 });

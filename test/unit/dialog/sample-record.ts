@@ -26,6 +26,7 @@ const caller: Leg = {
   secret: '',
   contactUser: 'bob',
   stableContact: '',
+  listenerContact: '',
   contactParams: '',
   localCSeq: 0,
   localCSeqEpoch: 3,

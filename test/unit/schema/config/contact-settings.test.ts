@@ -57,3 +57,33 @@ describe('the contact of a target', () => {
     expect(() => proxyConfig({ targets })).toThrow('must be host:port');
   });
 });
+
+describe('the contact of a listener', () => {
+  function readListener(listener: object, changes: object = {}): string | undefined {
+    const parsed = parseSipClusterSpec({
+      listeners: [{ name: 'inside', transports: ['UDP', 'TCP'], contact: 'Service', ...listener }],
+      routes: [{ from: 'inside', to: 'pbx', via: 'inside' }],
+      targets: [{ name: 'pbx', addresses: ['10.0.0.9'] }],
+      ...changes,
+    });
+    if (parsed.ok) return parsed.value.listeners[0]?.contact;
+    return parsed.problems.map(({ message }) => message).join();
+  }
+
+  test.each([
+    [{ contact: 'sip:Edge.Example:5070' }, {}, 'edge.example:5070'],
+    [{}, {}, 'Service'],
+    [{}, { service: { enabled: false }, services: [{ name: 'pbx' }] }, 'Service'],
+    [{ transports: ['UDP'] }, { service: { protocols: ['UDP'] } }, 'Service'],
+  ])('may be %j with %j', (listener, changes, contact) => {
+    expect(readListener(listener, changes)).toBe(contact);
+  });
+
+  test.each([
+    [{}, { service: { enabled: false } }, 'no Service exposes the listener'],
+    [{}, { service: { protocols: ['UDP'] } }, 'with all its transports'],
+    [{ hostPort: true, advertise: { from: 'NodeExternalIP' } }, {}, 'host:port of the load balancer'],
+  ])('cannot be the Service with %j and %j', (listener, changes, problem) => {
+    expect(readListener(listener, changes)).toContain(problem);
+  });
+});
