@@ -59,6 +59,8 @@ function legBytes(leg: Leg): number {
     leg.assertedIdentity.length +
     leg.remotePartyId.length +
     leg.privacy.length +
+    leg.aliases.length +
+    leg.firstContact.length +
     listBytes(leg.routeSet)
   );
 }

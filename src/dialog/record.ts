@@ -107,11 +107,15 @@ export interface Leg {
   assertedIdentity: string;
   remotePartyId: string;
   privacy: string;
+  /** Further addresses of the endpoint, such as its P-Preferred-Identity. They are never sent, but withheld wherever its identity is. */
+  aliases: string;
   session: SessionTimer | undefined;
   home: Home;
   rehomeResult: RehomeResult;
   /** What `peer` was at the start of the call, if it has changed since. */
   firstPeer: PeerAddress | undefined;
+  /** What `remoteTarget` of a target's endpoint was before a request came with another source or Contact; '' until then. */
+  firstContact: string;
 }
 
 /** Header values by which the pod logged in at the receiver of a relayed request (RFC 3261 §22). */

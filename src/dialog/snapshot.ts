@@ -165,6 +165,8 @@ const legFields: Fields<Leg> = {
   site: [46, sharedText],
   gateway: [47, text],
   listenerContact: [48, sharedText],
+  aliases: [52, text],
+  firstContact: [53, text],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

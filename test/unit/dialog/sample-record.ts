@@ -46,6 +46,8 @@ const caller: Leg = {
   home: { pod: 'edge-0', epoch: 3 },
   rehomeResult: { state: 'settled', status: 0, sinceMs: 1_700_000_000_000, attempts: 0 },
   firstPeer: undefined,
+  firstContact: '',
+  aliases: '',
   server: undefined,
 };
 

@@ -49,6 +49,8 @@ describe('decodeRecord', () => {
           callId: one,
           local: other,
           sdpSent: one,
+          aliases: one,
+          firstContact: other,
           routeSet,
           localCSeq: number,
         });
