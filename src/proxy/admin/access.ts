@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { areEqualSecrets } from '../../runtime/equal-secrets.ts';
+import { isForwarded } from './forwarded-requests.ts';
 import { isFromBrowser, isFromPage, namesForeignHost } from './web-pages.ts';
 
 /** What a page needs to be protected from. */
@@ -16,6 +17,8 @@ export interface Protection {
 export interface Client {
   readonly request: IncomingMessage;
   readonly hasToken: boolean;
+  /** Whether the address is that of a proxy in between, which gives no rights. */
+  readonly isForwarded: boolean;
   /** Whether it has the token, or runs on the machine of the pod. */
   readonly hasAccess: boolean;
   /** Whether it has `http.adminToken`, or runs there and shows no lesser token. */
@@ -30,13 +33,16 @@ export function clientOf(
   adminToken?: string,
 ): Client {
   const { localAddress, remoteAddress = '' } = request.socket;
-  const isLocal = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
+  const isOnMachine = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
+  const isPassedOn = isForwarded(request);
+  const isLocal = isOnMachine && !isPassedOn;
   const has = (secret?: string): boolean =>
     given !== null && secret !== undefined && areEqualSecrets(given, secret);
   const hasToken = has(token) || has(adminToken);
   return {
     request,
     hasToken,
+    isForwarded: isPassedOn,
     hasAccess: isLocal || hasToken,
     isAdmin: has(adminToken) || (isLocal && given === null),
   };
@@ -44,6 +50,8 @@ export function clientOf(
 
 /** Why a client may not use a page; undefined if it may. */
 export function refusalOf(page: Protection, client: Client): string | undefined {
+  if (page.isPrivate && client.isForwarded && !client.hasToken)
+    return `a request through a proxy needs the http.${page.endsCalls ? 'adminToken' : 'token'} of the pod`;
   if (page.endsCalls && !client.isAdmin)
     return 'only with the http.adminToken of the pod, or from its machine without a token';
   if (page.isPrivate && !client.hasAccess)

@@ -71,10 +71,12 @@ function selectorOf(
 function atAddress(
   pod: SteeringLayer,
   address: string | null,
-  { hasAccess, request }: Client,
+  { hasAccess, isForwarded, request }: Client,
 ): ServerSelector | DrainResponse {
+  if (isForwarded && !hasAccess && address === null)
+    return [403, 'a request through a proxy needs the http.token of the pod to drain a server'];
   const source = sourceOf(request);
-  const isServer = pod.servers.at(source).length > 0;
+  const isServer = !isForwarded && pod.servers.at(source).length > 0;
   // The source may be that of a node or a gateway in between.
   if (address === null && !isServer)
     return [404, `no target has a server at ${source}; name the server with ?address=IP`];

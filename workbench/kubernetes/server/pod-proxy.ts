@@ -19,8 +19,9 @@ export async function answerProxy(
   const url = `http://${status?.podIP ?? ''}:${port}/${target.rest}${query.size === 0 ? '' : `?${query.toString()}`}`;
   if (!URL.canParse(url))
     throw new KubeError(400, 'BadRequest', `pod "${name}" has no address, or ${port} is not a port`);
+  const headers = { 'x-forwarded-for': response.req.socket.remoteAddress ?? '' };
   await new Promise<void>((resolve, reject) => {
-    const asked = get(url, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }, (answer) => {
+    const asked = get(url, { headers, signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }, (answer) => {
       const type = answer.headers['content-type'] ?? 'text/plain';
       response.writeHead(answer.statusCode ?? 500, { 'content-type': type });
       pipeline(answer, response).then(resolve, reject);

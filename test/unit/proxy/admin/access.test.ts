@@ -23,6 +23,37 @@ test.each([
   expect(clientOf(from(remoteAddress), given, 'secret').hasAccess).toBe(expected);
 });
 
+test.each([
+  'forwarded',
+  'via',
+  'x-forwarded-for',
+  'x-forwarded-proto',
+  'x-original-forwarded-for',
+  'x-real-ip',
+  'x-client-ip',
+  'true-client-ip',
+  'cf-connecting-ip',
+  'x-envoy-external-address',
+])('a request with the header %s is not local, but its token counts', (name) => {
+  const rights = (given: string | null): boolean[] => {
+    const client = clientOf(from('127.0.0.1', { [name]: '' }), given, 'secret', 'admin');
+    const pages = [{ isPrivate: true }, { isPrivate: true, endsCalls: true }, {}];
+    return [...pages.map((page) => refusalOf(page, client) === undefined), client.hasAccess, client.isAdmin];
+  };
+  expect(rights(null)).toEqual([false, false, true, false, false]);
+  expect(rights('secret')).toEqual([true, false, true, true, false]);
+  expect(rights('admin')).toEqual([true, true, true, true, true]);
+});
+
+test.each([
+  ['1.0', { connection: 'close' }, false],
+  ['1.0', {}, true],
+  ['1.1', { connection: 'close' }, true],
+  ['1.1', NODE, true],
+])('a request of HTTP/%s with %j from the machine may end calls: %s', (httpVersion, headers, expected) => {
+  expect(clientOf({ ...from(POD, headers), httpVersion }, null, 'secret', 'admin').isAdmin).toBe(expected);
+});
+
 test('without a token, nobody has access from elsewhere', () => {
   expect(refusalOf({ isPrivate: true }, clientOf(from('10.0.0.8', NODE), '', undefined))).toContain('token');
 });

@@ -20,10 +20,10 @@ interface Asked {
 class AskedFarm extends ServerFarm {
   answerOfB: Partial<DrainAnswer> | undefined = {};
 
-  ask(query: string, remoteAddress: string = ONE, { hasAccess = false } = {}): Asked {
+  ask(query: string, remoteAddress: string = ONE, { hasAccess = false, isForwarded = false } = {}): Asked {
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: remoteAddress });
     const asked: Asked = { socket };
-    const client = { hasAccess, request: { socket } as IncomingMessage };
+    const client = { hasAccess, isForwarded, request: { socket } as IncomingMessage };
     void answerDrain(this.pod, new URLSearchParams(query), client).then(([status]) => {
       asked.status = status;
     });
@@ -85,6 +85,16 @@ describe('a drain request', () => {
     farm.change({ addresses: [TWO] }, { [ONE]: 'terminating' });
     await farm.pass();
     expect(asked.status).toBe(200);
+  });
+
+  test('that a proxy at the address of a server has forwarded drains it only with the token', async () => {
+    const farm = new AskedFarm();
+    const asked = ['', `address=${ONE}`].map((query) => farm.ask(query, ONE, { isForwarded: true }));
+    await farm.pass();
+    expect([...asked.map(({ status }) => status), farm.shown[ONE]]).toEqual([403, undefined, 'up 0']);
+    farm.ask(`address=${ONE}`, ONE, { isForwarded: true, hasAccess: true });
+    await farm.pass();
+    expect(farm.shown[ONE]).toBe('draining 0');
   });
 
   test('for a target waits until a pod of it terminates, and for the calls of that one', async () => {
