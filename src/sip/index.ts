@@ -20,7 +20,7 @@ export { H, headerId, headerName, type HeaderId, type HeaderLine } from './heade
 export { isGroupAddress, parseHostPort } from './host.ts';
 export { identifyingPart } from './identifying-part.ts';
 export { keyPressIn, type KeyPress } from './key-press.ts';
-export { masked, maskCredentials } from './mask-credentials.ts';
+export { masked, maskCredentials, maskEncoded } from './mask-credentials.ts';
 export { maskInput } from './mask-input.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
 export { MessageEdit } from './message-edit.ts';

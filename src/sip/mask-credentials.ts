@@ -47,7 +47,7 @@ function maskSecondGroup(_match: string, before: string, secret: string): string
 }
 
 /** Masks all that follows the headers of the first compressed or encoded body, except the boundaries of parts. */
-function maskEncoded(text: string): string {
+export function maskEncoded(text: string): string {
   EMPTY_LINE.lastIndex = text.search(ENCODED) + 1;
   if (EMPTY_LINE.lastIndex === 0 || !EMPTY_LINE.test(text)) return text;
   const body = text.slice(EMPTY_LINE.lastIndex);

@@ -25,6 +25,9 @@ const FORMATS: Readonly<Record<string, Format>> = {
   html: laddersHtml,
 };
 
+const FOR_READER =
+  'Tokens stay masked, and tags and branches have stand-ins: the real ones need http.adminToken, or no token on the machine of the pod.\n';
+
 /** `rehome trace` */
 export async function runTrace(line: CommandLine, context: ConsoleContext): Promise<number> {
   const { stderr, stdout } = context;
@@ -37,6 +40,7 @@ export async function runTrace(line: CommandLine, context: ConsoleContext): Prom
   const pods = await findPods();
   const found = await findLadders(pods, query);
   stdout.write(format ? await format(found.ladders, found.failures) : textOf(found.ladders, line));
+  if (found.isForReader && line.has('show-secrets')) stderr.write(FOR_READER);
   for (const note of notesOn(found, pods)) stderr.write(`${note}\n`);
   return exitCodeOf(line, pods, found.failures);
 }

@@ -32,9 +32,11 @@ export interface FoundLadders {
   hasMore: boolean;
   /** The pods have the messages of all calls since this time; undefined if a pod is missing or keeps none. */
   keptSinceMs: number | undefined;
+  /** Whether a pod has kept back what could end a call. */
+  isForReader: boolean;
 }
 
-/** The ladders of the newest calls that match a query of GET /debug/trace. With `secrets=true`, nothing is masked. */
+/** The ladders of the newest calls that match a query of GET /debug/trace. With `secrets=true`, pods mask as little as they may. */
 export async function findLadders(pods: readonly PodSource[], query: URLSearchParams): Promise<FoundLadders> {
   const limit = Math.min(Number(query.get('limit') ?? DEFAULT_LADDERS), MAX_LADDERS);
   const search = new URLSearchParams(query);
@@ -62,6 +64,7 @@ export async function findLadders(pods: readonly PodSource[], query: URLSearchPa
     ladders,
     failures,
     hasMore,
+    isForReader: reader.isForReader,
     keptSinceMs: kept.length === 0 || failures.length > 0 ? undefined : Math.max(...kept),
   };
 }
@@ -90,6 +93,10 @@ class StoryReader {
   constructor(pods: readonly PodSource[], showsSecrets: boolean) {
     this.#pods = pods;
     this.#showsSecrets = showsSecrets;
+  }
+
+  get isForReader(): boolean {
+    return this.#reports.some(({ forReader }) => forReader);
   }
 
   /** The stories of the first `limit` calls among the keys. */

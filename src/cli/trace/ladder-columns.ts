@@ -15,7 +15,7 @@ interface Endpoint extends Omit<LegOutline, 'party' | 'tag'> {
 export class LadderColumns {
   readonly all: LadderColumn[];
   readonly #story: CallStory;
-  readonly #callerTag: string;
+  readonly #callerTags: ReadonlyMap<string, string>;
   readonly #endpoints: Endpoint[] = [];
   readonly #ofMessages = new Map<MessageStep, Endpoint>();
   readonly #ofEndpoints = new Map<Endpoint, LadderColumn>();
@@ -24,7 +24,7 @@ export class LadderColumns {
     const messages = messagesOf(story.steps);
     const legs = story.outlined?.outline.legs;
     this.#story = story;
-    this.#callerTag = legs?.[0].tag ?? (messages.find(isFirstRequest) ?? messages[0])?.sip?.fromTag ?? '';
+    this.#callerTags = callerTagsOf(story);
     if (legs && !messages.some(isFirstRequest)) this.#endpoints.push(...endpointsOf(legs));
     for (const message of messages) this.#ofMessages.set(message, this.#endpointOf(message));
     for (const endpoint of this.#endpoints) this.#ofEndpoints.set(endpoint, columnOf(endpoint));
@@ -45,12 +45,12 @@ export class LadderColumns {
   }
 
   /** Which endpoint has sent or got a message. Unless the legs have their own Call-IDs, the From tag tells whose request it is. */
-  sideOf({ callId, direction, sip }: MessageStep): Side {
+  sideOf({ callId, direction, pod, sip }: MessageStep): Side {
     const { callIds } = this.#story;
     if (callId !== callIds[0]) return 'callee';
     if (!sip) return 'caller';
     const isAtRequester = sip.isRequest === (direction === 'received');
-    return isAtRequester === (sip.fromTag === this.#callerTag) ? 'caller' : 'callee';
+    return isAtRequester === (sip.fromTag === this.#callerTags.get(pod)) ? 'caller' : 'callee';
   }
 
   /** Each server that gets the first request has a column. Within the call, an endpoint keeps its column at any address. */
@@ -67,6 +67,20 @@ export class LadderColumns {
     this.#endpoints.push(endpoint);
     return endpoint;
   }
+}
+
+/** The caller's tag as each pod shows it. A reader gets stand-ins, which differ between releases, and while keys change. */
+function callerTagsOf({ outlined, steps }: CallStory): Map<string, string> {
+  const messages = messagesOf(steps);
+  const usual =
+    outlined?.outline.legs[0].tag ?? (messages.find(isFirstRequest) ?? messages[0])?.sip?.fromTag ?? '';
+  const tagAt = (pod: string): string => {
+    const own = messages.filter((message) => message.pod === pod);
+    if (own.some(({ sip }) => sip?.fromTag === usual || sip?.toTag === usual)) return usual;
+    const outline = outlinedIn(steps).find((step) => step.pod === pod)?.outline;
+    return outline?.legs[0].tag ?? own.find(isFirstRequest)?.sip?.fromTag ?? usual;
+  };
+  return new Map([...new Set(messages.map(({ pod }) => pod))].map((pod) => [pod, tagAt(pod)]));
 }
 
 /** A call that a pod has refused has no callee. */

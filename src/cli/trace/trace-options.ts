@@ -12,7 +12,9 @@ export const TRACE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   limit: { value: 'N', help: 'maximum number of ladders, the newest ones (10)' },
   full: { help: 'show the text of each message' },
   follow: { short: 'f', help: 'wait for matching calls, and show each when it has changed, until Ctrl-C' },
-  'show-secrets': { help: 'do not mask digest responses, SDP keys, ICE passwords and tokens' },
+  'show-secrets': {
+    help: 'do not mask digest responses, SDP keys, ICE passwords and, with http.adminToken, tokens',
+  },
   output: {
     short: 'o',
     value: 'FORMAT',

@@ -153,7 +153,7 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
     ['/debug/cdrs', reportPage((query) => source.endedCalls(query))],
     ['/debug/registrations', reportPage((query) => source.bindings(query))],
     ['/debug/trace', reportPage((query) => source.traces.search(query))],
-    ['/debug/trace/events', reportPage((query) => source.traces.events(query))],
+    ['/debug/trace/events', reportPage((query, { isAdmin }) => source.traces.events(query, isAdmin))],
     [CANDIDATES_PAGE, dialogsPage((filter) => source.candidates(filter))],
     [HANG_UP_PAGE, { ...orderPage((body, client) => hangUp(source, body, client)), endsCalls: true }],
     [
@@ -177,8 +177,9 @@ function readiness(source: AdminSource): Answer {
   return json(reason === '' ? 200 : 503, { ready: reason === '', reason });
 }
 
-function reportPage(report: (query: URLSearchParams) => Result | Promise<Result>): Page {
-  return { method: 'GET', isPrivate: true, answer: async (query) => answerOf(await report(query)) };
+function reportPage(report: (query: URLSearchParams, client: Client) => Result | Promise<Result>): Page {
+  const answer: Page['answer'] = async (query, _body, client) => answerOf(await report(query, client));
+  return { method: 'GET', isPrivate: true, answer };
 }
 
 function dialogsPage(report: (filter: PagedFilter) => object): Page {

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { RANDOM_DIGITS } from '../../common/dialog-id.ts';
 import { memoised } from '../../common/memoised.ts';
-import { mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
+import { MAC_DIGITS, mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
 import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -132,6 +132,12 @@ export class TokenKeys {
     return mintToken(shardHash(shard), randomHex(RANDOM_DIGITS), sign);
   }
 
+  /** Hex digits that stand for a text on all pods. They tell nothing about it, and sign no token. */
+  digestOf(text: string): string {
+    const [sign] = this.#signs.values();
+    return sign?.(`digest ${hash('sha256', text)}`).slice(0, MAC_DIGITS) ?? '';
+  }
+
   /** Id of the key that made a token; undefined if none of the current ones did. */
   keyOf(id: string): string | undefined {
     for (const [key, sign] of this.#signs) if (verifyToken(id, sign)) return key;
@@ -155,7 +161,7 @@ function tokenKey(secret: string): string {
   return hash('sha256', `rehome token ${secret}`);
 }
 
-/** One hash is enough: all signed strings have the same length, so nobody can extend one, which HMAC would prevent. */
+/** One hash is enough: only a part of it is shown, so nobody can extend a signed string, which HMAC would prevent. */
 function signWith(key: string): Sign {
   return (text) => hash('sha256', key + text);
 }

@@ -20,6 +20,7 @@ import {
 } from './entry-format.ts';
 import type { Entry } from './event-block.ts';
 import { ALL_TRAFFIC, type Traffic } from './event-buffer.ts';
+import { ReaderView } from './reader-view.ts';
 import type { TraceFetch } from './trace-query.ts';
 
 /** How many of its newest entries a Call-ID gets into a report, of each kind of traffic. */
@@ -37,6 +38,7 @@ const MAX_CALL_BYTES = 262_144;
 export class CallEvents {
   readonly #parts: TracedPod;
   readonly #fetch: TraceFetch;
+  readonly #reader: ReaderView | undefined;
   /** The time of the query by the steady clock, and what turns that into one of the system clock. */
   readonly #time: { nowMs: number; offsetMs: number };
   readonly #found: TraceEventsReport['events'] = [];
@@ -46,6 +48,7 @@ export class CallEvents {
   constructor(parts: TracedPod, fetch: TraceFetch) {
     this.#parts = parts;
     this.#fetch = fetch;
+    this.#reader = fetch.isAdmin ? undefined : new ReaderView(parts.tokens);
     this.#time = { nowMs: parts.runtime.wallMs(), offsetMs: parts.runtime.clock.offsetMs() };
   }
 
@@ -60,7 +63,8 @@ export class CallEvents {
     for (const traffic of ALL_TRAFFIC) yield* this.#collect(traffic);
     const events = this.#found.sort((one, other) => one.number - other.number);
     const nowMs = this.#time.nowMs + this.#time.offsetMs;
-    return { pod: this.#parts.mesh.pod, nowMs, events, live, shortened: [...this.#shortened] };
+    const report = { pod: this.#parts.mesh.pod, nowMs, events, live, shortened: [...this.#shortened] };
+    return this.#reader ? { ...report, forReader: true } : report;
   }
 
   *#collect(traffic: Traffic): Generator<undefined> {
@@ -125,10 +129,11 @@ export class CallEvents {
   }
 
   #shownLeg(leg: LegOutline): LegOutline {
-    return { ...leg, party: this.#shown(leg.party) };
+    return { ...leg, party: this.#shown(leg.party), tag: this.#reader?.standIn(leg.tag) ?? leg.tag };
   }
 
   #shown(text: string): string {
-    return this.#fetch.showsSecrets ? text : maskSecrets(text);
+    const allowed = this.#reader?.text(text) ?? text;
+    return this.#fetch.showsSecrets ? allowed : maskSecrets(allowed);
   }
 }

@@ -27,6 +27,8 @@ export interface TraceSearch {
 export interface TraceFetch {
   readonly keys: ReadonlySet<number>;
   readonly showsSecrets: boolean;
+  /** Whether the client may end calls, and so see all that this takes. */
+  readonly isAdmin: boolean;
 }
 
 /** The search in a query, or what is wrong with it. */
@@ -61,9 +63,9 @@ function readPeriod(
 }
 
 /** The keys in a query, or what is wrong with it. */
-export function readTraceFetch(query: URLSearchParams): TraceFetch | string {
+export function readTraceFetch(query: URLSearchParams, isAdmin: boolean): TraceFetch | string {
   const keys = (query.get('keys') ?? '').split(',');
   if (keys.length > MAX_TRACE_KEYS || !keys.every((key) => /^\d{1,10}$/.test(key)))
     return `keys must be up to ${String(MAX_TRACE_KEYS)} numbers from /debug/trace, separated by commas`;
-  return { keys: new Set(keys.map(Number)), showsSecrets: query.get('secrets') === 'true' };
+  return { keys: new Set(keys.map(Number)), showsSecrets: query.get('secrets') === 'true', isAdmin };
 }

@@ -45,8 +45,8 @@ export class TraceReports {
   }
 
   /** GET /debug/trace/events */
-  async events(query: URLSearchParams): Promise<TraceEventsReport | QueryRefusal> {
-    const fetch = readTraceFetch(query);
+  async events(query: URLSearchParams, isAdmin = false): Promise<TraceEventsReport | QueryRefusal> {
+    const fetch = readTraceFetch(query, isAdmin);
     if (typeof fetch === 'string') return { status: 400, problem: fetch };
     if (this.#queries >= MAX_QUERIES) return BUSY;
     return this.#run(new CallEvents(this.#parts, fetch).run());

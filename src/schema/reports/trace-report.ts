@@ -131,4 +131,6 @@ export interface TraceEventsReport {
   live: TracedDecision[];
   /** Keys with more events than a report takes. Their oldest ones are left out. */
   shortened: number[];
+  /** Present if the client may not end calls: tokens are masked in any case, and tags and branches have stand-ins. */
+  forReader?: true;
 }

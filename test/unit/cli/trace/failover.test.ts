@@ -52,6 +52,20 @@ describe('the ladder of a call on several pods', () => {
     );
   });
 
+  test('is the same if only some pods show a reader stand-ins, as during an upgrade', async () => {
+    const run = await started();
+    const call = run.call('A');
+    await run.run(1_000);
+    run.move(call, 'B');
+    await run.run(1_000);
+    const pods = ['A', 'B'].map((name) => run.proxy(name).pod);
+    const texts: string[] = [];
+    for (const tokens of [[], ['read', 'read'], ['read', 'admin'], ['admin', 'read']])
+      texts.push((await trace(pods, [], undefined, tokens)).stdout);
+    expect(texts).toEqual(texts.map(() => texts[0]));
+    expect((await trace(pods, ['--full'], undefined, ['read'])).stdout).toContain(';tag=x');
+  });
+
   test('has the messages of both pods after a move, and no gap', async () => {
     const run = await started();
     const call = run.call('A');

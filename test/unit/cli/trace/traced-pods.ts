@@ -36,11 +36,12 @@ export class TracedPhones extends TwoPhones {
   }
 }
 
-/** Runs `rehome trace` against the HTTP servers of these pods. */
+/** Runs `rehome trace` against the HTTP servers of these pods. Each may get the token `read` or `admin`. */
 export async function trace(
   pods: readonly Pod[],
   argv: readonly string[],
   cluster = new TestCluster(),
+  tokens: readonly string[] = [],
 ): Promise<Ran> {
   const servers: AdminServer[] = [];
   const urls: string[] = [];
@@ -52,11 +53,14 @@ export async function trace(
         endedCalls: (query) => reportEndedCalls(mesh.pod, recentCdrs, query),
         limitReached: () => undefined,
       } as unknown as AdminSource;
-      const server = new AdminServer(source, runtime.log);
+      const server = Object.assign(new AdminServer(source, runtime.log), {
+        token: 'read',
+        adminToken: 'admin',
+      });
       const port = await freePort('127.0.0.1');
       await server.start({ address: '127.0.0.1', port });
-      servers.push(server);
-      urls.push('--url', `127.0.0.1:${String(port)}`);
+      const token = tokens[servers.push(server) - 1];
+      urls.push('--url', `127.0.0.1:${String(port)}${token ? `?token=${token}` : ''}`);
     }
     return await cluster.run('trace', runTrace, [...urls, ...argv]);
   } finally {
