@@ -16,6 +16,16 @@ export const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   'call-id': { value: 'ID', help: 'only the call with this Call-ID' },
 };
 
+/** The filters that take any part of an address. */
+export const PARTY_FILTERS: readonly string[] = ['from', 'to', 'party'];
+
+/** Which calls a command acts on. */
+export const ACTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
+  ...SELECTION_OPTIONS,
+  exact: { help: 'only calls whose whole number, user or USER@HOST is the TEXT of --from, --to and --party' },
+  count: { value: 'N', help: 'only this many of these calls, chosen at random' },
+};
+
 /** Those of these options that a command line has, as a query for the pods. `--call-id` becomes `callId`. */
 export function queryIn(line: CommandLine, options: readonly string[]): URLSearchParams {
   const filterOf = (option: string): string =>

@@ -1,4 +1,4 @@
-import { SELECTION_OPTIONS } from './call-selection.ts';
+import { ACTION_OPTIONS, SELECTION_OPTIONS } from './call-selection.ts';
 import type { CommandSpec, OptionSpec } from './command-spec.ts';
 import { INIT_OPTIONS } from './init-options.ts';
 import { PLAN_OPTIONS } from './plan/plan-options.ts';
@@ -59,6 +59,9 @@ const LIST_OUTPUT: OptionSpec = {
   choices: ['wide', 'json'],
   help: 'wide: more details, and nothing truncated; json: the reports of the pods as they are',
 };
+
+const PARTIAL_MATCHES =
+  'A whole number matches in any spelling. Without --exact, so does a call that merely contains TEXT, as in a longer number, a name or a host. The command shows such calls and asks; without a terminal, it does nothing and exits with 2.';
 
 const ONLY_LOCAL = 'Works with "rehome local" only.';
 
@@ -204,13 +207,13 @@ const SPECS = {
       'to-site': { value: 'SITE', help: 'site whose pods get the calls' },
       'to-server': { value: 'HOST:PORT', help: 'server that takes the place of the servers of the calls' },
       'to-relay': { value: 'HOST:PORT', help: 'media relay that gets the media of the calls' },
-      ...SELECTION_OPTIONS,
-      count: { value: 'N', help: 'only this many of these calls, chosen at random' },
+      ...ACTION_OPTIONS,
       rate: {
         value: 'N',
         help: 'maximum calls per second on each pod; as fast as "rehoming" allows by default',
       },
       'dry-run': { help: 'only list the calls that would move' },
+      yes: { short: 'y', help: 'move partial matches without asking' },
       pause: { help: 'pause the move' },
       resume: { help: 'continue a paused move' },
       cancel: { help: 'end the move; calls that have moved stay there' },
@@ -221,7 +224,7 @@ const SPECS = {
       'Calls that begin later stay where they are. A call whose endpoint refuses another relay goes back to its own.',
       'A call moves only to a server of its own target, and only if its server has consented.',
       'A call with a private address in one site does not move to another one. A SipCluster moves the calls of its own site.',
-      'TEXT selects calls that contain it as it is written. A number in another spelling has to be complete.',
+      PARTIAL_MATCHES,
       'To empty a pod, a site or a relay, use "rehome cordon".',
     ],
   },
@@ -230,15 +233,14 @@ const SPECS = {
     operands: ['[SIPCLUSTER]'],
     summary: 'end selected calls, answered or ringing',
     options: {
-      ...SELECTION_OPTIONS,
-      count: { value: 'N', help: 'only this many of these calls, chosen at random' },
+      ...ACTION_OPTIONS,
       'dry-run': { help: 'only list the calls that would end' },
-      yes: { short: 'y', help: 'end several calls without asking' },
+      yes: { short: 'y', help: 'end several calls and partial matches without asking' },
       ...CHANGE_OPTIONS,
     },
     notes: [
       'It needs a filter, and waits until the calls have ended. Later calls go on. The exit code is 1 if none matches, or one may be left.',
-      'TEXT selects calls that contain it as it is written. A number in another spelling has to be complete.',
+      PARTIAL_MATCHES,
       'In Kubernetes, you need the right to patch the SipCluster. Elsewhere, the token has to be http.adminToken.',
     ],
   },

@@ -6,12 +6,29 @@ import { UsageError } from '../runtime/usage-error.ts';
 import type { MoveDestination } from '../schema/reports/call-move.ts';
 import type { DialogReport, DialogsReport } from '../schema/reports/pod-report.ts';
 import { askPods, type Answers, type PodSource } from './ask-pods.ts';
+import { PARTY_FILTERS } from './call-selection.ts';
 import type { ConsoleOutput } from './console-context.ts';
 import { rulesOf } from './move-rules.ts';
+import { PartialMatches } from './partial-matches.ts';
 
 /** Maximum number of calls that a pod lists. */
 export const MAX_LISTED = 10_000;
-const PARTY_FILTERS = ['from', 'to', 'party'];
+
+/** What a user wants to move. */
+interface WantedMove {
+  readonly query: URLSearchParams;
+  readonly destination: MoveDestination;
+  readonly count: number | undefined;
+  readonly isExact: boolean;
+}
+
+/** What the pods have listed for a move. */
+export interface MovableCalls {
+  readonly calls: DialogsReport[];
+  readonly partial: PartialMatches;
+  /** Whether all pods have listed all their calls, and none of them matches only in part. */
+  readonly areAllExact: boolean;
+}
 
 /**
  * The selected calls of a cluster that can move to a pod, site or server, or whose media can move to a relay, from the pods that own them. With `count`, the query gets a filter that
@@ -19,18 +36,19 @@ const PARTY_FILTERS = ['from', 'to', 'party'];
  */
 export async function movableCalls(
   pods: readonly PodSource[],
-  {
-    query,
-    destination,
-    count,
-  }: { query: URLSearchParams; destination: MoveDestination; count: number | undefined },
+  { query, destination, count, isExact }: WantedMove,
   context: ConsoleOutput,
-): Promise<DialogsReport[]> {
+): Promise<MovableCalls> {
   const { reports, failures } = await askForAction<DialogsReport>(pods, '/debug/dialogs', query);
   for (const failure of failures) context.stderr.write(`${failure}\n`);
   checkCountries(query, reports);
   const { isAway, whyNot } = await rulesOf(destination, pods, reports);
-  const away = onlyCalls(reports, (dialog, pod) => dialog.owner === pod && isAway(dialog));
+  const partial = new PartialMatches(query, reports);
+  const isListed = failures.length === 0 && reports.every(({ dialogs, total }) => dialogs.length === total);
+  const areAllExact =
+    isListed && !reports.some(({ dialogs }) => dialogs.some((dialog) => partial.has(dialog)));
+  const wanted = onlyCalls(reports, (dialog) => !isExact || !partial.has(dialog));
+  const away = onlyCalls(wanted, (dialog, pod) => dialog.owner === pod && isAway(dialog));
   const reasons = away.flatMap(({ dialogs }) => dialogs.flatMap((dialog) => whyNot?.(dialog) ?? []));
   for (const reason of new Set(reasons)) {
     const staying = reasons.filter((each) => each === reason).length;
@@ -41,7 +59,8 @@ export async function movableCalls(
   const movable = onlyCalls(away, (dialog) => whyNot?.(dialog) === undefined);
   const last = count && movable.flatMap(({ dialogs }) => dialogs.map(randomPart)).sort()[count - 1];
   if (last) query.set('upTo', last);
-  return last ? onlyCalls(movable, (dialog) => randomPart(dialog) <= last) : movable;
+  const calls = last ? onlyCalls(movable, (dialog) => randomPart(dialog) <= last) : movable;
+  return { calls, partial, areAllExact };
 }
 
 /** The reports as if the pods had only the chosen calls. */

@@ -11,6 +11,7 @@ import { hangUpAccess, type HangUpAccess } from '../hang-up-access.ts';
 import { plural } from '../list-text.ts';
 import { callsText } from '../live-calls-text.ts';
 import { askForAction, checkCountries, onlyCalls } from '../movable-calls.ts';
+import { confirmPartial, PartialMatches } from '../partial-matches.ts';
 
 const ROUND_MS = 500;
 /** How long the command waits for a failover, and then for the next call to end, in rounds. */
@@ -23,6 +24,15 @@ interface Look extends Answers<HangUpCandidates> {
   isComplete: boolean;
 }
 
+/** The calls to end. */
+interface Choice {
+  readonly keys: readonly string[];
+  /** Shows those that match only in part. */
+  readonly partialText: string;
+  /** Whether all pods have listed all their calls. */
+  readonly isWhole: boolean;
+}
+
 /** `rehome hangup` */
 export async function runHangUp(line: CommandLine, context: ConsoleContext): Promise<number> {
   const query = selectedCalls(line);
@@ -33,18 +43,25 @@ export async function runHangUp(line: CommandLine, context: ConsoleContext): Pro
   if (typeof filter === 'string') throw new UsageError(`--${filter.replace('minAge', 'min-age')}`);
   const count = numberIn(line, 'count');
   const run = new HangUpRun(await hangUpAccess(line, context), query, context);
-  const { keys, isWhole } = await run.select(count);
-  if (line.has('dry-run')) return isWhole ? 0 : EXIT_FAILED;
+  const choice = await run.select(count, line.has('exact'));
+  const { isWhole, keys, partialText } = choice;
+  if (line.has('dry-run')) {
+    context.stderr.write(partialText);
+    return isWhole ? 0 : EXIT_FAILED;
+  }
   if (keys.length === 0) throw new OrderError('no call was found');
-  if (!line.has('yes')) await confirm(keys.length, context);
+  if (!line.has('yes') && !(await confirm(choice, context))) throw new OrderError('no call was ended');
   await run.end(keys);
   return isWhole ? 0 : EXIT_FAILED;
 }
 
-async function confirm(calls: number, context: ConsoleContext): Promise<void> {
-  if (calls === 1) return;
+async function confirm({ keys, partialText }: Choice, context: ConsoleContext): Promise<boolean> {
+  const calls = keys.length;
+  const question = calls === 1 ? 'Hang up this call?' : `Hang up these ${calls} calls?`;
+  if (partialText !== '') return confirmPartial(partialText, question, context);
+  if (calls === 1) return true;
   if (!context.confirm) throw new UsageError(`${calls} calls match; add --yes to end them all`);
-  if (!(await context.confirm(`Hang up these ${calls} calls?`))) throw new OrderError('no call was ended');
+  return context.confirm(question);
 }
 
 class HangUpRun {
@@ -61,7 +78,7 @@ class HangUpRun {
   }
 
   /** Prints the selected calls. During a failover, it waits until they have their new owners. */
-  async select(count: number | undefined): Promise<{ keys: string[]; isWhole: boolean }> {
+  async select(count: number | undefined, isExact: boolean): Promise<Choice> {
     const { stderr, stdout } = this.#context;
     const mayWait = this.#patience();
     let look = await this.#look();
@@ -69,13 +86,18 @@ class HangUpRun {
     while (mayImprove(look) && (await mayWait())) look = await this.#look();
     const { failures, isComplete, reports } = look;
     checkCountries(this.#query, reports);
+    const partial = new PartialMatches(this.#query, reports);
+    const wanted = reports
+      .flatMap(({ dialogs }) => dialogs)
+      .filter((dialog) => !isExact || !partial.has(dialog));
     // Keys are hashes, so their order is random.
-    const keys = new Set([...look.keys].sort().slice(0, count));
-    stdout.write(callsText(onlyCalls(reports, ({ key }) => keys.has(key))));
+    const keys = new Set([...new Set(wanted.map(({ key }) => key))].sort().slice(0, count));
+    const chosen = onlyCalls(reports, ({ key }) => keys.has(key));
+    stdout.write(callsText(chosen));
     for (const failure of failures) stderr.write(`${failure}\n`);
     const isWhole = isComplete && reports.every(({ dialogs, total }) => dialogs.length === total);
     if (!isWhole) stderr.write('warning: not all calls could be listed, and those that are missing go on\n');
-    return { keys: [...keys], isWhole };
+    return { keys: [...keys], partialText: partial.textFor(chosen), isWhole };
   }
 
   /** Repeats the request until the calls are gone. Rejects with OrderError if some stay. */

@@ -10,6 +10,7 @@ import { OrderError } from '../give-order.ts';
 import { plural } from '../list-text.ts';
 import { wideCallsText } from '../live-calls-text.ts';
 import { movableCalls } from '../movable-calls.ts';
+import { limitToConsent } from '../move-consent.ts';
 import { WATCH_EVERY_MS } from '../show-reports.ts';
 import { table } from '../table.ts';
 
@@ -50,12 +51,16 @@ async function start(
   const { to } = destination;
   const query = selectedCalls(line);
   const [count, rate] = ['count', 'rate'].map((option) => numberIn(line, option));
-  const calls = await movableCalls(await last.pods(), { query, destination, count }, context);
+  const wanted = { query, destination, count, isExact: line.has('exact') };
+  const listed = await movableCalls(await last.pods(), wanted, context);
+  const { calls, partial } = listed;
   if (line.has('dry-run')) {
     context.stdout.write(wideCallsText(calls));
+    context.stderr.write(partial.textFor(calls));
     return 0;
   }
   if (last.underWay) throw new OrderError('another move is under way; "--cancel" ends it');
+  await limitToConsent(query, listed, line, context);
   const move = {
     id: new Date().toISOString(),
     ...destination,

@@ -15,7 +15,7 @@ import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import { audioOf } from '../calls/cdr/cdr.ts';
-import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
+import { ageSeconds, factsOf, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import { hangUpKey } from '../steering/hang-ups.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
@@ -29,7 +29,7 @@ export type PagedFilter = DialogFilter & { untilMs?: number };
 export function reportDialogs(listed: SteeringLayer, filter: PagedFilter, nowMs: number): DialogsReport {
   const calls = selected(listed, filter, nowMs);
   const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(listed, call, nowMs));
-  return { pod: listed.mesh.pod, total: calls.length, dialogs };
+  return { pod: listed.mesh.pod, total: calls.length, dialogs, ...partialMatches(calls, filter) };
 }
 
 /** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */
@@ -45,7 +45,16 @@ export function reportCandidates(pod: SteeringLayer, filter: PagedFilter, nowMs:
     // An operator reaches only the pods of its own site.
     .filter((shard) => !config.managed || !sites.exist || sites.homeOf(shard) === sites.own)
     .filter((shard) => hangUps.areCallsInDoubt || !mesh.isReady(shard) || !mesh.mayAct(shard));
-  return { pod: mesh.pod, total: calls.length, dialogs, unlisted };
+  return { pod: mesh.pod, total: calls.length, dialogs, unlisted, ...partialMatches(calls, filter) };
+}
+
+function partialMatches(
+  calls: readonly Call[],
+  { exactly, limit }: PagedFilter,
+): Pick<DialogsReport, 'partial'> {
+  if (!exactly) return {};
+  const partial = calls.slice(0, limit).filter(({ record }) => !exactly.selects(factsOf(record)));
+  return { partial: partial.map(({ record }) => publicPartOf(record.id)) };
 }
 
 function selected({ calls, mesh, runtime }: SteeringLayer, filter: PagedFilter, nowMs: number): Call[] {

@@ -1,5 +1,5 @@
 import { parseUri } from '../../sip/index.ts';
-import { PartyPattern, type NumberExtent } from './party-pattern.ts';
+import { PartyPattern, type MatchExtent } from './party-pattern.ts';
 
 /** The keys of a query that select calls, whether they are live or have ended. */
 export const SELECTOR_KEYS = [
@@ -41,11 +41,11 @@ export class CallSelector {
   readonly #to: PartyPattern | undefined;
   readonly #party: PartyPattern | undefined;
 
-  constructor(selection: Selection, numbers: NumberExtent = 'part') {
+  constructor(selection: Selection, extent: MatchExtent = 'part') {
     const { from, to, party } = selection;
     this.#selection = selection;
     [this.#from, this.#to, this.#party] = [from, to, party].map((text) =>
-      text === undefined ? undefined : new PartyPattern(text, numbers),
+      text === undefined ? undefined : new PartyPattern(text, extent),
     );
   }
 

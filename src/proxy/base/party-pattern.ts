@@ -5,10 +5,15 @@ import {
   parsePhoneNumber,
   type PhoneNumber,
 } from '../../common/phone-number.ts';
-import { parseUri, splitList, uriOf } from '../../sip/index.ts';
+import { maskSecrets, replaceIdentifiers } from '../../dialog/mask-secrets.ts';
+import { masked, parseUri, splitList, uriOf } from '../../sip/index.ts';
+import { ExactParty } from './exact-party.ts';
 
-/** How much of a number a pattern has to name in another spelling: a search takes a part, an action needs all of it. */
-export type NumberExtent = 'part' | 'whole';
+/**
+ * How much of a party a pattern has to name. With `part`, any of its text or the beginning of its number will do, and with `whole` any of
+ * its text or all of its number. `exact` takes only all of its number or user, and all of its host if the pattern has one.
+ */
+export type MatchExtent = 'part' | 'whole' | 'exact';
 
 interface NumberAtHost {
   readonly number: PhoneNumber;
@@ -21,19 +26,24 @@ export class PartyPattern {
   /** As text, and as its bytes: SIP messages are read as Latin-1. */
   readonly #texts: readonly string[];
   readonly #wanted: NumberAtHost | undefined;
-  readonly #extent: NumberExtent;
+  readonly #extent: MatchExtent;
+  readonly #exact: ExactParty;
 
-  constructor(text: string, extent: NumberExtent = 'part') {
+  constructor(text: string, extent: MatchExtent = 'part') {
     this.#texts = [...new Set([text, Buffer.from(text).toString('latin1')])];
+    this.#exact = new ExactParty(text);
     this.#wanted = typedNumber(text);
     this.#extent = extent;
   }
 
   /** `value` is a number, a URI, or a header value with one or more addresses. */
   matches(value: string): boolean {
-    if (this.#texts.some((text) => value.includes(text))) return true;
+    if (this.#extent === 'exact') return this.#exact.isIn(value);
+    // Otherwise a reader could guess a tag or a token, character by character.
+    if (this.#texts.some((text) => value.includes(text) && withoutSecrets(value).includes(text))) return true;
     const wanted = this.#wanted;
-    return wanted !== undefined && numbersIn(value).some((found) => this.#names(wanted, found));
+    if (wanted === undefined) return this.#extent === 'whole' && this.#exact.isIn(value);
+    return numbersIn(value).some((found) => this.#names(wanted, found));
   }
 
   #names(wanted: NumberAtHost, { host, number }: NumberAtHost): boolean {
@@ -49,6 +59,10 @@ export class PartyPattern {
 export function typedNumber(text: string): NumberAtHost | undefined {
   const joined = text.replaceAll(' ', '');
   return numberIn(joined) ?? (joined.includes('@') ? numberIn(`sip:${joined}`) : undefined);
+}
+
+function withoutSecrets(value: string): string {
+  return replaceIdentifiers(maskSecrets(value), masked);
 }
 
 function numbersIn(value: string): NumberAtHost[] {

@@ -6,12 +6,14 @@ import { randomPartOf } from '../../dialog/token.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 
-const KEYS: readonly string[] = [...SELECTOR_KEYS, 'numbers', 'minAge', 'state', 'away', 'upTo'];
+const KEYS: readonly string[] = [...SELECTOR_KEYS, 'numbers', 'exact', 'minAge', 'state', 'away', 'upTo'];
 
 /** Which dialogs to list; what is left out matches all. */
 export interface DialogFilter {
   readonly limit: number;
   readonly selector: CallSelector;
+  /** In a list for an action, selects the calls that match exactly. */
+  readonly exactly?: CallSelector | undefined;
   /** Seconds since the call was answered; while it rings, since it began. */
   readonly minAge?: number | undefined;
   readonly state?: 'early' | 'confirmed' | undefined;
@@ -25,14 +27,16 @@ export interface DialogFilter {
 export function readDialogFilter(query: URLSearchParams): DialogFilter | string {
   const list = readListQuery(query, KEYS);
   if (typeof list === 'string') return list;
-  const { away, minAge, numbers, state, upTo } = list.filters;
+  const { away, exact, minAge, numbers, state, upTo } = list.filters;
   if (!isOneOf(numbers, ['part', 'whole', undefined])) return 'numbers must be part or whole';
+  if (!isOneOf(exact, ['true', 'false', undefined])) return 'exact must be true or false';
   if (minAge !== undefined && !/^\d{1,9}$/.test(minAge)) return 'minAge must be a number of seconds';
   if (!isOneOf(state, ['early', 'confirmed', undefined])) return 'state must be early or confirmed';
   if (!isOneOf(away, ['true', 'false', undefined])) return 'away must be true or false';
   return {
     limit: list.limit,
-    selector: new CallSelector(list.filters, numbers),
+    selector: new CallSelector(list.filters, exact === 'true' ? 'exact' : numbers),
+    exactly: numbers === 'whole' ? new CallSelector(list.filters, 'exact') : undefined,
     upTo,
     minAge: minAge === undefined ? undefined : Number(minAge),
     state,

@@ -333,6 +333,8 @@ export interface PodList {
 /** Body of GET /debug/dialogs. */
 export interface DialogsReport extends PodList {
   dialogs: DialogReport[];
+  /** With `numbers=whole`, the ids of those that `exact=true` would leave out; absent before 0.5. */
+  partial?: string[];
 }
 
 /** Body of GET /debug/hangup. */

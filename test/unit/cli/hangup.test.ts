@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { runHangUp } from '../../../src/cli/commands/hangup.ts';
 import { FakePod } from './fake-pod.ts';
 import { ServedWorld } from './served-world.ts';
@@ -42,6 +42,46 @@ test.each([
   expect((await hangUp(argv)).code).toBe(code);
   await world.run(1_000);
   expect(ends()).toEqual([]);
+});
+
+describe.each([false, true])('with pods that list calls as 0.4 does: %s,', (listsAsReleased) => {
+  beforeEach(() => {
+    world.listsAsReleased = listsAsReleased;
+  });
+
+  test.each([
+    ['--from', 'all0'],
+    ['--to', 'l0@callee'],
+    ['--party', 'l0'],
+    ['--from', 'caller.test', '--count', '1'],
+    ['--from', 'call0', '--to', 'callee.test'],
+  ])('%s %s matches in part, and ends nothing without a terminal', async (...argv) => {
+    const { code, stderr } = await hangUp(argv);
+    await world.run(1_000);
+    expect(stderr).toMatch(/1 call only in part:\n {2}from call\d@caller.test to .*\n.*--exact.*--yes/);
+    expect([code, ends()]).toEqual([2, []]);
+  });
+
+  test('a partial match ends after a question that shows it, or with --yes', async () => {
+    const confirm = jest.fn().mockReturnValueOnce(false).mockReturnValueOnce(true);
+    expect([(await hangUp(['--from', 'l0'], { confirm })).code, ends()]).toEqual([1, []]);
+    expect((await hangUp(['--from', 'l0'], { confirm })).code).toBe(0);
+    expect(confirm).toHaveBeenLastCalledWith(
+      expect.stringMatching(/from call0@caller.test.*\nHang up this call/),
+    );
+    expect((await hangUp(['--from', 'l1', '--yes'])).code).toBe(0);
+    expect(ends()).toEqual(['hangup pod 200', 'hangup pod 200']);
+  });
+
+  test('--exact leaves out partial matches, and a whole match needs no question', async () => {
+    while (calls.length <= 10) calls.push(world.call('A'));
+    await world.run(1_000);
+    expect((await hangUp(['--exact', '--from', 'call', '--yes'])).code).toBe(1);
+    expect((await hangUp(['--exact', '--from', 'call1'])).code).toBe(0);
+    expect((await hangUp(['--party', 'call0@callee.test'])).code).toBe(0);
+    const over = calls.filter(({ caller }) => caller?.isOver).map(({ name }) => name);
+    expect(over).toEqual(['call0', 'call1']);
+  });
 });
 
 test('several calls end only after a yes, which does not cover a call that begins meanwhile', async () => {

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 import { runMoveCalls } from '../../../src/cli/commands/move-calls.ts';
 import { PODS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
@@ -36,6 +36,11 @@ function call(digit: number, relay = FROM, owner = 'edge-0.1'): object {
     state: 'confirmed',
     legs: [leg],
   };
+}
+
+function callFrom(digit: number, party: string): object {
+  const plain = call(digit);
+  return { ...plain, legs: [{ ...plain.legs[0], party }] };
 }
 
 const run = (...argv: string[]): Promise<Ran> => cluster.run('move-calls', runMoveCalls, ['edge', ...argv]);
@@ -100,7 +105,7 @@ describe('rehome move-calls', () => {
   });
 
   test('leaves filters out of the request that pods of earlier releases refuse', async () => {
-    serve('from=030123456&', [call(1)], '&numbers=whole');
+    serve('from=030123456&', [callFrom(1, '+4930123456@a')], '&numbers=whole');
     await run('--to-relay', TO, '--from', '030123456');
     expect(await requested()).toMatchObject({ calls: 'from=030123456' });
   });
@@ -192,5 +197,59 @@ describe('rehome move-calls', () => {
     const ran = await run(...argv);
     expect(ran.code).toBe(2);
     expect(ran.stderr).toContain(problem);
+  });
+});
+
+describe('a move with a filter that may match in part', () => {
+  const [MEANT, STRANGER] = [callFrom(1, '37@pbx'), callFrom(2, '+4930555037@trunk')];
+  const move = (argv: string[], confirm?): Promise<Ran> =>
+    cluster.run('move-calls', (line, context) => runMoveCalls(line, { ...context, confirm }), [
+      'edge',
+      '--to-relay',
+      TO,
+      '--from',
+      '37',
+      ...argv,
+    ]);
+
+  /** A pod of 0.4 does not say which calls match in part. */
+  function list(release: string, dialogs: object[]): void {
+    const partial =
+      release === '0.4' ? undefined : dialogs.filter((each) => each === STRANGER).map(({ id }) => id);
+    const report = { pod: 'edge-0.1', total: dialogs.length, dialogs, partial };
+    cluster.pages.set('edge-0:9090/debug/dialogs?from=37&limit=10000&numbers=whole', JSON.stringify(report));
+  }
+
+  test.each([
+    ['0.5', [MEANT], [], 'from=37&exact=true'],
+    ['0.5', [MEANT, STRANGER], [], undefined],
+    ['0.5', [MEANT, STRANGER], ['--exact'], 'from=37&exact=true'],
+    ['0.5', [MEANT, STRANGER], ['--exact', '--yes'], 'from=37&exact=true'],
+    ['0.5', [MEANT, STRANGER], ['--yes'], 'from=37'],
+    ['0.4', [MEANT], ['--exact'], 'from=37'],
+    ['0.4', [STRANGER], [], undefined],
+    ['0.4', [MEANT, STRANGER], ['--exact'], undefined],
+    ['0.4', [MEANT, STRANGER], ['--exact', '--yes'], undefined],
+    ['0.4', [MEANT, STRANGER], ['--yes'], 'from=37'],
+  ])(
+    'without a terminal, case %#: pods of %s get only what was meant',
+    async (release, dialogs, argv, calls) => {
+      list(release, dialogs);
+      const { code } = await move(argv);
+      expect([code, (await requested())?.calls]).toEqual([calls ? 0 : 2, calls]);
+    },
+  );
+
+  test('is requested after a yes, without the calls that began during the question', async () => {
+    list('0.5', [MEANT, STRANGER]);
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+    const confirm = jest.fn(() => now.mockReturnValue(7_500) && true);
+    expect((await move([], () => false)).code).toBe(1);
+    expect(await requested()).toBeUndefined();
+    await move([], confirm).finally(() => now.mockRestore());
+    expect(confirm).toHaveBeenCalledWith(
+      '--from 37 matches 1 call only in part:\n  from +4930555037@trunk\nMove 2 calls?',
+    );
+    expect(await requested()).toMatchObject({ calls: 'from=37&minAge=7' });
   });
 });

@@ -54,6 +54,21 @@ test('the list of dialogs masks the secrets in a Contact', () => {
   expect(report('').dialogs[0]?.legs[0]?.remoteTarget).toBe('sip:a:xxxx@b;pn-prid=xxx');
 });
 
+test('a list for an action names the partial matches, and exact=true leaves them out', () => {
+  const from = (id: string, caller: object): void =>
+    add(id, { legs: [{ ...leg(id, POD), ...caller }, leg('b', POD)] });
+  from('whole', { remote: '<sip:37@a>' });
+  from('asserted', { remote: '<sip:anonymous@a>', assertedIdentity: '<tel:37>' });
+  from('named', { remote: '"37" <sip:38@a>' });
+  from('longer', { remote: '<sip:137@a>' });
+  expect(report('from=37&numbers=whole')).toMatchObject({ total: 4, partial: ['named', 'longer'] });
+  expect(report('from=37&exact=true&numbers=whole').dialogs.map(({ id }) => id)).toEqual([
+    'whole',
+    'asserted',
+  ]);
+  expect(report('from=37')).not.toHaveProperty('partial');
+});
+
 describe('the list of dialogs', () => {
   beforeEach(() => {
     pod.mesh.owners.set(SHARD, 'b');

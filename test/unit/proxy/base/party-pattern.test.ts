@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { PartyPattern } from '../../../../src/proxy/base/party-pattern.ts';
+import { SAMPLE_ID } from '../../dialog/sample-record.ts';
 
 const TYPED = [
   '+4930123456',
@@ -69,3 +70,68 @@ test.each(['030', '030 123', '0049', '+49 30', '123-456', 'sip:030123456@other.e
     expect(new PartyPattern(typed, 'whole').matches(value)).toBe(false);
   },
 );
+
+describe('an exact pattern', () => {
+  const isExact = (typed: string, value: string): boolean => new PartyPattern(typed, 'exact').matches(value);
+
+  test.each(TYPED.filter((typed) => typed !== '30123456'))('finds each spelling of %s', (typed) => {
+    expect(SENT.filter((value) => !isExact(typed, value))).toEqual([]);
+  });
+
+  test.each([
+    ['37', '"Desk" <sip:37@a.example>;tag=1'],
+    ['37', '37'],
+    ['37@A.example', '<sip:37@a.example:5060>'],
+    ['37@a.example', '37@a.example'],
+    ['*97', '<sip:*97@a.example>'],
+    ['alice', '<sip:alice@a.example>'],
+    ['alice@A.example', '<sips:alice@a.example;transport=tls>'],
+    ['<sip:alice@a.example>', '<tel:+4930123456>, <sip:alice@a.example>'],
+    ['+4930123456', '<sip:%2B4930123456@a.example>'],
+    ['10.0.0.1', '<sip:10.0.0.1:5060>'],
+    ['(212) 555-0123', '<tel:+12125550123>'],
+    ['1-212-555-0123', '<sip:2125550123@a.example>'],
+    ['06 1234 5678', '<tel:+390612345678>'],
+    ['tel:+4930123456;ext=7', '<sip:+4930123456;ext=7@a.example>'],
+  ])('finds %s in %s, as an action does', (typed, value) => {
+    expect([isExact(typed, value), new PartyPattern(typed, 'whole').matches(value)]).toEqual([true, true]);
+  });
+
+  test.each([
+    ['37', '<sip:+4930555037@a.example>'],
+    ['37', '<sip:370@a.example>'],
+    ['37', '"37" <sip:38@a.example>'],
+    ['37', '"x, <sip:37@a.example>" <sip:38@a.example>'],
+    ['37', '<sip:38@10.0.0.37>'],
+    ['37', '<sip:38@a.example;line=37>'],
+    ['37', '030555,37'],
+    ['37@a.example', '<sip:137@a.example>'],
+    ['37@a.example', '<sip:37@a.example.org>'],
+    ['+493012345', '<tel:+4930123456>'],
+    ['+4930123456', '"+4930123456" <sip:anonymous@a.example>'],
+    ['+4930123456', '<tel:+4930123456;ext=7>'],
+    ['tel:+4930123456;ext=7', '<tel:+4930123456;ext=71>'],
+    ['tel:37;phone-context=a.example', '<tel:37;phone-context=b.example>'],
+    ['30123456', '<tel:+4930123456>'],
+    ['5550123', '<sip:2125550123@a.example>'],
+    ['2125550123', '<sip:5550123@a.example>'],
+    ['alice', '<sip:malice@a.example>'],
+    ['Alice', '"Alice" <sip:37@a.example>'],
+    ['a.example', '<sip:alice@a.example>'],
+    ['10.0.0.1', '<sip:10.0.0.12>'],
+    ['sip:', '<sip:37@a.example>'],
+    ['@', ''],
+  ])('does not find %s in %s', (typed, value) => {
+    expect(isExact(typed, value)).toBe(false);
+  });
+});
+
+test.each([
+  ['tag=5e', '<sip:a@b>;tag=5ec2e7'],
+  [SAMPLE_ID.slice(-8), `<sip:a@b;rh=${SAMPLE_ID}a>`],
+  [SAMPLE_ID.slice(-8), `${SAMPLE_ID}c`],
+  [':5e', '<sip:a:5ec2e7@b>'],
+])('a search for %s does not reveal the secret in %s', (typed, value) => {
+  expect(value).toContain(typed);
+  expect(new PartyPattern(typed).matches(value)).toBe(false);
+});
