@@ -336,7 +336,7 @@ export const proxySchema = object({
       },
       adminToken: {
         schema: secret,
-        doc: 'A second token, which also allows `rehome hangup`. Without it, calls can be hung up only from the machine of their pod.',
+        doc: 'A second token, which also allows `rehome hangup`, and shows tokens, tags and branches in traces. Without it, only the machine of the pod has these rights.',
         optional: true,
       },
     }),
