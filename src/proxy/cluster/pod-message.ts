@@ -44,7 +44,7 @@ export interface Standing {
 }
 
 export const flowType: FieldType<Flow> = struct<
-  Omit<Flow, 'orTcp' | 'orUdp' | 'others' | 'otherwise' | 'site'>
+  Omit<Flow, 'orElse' | 'orTcp' | 'orUdp' | 'others' | 'otherwise' | 'site'>
 >({
   listener: [1, ownText],
   transport: [2, oneOf(...TRANSPORTS)],

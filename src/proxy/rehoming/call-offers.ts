@@ -243,6 +243,7 @@ export class CallOffers implements OwnOffers {
         if (isReplaced(call.record, leg, sentOn)) return;
         reached.add(flow, monotonicMs());
         gateways.noteResponse(call.record.legs[leg], flow, message);
+        this.#parts.nextHops.noteResponse(call.record.legs[leg]);
         const othersReached = this.#reachesOthers(flow);
         const translate = bringsOffer(this.#job.legs[leg], message) ? 'answerOffer' : 'translate';
         media[translate](call, leg, message, (translated) => {

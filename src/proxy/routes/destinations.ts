@@ -67,6 +67,10 @@ function hopTo(server: RoutedServer, { target, via }: Route, requestUri: string)
   return serverName === undefined ? hop : { ...hop, serverName };
 }
 
+function peerOf({ address, port }: PeerAddress): PeerAddress {
+  return { address, port };
+}
+
 /** RFC 3261 §26.2.2: a SIPS URI is reached only over TLS. */
 function mayCarry({ transport }: RoutedServer, { requestUri }: SipMessage): boolean {
   return isSecure(transport) || !isSips(requestUri);
@@ -231,7 +235,8 @@ export class Destinations {
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
     this.#parts.nextHops.ofLeg(record, leg, ({ address, others = [], port, via = '', ...flow }) => {
       const { listener, serverName, site, target = '', transport } = flow;
-      const hops = [{ address, port }, ...others].map((peer): CalleeStart => ({
+      const last = flow.orElse?.transport === transport ? [peerOf(flow.orElse)] : [];
+      const hops = [{ address, port }, ...others, ...last].map((peer): CalleeStart => ({
         listener,
         transport,
         peer,

@@ -6,6 +6,7 @@ import type { CalleeStart, TargetStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { PhonesLayer } from '../phones/layer.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
@@ -76,8 +77,9 @@ export class NextHops {
       return;
     }
     this.#findByUri(leg, (flow) => {
-      const isShut = transport === 'UDP' && this.isAwaited(leg);
-      const otherwise = isShut ? { ...flow, address: '' } : this.#wayTo(flow, record, leg);
+      let otherwise: Flow;
+      if (transport !== 'UDP') otherwise = this.#withListed(flow, record, leg);
+      else otherwise = this.isAwaited(leg) ? { ...flow, address: '' } : this.#wayTo(flow, record, leg);
       use(isBound && mesh.isAlive(via) ? { ...connection, otherwise } : otherwise);
     });
   }
@@ -86,6 +88,42 @@ export class NextHops {
   #isOpenHere(flow: Flow): boolean {
     const { connections, gateways } = this.#parts;
     return !gateways.isBeyondReach(flow) && (flow.transport === 'UDP' || connections.hasConnection(flow));
+  }
+
+  /**
+   * The way to a next hop that the endpoint has named. Some servers name a port at which they take no connections, and rely on the one
+   * that a pod has opened. So their address in the target comes next, or first if they have last sent from there and are reached at their source.
+   */
+  #withListed(named: Flow, record: DialogRecord, leg: Leg): Flow {
+    const flow = this.#wayTo(named, record, leg);
+    const server = this.#listedFlow(leg);
+    if (!server || isSamePlace(server, named) || (isSecure(named.transport) && !isSecure(server.transport)))
+      return flow;
+    const listed = this.#wayTo(server, record, leg);
+    const isFirst =
+      isSamePlace(server, flowTo(leg)) &&
+      (this.#isOpenHere(listed) || this.#isAtSource(leg, hostPortOf(leg.remoteTarget).host));
+    if (isFirst) return { ...listed, orElse: flow };
+    return { ...flow, orElse: flow.orUdp ? { ...listed, orUdp: true } : listed };
+  }
+
+  /** The flow to the server of a leg as its target lists it, if the target takes connections over the leg's transport. */
+  #listedFlow(leg: Leg): Flow | undefined {
+    const { listener, serverName, target, transport } = leg;
+    if (target === '') return undefined;
+    const config = this.#parts.knownTargets.named(target);
+    // A target that the config has lost keeps its calls.
+    if (config !== undefined && !usesTransport(config, transport)) return undefined;
+    const peer = leg.server ?? (config && this.#callingServer(leg, config));
+    return peer && flowTo({ listener, transport, peer, target, serverName });
+  }
+
+  /** A caller that shares its host with other servers. Behind a NAT, it may be any device. */
+  #callingServer({ peer, remoteTarget, transport }: Leg, config: TargetConfig): PeerAddress | undefined {
+    const { address } = peer;
+    if (hostPortOf(remoteTarget).host !== address) return undefined;
+    const [port, ...others] = this.#parts.knownTargets.portsAt(config, address, transport);
+    return port === undefined || others.length > 0 ? undefined : { address, port };
   }
 
   #wayTo(found: Flow, { formerPods: [first], id }: DialogRecord, leg: Leg): Flow {
@@ -107,6 +145,11 @@ export class NextHops {
     if (leg.connectedTo === '') return false;
     const { mesh } = this.#parts;
     return leg.connectedTo !== mesh.pod && !mesh.isAlive(leg.connectedTo) && this.isAwaited(leg);
+  }
+
+  /** An endpoint has answered a request. If it had lost its connection with a pod, it takes new ones, and need not be waited for. */
+  noteResponse(leg: Leg): void {
+    if (leg.transport !== 'UDP' && this.hasLostPod(leg)) leg.connectedTo = '';
   }
 
   #findByUri(leg: Leg, use: (flow: Flow) => void): void {
@@ -220,6 +263,10 @@ export class NextHops {
 function hostPortOf(uri: string): HostPort {
   const { host = '', port } = parseUri(uri) ?? {};
   return { host: canonicalHost(host), port };
+}
+
+function isSamePlace(one: Flow, other: Flow): boolean {
+  return one.address === other.address && one.port === other.port && one.transport === other.transport;
 }
 
 /** A listener has one IP version, but an endpoint with both, or behind NAT64, may name an address of the other one. */

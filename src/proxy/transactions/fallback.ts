@@ -11,18 +11,19 @@ export function hasFurtherServers({ others = [] }: Flow): boolean {
 
 /** Whether a request that cannot be sent there may go another way. */
 export function hasFallback(flow: Flow): boolean {
-  return flow.otherwise !== undefined || flow.orUdp === true || hasFurtherServers(flow);
+  return (flow.otherwise ?? flow.orElse) !== undefined || flow.orUdp === true || hasFurtherServers(flow);
 }
 
 /**
  * The next attempt for a request that could not be sent or had no answer: without the connection of another pod, to the next
- * server of the domain, or over UDP. Undefined if there is none.
+ * server of the domain, to another address of the endpoint, or over UDP. Undefined if there is none.
  */
 export function fallbackOf(flow: Flow, request: string): { flow: Flow; text: string } | undefined {
   const { otherwise } = flow;
   if (otherwise) return { flow: otherwise, text: viaOver(request, otherwise.transport) };
   const [next, ...others] = flow.others ?? [];
   if (next) return { flow: { ...flow, ...next, others }, text: request };
+  if (flow.orElse) return { flow: flow.orElse, text: viaOver(request, flow.orElse.transport) };
   if (flow.orUdp !== true) return undefined;
   return {
     flow: flowTo({ ...flow, transport: 'UDP', peer: flow, serverName: '' }),

@@ -48,7 +48,7 @@ export function newTransactionsLayer(below: ClusterLayer): TransactionsLayer {
     paused,
     send: (flow, text, failed) => {
       const isAck = text.startsWith('ACK ');
-      if (isAck && flow.otherwise) acks.add(flow, text);
+      if (isAck && (flow.otherwise ?? (flow.via && flow.orElse))) acks.add(flow, text);
       if (isAck && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
       else send(flow, text, failed);
     },

@@ -30,6 +30,8 @@ export interface Flow {
   orTcp?: true;
   /** Further servers of the same domain, for a request that cannot be sent there or has no answer (RFC 3263 §4.3). */
   others?: readonly PeerAddress[];
+  /** Where a request goes if no connection can be made there: another address of the same endpoint. */
+  orElse?: Flow;
   /** Where a request goes if that pod has no such connection any more. */
   otherwise?: Flow;
 }

@@ -75,6 +75,14 @@ export class KnownTargets {
     return this.#hosts.hostsAt(address).filter((host) => this.#byHost.get(plainAddress(host)).has(target));
   }
 
+  /** The ports that a target lists for this IP address and transport. */
+  portsAt(target: TargetConfig, address: string, transport: Transport): number[] {
+    const hosts = this.hostsOf(target, address).map(plainAddress);
+    return target.addresses
+      .filter((each) => each.transport === transport && hosts.includes(plainAddress(each.address)))
+      .map(({ port }) => port);
+  }
+
   /** Whether a server is among the addresses of a target. Where DNS chooses the port, any counts. */
   lists(target: TargetConfig, { address, port }: PeerAddress): boolean {
     const known = this.#hosts.serversOn(address);

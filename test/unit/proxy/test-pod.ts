@@ -45,7 +45,7 @@ export class TestPod {
   readonly relayed: RelayRequest[] = [];
   /** Far ends of the open TCP connections, as host:port. */
   readonly connections: Set<string> = new Set();
-  /** Hosts that refuse TCP connections. */
+  /** Hosts that refuse TCP connections, or host:port for one port. */
   readonly refusing: Set<string> = new Set();
   /** Hosts to which the pod has opened a connection ahead of a request. */
   readonly opened: string[] = [];
@@ -109,8 +109,10 @@ export class TestPod {
         },
         tlsFailureOf: () => undefined,
         send: (flow, text, failed) => {
-          const isRefused =
-            flow.address === '' || (flow.transport !== 'UDP' && this.refusing.has(flow.address));
+          const isClosed = [flow.address, `${flow.address}:${String(flow.port)}`].some((each) =>
+            this.refusing.has(each),
+          );
+          const isRefused = flow.address === '' || (flow.transport !== 'UDP' && isClosed);
           if (isRefused && failed) this.runtime.wheel.set(0, failed);
           else this.sent.push({ flow, text });
         },
