@@ -48,6 +48,11 @@ export class StalledPods {
     this.#formerOwners.set(shard, { owner, atMs: this.#parts.monotonicMs() });
   }
 
+  /** The pod from which this one has got a shard; '' for none. */
+  formerOwnerOf(shard: string): string {
+    return this.#formerOwners.get(shard)?.owner?.pod ?? '';
+  }
+
   /** Whether the former owner of a shard may still finish a transaction that takes up to `longestMs`. */
   mayStillFinish(shard: string, longestMs: number): boolean {
     const { owner, atMs = 0 } = this.#formerOwners.get(shard) ?? {};

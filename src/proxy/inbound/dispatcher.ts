@@ -297,12 +297,21 @@ export class Dispatcher {
     this.#retries.wake();
   }
 
-  #askOthers({ isTransfer }: RequestLocation & { kind: 'offer' }, request: SipMessage, flow: Flow): void {
+  #askOthers(
+    { isTransfer, otherwise }: RequestLocation & { kind: 'offer' },
+    request: SipMessage,
+    flow: Flow,
+  ): void {
     if (isTransfer)
       this.#parts.replaced.ask(request, () => {
         this.#retry(request, flow);
       });
+    else if (otherwise) this.#offerBefore(this.#act.bind(this, otherwise, request, flow), request, flow);
     else this.#offer(request, flow);
+  }
+
+  #offerBefore(goOn: () => void, request: SipMessage, flow: Flow): void {
+    if (!this.#parts.peers.offer(request, flow, { declined: goOn, unanswered: goOn })) goOn();
   }
 
   #refuse({ answer, reason }: RequestLocation & { kind: 'refuse' }, request: SipMessage, flow: Flow): void {

@@ -204,7 +204,17 @@ export class RequestLocator {
     if (shard === undefined) return this.#unknownHere(request, flow);
     if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
     if (request.method === 'BYE' && lateByes.isExpected(id)) return HUNG_UP;
-    return this.#pods.untilGiven(request, shard, id, TIMER_C_MS) ?? unknownDialog(request);
+    const hold = this.#pods.untilGiven(request, shard, id, TIMER_C_MS);
+    if (hold?.kind !== 'hold') return hold ?? unknownDialog(request);
+    return this.#mayRingElsewhere(request, flow, shard) ? { kind: 'offer', otherwise: hold } : hold;
+  }
+
+  /** A call that rings stays at the former owner of its shard, which a request to a stable Contact may have passed by. */
+  #mayRingElsewhere(request: SipMessage, { via }: Flow, shard: string): boolean {
+    const { held, mesh, stalled } = this.#parts;
+    if (request.method === 'ACK' || request.toTag === '' || held.wasHeld(request)) return false;
+    const former = stalled.formerOwnerOf(shard);
+    return former !== via && mesh.isAlive(former) && stalled.mayStillFinish(shard, TIMER_C_MS);
   }
 
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */

@@ -32,10 +32,10 @@ export type RequestLocation =
   /** Nobody can act for the shard, or reach the phone, now; the request is located again later. `isUnknown`: it matches no known call. */
   | { kind: 'hold'; shard: string; lost?: Binding; isUnknown?: true }
   | NewRequest
-  /** A request without a token that matches nothing here; if no other pod knows it, it gets 481. */
-  | { kind: 'offer'; isTransfer?: false }
+  /** A request that matches nothing here. If no other pod knows it, `otherwise` applies, or else it gets 481. */
+  | { kind: 'offer'; isTransfer?: false; otherwise?: RequestLocation }
   /** An INVITE that replaces a call which is not here. When the other pods have been asked for it, it is located again. */
-  | { kind: 'offer'; isTransfer: true }
+  | { kind: 'offer'; isTransfer: true; otherwise?: undefined }
   /** `limit`: the reason under which a refusal for lack of room is counted and logged. `failed`: the binding that a 430 is about. */
   | { kind: 'respond'; answer: Answer; limit?: string; failed?: Binding | undefined }
   | RouteAnswered
