@@ -3,9 +3,10 @@ import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { CsvError, parse, type Info, type Options } from 'csv-parse';
 import { parse as parseAtOnce } from 'csv-parse/sync';
+import { DatedColumns } from './dated-columns.ts';
 import { plainCell } from './number-cell.ts';
 import { Pace } from './pace.ts';
-import { columnsIn, type Columns } from './table-columns.ts';
+import { columnsIn, formerColumnsIn, type Columns } from './table-columns.ts';
 
 /** The parser gets this much at a time, so that it returns within milliseconds even if each byte is a row. */
 const PIECE_BYTES = 512;
@@ -34,14 +35,18 @@ export interface Row {
   /** One cell, or the two ends of a range. */
   readonly numbers: readonly string[];
   readonly isPrefix: boolean;
+  /** Whether 0.3 has read the same columns. */
+  readonly isOfFormerTable: boolean;
   readonly target: string;
   readonly priority: string;
 }
 
 /** Takes what a file has, in order. */
 export interface RowSink {
+  /** Whether only a header counts that 0.3 has read. */
+  readonly needsFormerHeader: boolean;
   /** A column that looks meant, but is not read. */
-  ignored(line: number, name: string): void;
+  ignored(kind: 'column' | 'dates', line: number, name: string): void;
   row(row: Row): void;
   /** Line 0 stands for the whole file. */
   problem(line: number, message: string): void;
@@ -53,6 +58,7 @@ interface Header {
   readonly delimiter: string;
   readonly names: readonly string[];
   readonly columns: Columns;
+  readonly dated: DatedColumns;
   readonly line: number;
   /** Where it begins in the text, in bytes of UTF-8. */
   readonly offset: number;
@@ -62,12 +68,15 @@ interface Header {
 export async function readRows(bytes: Uint8Array, sink: RowSink): Promise<void> {
   const decoder = new TextDecoder(encodingOf(bytes));
   const head = Buffer.from(decoder.decode(bytes.subarray(0, HEAD.bytes), { stream: true }));
-  const header = whyNoText(head) ?? (await findHeader(head));
+  const header = whyNoText(head) ?? (await findHeader(head, sink.needsFormerHeader));
   if (typeof header === 'string') {
     sink.problem(0, header);
     return;
   }
-  for (const name of header.columns.ignored) sink.ignored(header.line, name);
+  const dated = header.dated.named.map((at) => header.names[at] ?? '');
+  for (const name of dated) sink.ignored('dates', header.line, name);
+  for (const name of header.columns.ignored)
+    if (!dated.includes(name)) sink.ignored('column', header.line, name);
   async function* pieces(offset: number): AsyncGenerator<Uint8Array | string> {
     yield* piecesOf(head.subarray(offset));
     for await (const piece of piecesOf(bytes.subarray(HEAD.bytes)))
@@ -120,7 +129,8 @@ async function* bounded(
   }
 }
 
-function takeRow(cells: readonly string[], line: number, { columns, names }: Header, sink: RowSink): void {
+function takeRow(cells: readonly string[], line: number, header: Header, sink: RowSink): void {
+  const { columns, dated, names } = header;
   const cellAt = (column: number): string => (column < 0 ? '' : plainCell(cells[column] ?? ''));
   const [number, last, target] = [cellAt(columns.number), cellAt(columns.last), cellAt(columns.target)];
   const isHeader = nameOf(number) === names[columns.number] && nameOf(target) === names[columns.target];
@@ -129,14 +139,16 @@ function takeRow(cells: readonly string[], line: number, { columns, names }: Hea
   const next = cells[columns.number + 1] ?? '';
   const first = /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number;
   const numbers = last === '' ? [first] : [first, last];
-  sink.row({ line, numbers, isPrefix: columns.hasPrefixes, target, priority: cellAt(columns.priority) });
+  for (const at of dated.shownBy(cells)) sink.ignored('dates', header.line, names[at] ?? '');
+  const { hasPrefixes: isPrefix, isFormer: isOfFormerTable } = columns;
+  sink.row({ line, numbers, isPrefix, isOfFormerTable, target, priority: cellAt(columns.priority) });
 }
 
 /** Returns the problem if there is none. Rows before it, such as a title or `sep=;`, are skipped. */
-async function findHeader(head: Buffer): Promise<Header | string> {
+async function findHeader(head: Buffer, isFormer: boolean): Promise<Header | string> {
   for (const delimiter of DELIMITERS) {
     await setImmediate();
-    const header = headerWith(delimiter, head);
+    const header = headerWith(delimiter, head, isFormer ? formerColumnsIn : columnsIn);
     if (header === undefined) continue;
     const { columns, names } = header;
     const twice = [names[columns.number], names[columns.target]].find(
@@ -147,7 +159,7 @@ async function findHeader(head: Buffer): Promise<Header | string> {
   return `has no header: one of the first ${HEAD.rows} rows must name the columns number and target, or others such as prefix and carrier`;
 }
 
-function headerWith(delimiter: string, head: Buffer): Header | undefined {
+function headerWith(delimiter: string, head: Buffer, columnsOf: typeof columnsIn): Header | undefined {
   let header: Header | undefined;
   let next = { line: 1, offset: 0 };
   parseAtOnce(head, {
@@ -157,10 +169,10 @@ function headerWith(delimiter: string, head: Buffer): Header | undefined {
     to: HEAD.rows,
     on_record: (cells, { bytes }): undefined => {
       const names = cells.map((cell) => nameOf(plainCell(cell)));
-      const columns = columnsIn(names);
+      const columns = columnsOf(names);
       // A title may have such words as "code" and "carrier".
       if (columns && (!header || (columns.isExact && !header.columns.isExact)))
-        header = { ...next, delimiter, names, columns };
+        header = { ...next, delimiter, names, columns, dated: new DatedColumns(names, columns) };
       next = { line: next.line + linesOf(cells), offset: bytes };
     },
   });

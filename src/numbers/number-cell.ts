@@ -32,11 +32,17 @@ const TWO_NUMBERS: readonly RegExp[] = [
   /^\+?(\d{4})\d{2,} ?[-/ ] ?\+?\1\d{2,}$/, // 4930100 4930199
   /^\+?(\d+ \d{3})[\d ]+[-/] ?\+?\1[\d ]+$/, // 030 123400 / 030 123499
 ];
+/** What 0.3 refused as two numbers. */
+const FORMER_RANGES: readonly RegExp[] = [
+  /^\+?(\d{4})\d{2,} ?[\p{Pd}/ ] ?\+?\1\d{2,}$/u,
+  /^\+?(\d+ \d{3})[\d ]+[\p{Pd}/] ?\+?\1[\d ]+$/u,
+  /^(\d+)(?:00 ?\p{Pd} ?\1(?:99)|000 ?\p{Pd} ?\1(?:999))$/u,
+];
 /** Some versions of Node read the dashes of Windows-1252 as controls. */
 const DASHES = /[\p{Pd}\u{2212}\u{96}\u{97}]/gu;
 
-/** What a row matches. A problem continues a sentence that begins with the cell. */
-type Patterns = { patterns: string[] } | { problem: string };
+/** What a row matches; a range also has its first end as it is written. A problem continues a sentence that begins with the cell. */
+export type Patterns = { patterns: string[]; rangeStart?: string } | { problem: string };
 
 /** The text of a cell without invisible marks, and without what keeps a spreadsheet from reading it as a number. */
 export function plainCell(padded: string): string {
@@ -65,12 +71,22 @@ export function readPatterns(cells: readonly string[], isPrefix: boolean): Patte
       : ([first, last] as const);
   const read = range === undefined ? readNumber(first) : readRange(range);
   if ('problem' in read || !(isPrefix || hasAsterisk)) return read;
-  return { patterns: read.patterns.map((pattern) => pattern.replace(/^(\+?\d+)X*$/, '$1*')) };
+  return { ...read, patterns: read.patterns.map((pattern) => pattern.replace(/^(\+?\d+)X*$/, '$1*')) };
+}
+
+/** The number or prefix that 0.3 made of a plain cell, in which all dashes were separators; undefined if it refused the cell. */
+export function formerPattern(cell: string): string | undefined {
+  const refusals =
+    cell.length > MAX_CELL_LENGTH ? [] : [...DAMAGES.map(([shape]) => shape), ...FORMER_RANGES];
+  const pattern = plainNumber(cell.replace(/^tel:/i, ''));
+  if (pattern.length > MAX_PATTERN_LENGTH || pattern.includes('X') || !PATTERN.test(pattern))
+    return undefined;
+  return refusals.some((shape) => shape.test(cell)) ? undefined : pattern;
 }
 
 function readNumber(cell: string): Patterns {
   if (TWO_NUMBERS.some((shape) => shape.test(cell)))
-    return { problem: 'looks like two numbers: write a row for each, or a range as FIRST..LAST' };
+    return { problem: 'looks like two numbers: write a row for each, or a range as FIRST to LAST' };
   const pattern = plainNumber(cell).toUpperCase();
   if (!PATTERN.test(pattern)) return { problem: 'is neither a number nor a prefix that ends in *' };
   return pattern.length > MAX_PATTERN_LENGTH ? TOO_LONG : { patterns: [pattern] };
@@ -80,11 +96,11 @@ function readRange(range: Ends | 'ambiguous'): Patterns {
   if (range === 'ambiguous')
     return {
       problem:
-        'may be a range or one number: write a range as FIRST..LAST, and a number without dashes and slashes',
+        'may be a range or one number: write a range as FIRST to LAST, and a number without dashes and slashes',
     };
   if (plainNumber(range[0]).length > MAX_PATTERN_LENGTH) return TOO_LONG;
   const patterns = blocksOf(range);
   return patterns
-    ? { patterns }
+    ? { patterns, rangeStart: range[0].trim() }
     : { problem: 'is no range: it needs two numbers of one length, the lower one first' };
 }

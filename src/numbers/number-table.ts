@@ -25,9 +25,13 @@ export interface TableTarget {
   rows: number;
 }
 
+/** The kinds that 0.4 knows. It fails on others, so those have a list of their own. */
+export const FIRST_ODDITIES = ['column', 'national', 'priority', 'shortNumber', 'shortPrefix'] as const;
+type LaterOddity = 'dates' | 'formerNumber' | 'formerRange' | 'formerTable' | 'list' | 'maybeList';
+
 /** What may not be meant in a table: the first row with it, and the number of all. `text` is that row's cell. */
 export interface Oddity {
-  readonly kind: 'column' | 'national' | 'priority' | 'shortNumber' | 'shortPrefix';
+  readonly kind: (typeof FIRST_ODDITIES)[number] | LaterOddity;
   readonly file: string;
   readonly line: number;
   readonly text: string;
@@ -42,6 +46,8 @@ export interface TableSummary {
   /** As `prefixKeys` takes them. */
   readonly prefixLengths: readonly number[];
   readonly oddities?: readonly Oddity[] | undefined;
+  /** A reader skips the kinds that it does not know. */
+  readonly laterOddities?: readonly Oddity[] | undefined;
 }
 
 /**
@@ -73,7 +79,7 @@ export class NumberTable implements NumberLookup {
     const start = PREAMBLE_BYTES + this.bytes.readUInt32LE(WORD_BYTES);
     this.#summary = JSON.parse(this.bytes.toString('utf8', PREAMBLE_BYTES, start)) as TableSummary;
     this.targets = this.#summary.targets;
-    this.oddities = this.#summary.oddities ?? [];
+    this.oddities = [...(this.#summary.laterOddities ?? []), ...(this.#summary.oddities ?? [])];
     this.size = this.#summary.files.reduce((sum, { rows }) => sum + rows, 0);
     this.#rows = new Uint32Array(buffer, byteOffset + start, this.size * WORDS_PER_ROW);
     this.#slots = new Uint32Array(buffer, byteOffset + start + this.#rows.byteLength, slotsFor(this.size));

@@ -1,24 +1,13 @@
-import { readRows, type Row } from './csv-rows.ts';
-import { readPatterns } from './number-cell.ts';
-import { prefixLength } from './number-keys.ts';
-import { NO_PRIORITY, NumberTable, type Oddity, type TableTarget } from './number-table.ts';
 import type { NumberRow } from '../schema/routing/number-settings.ts';
+import { readRows, type RowSink } from './csv-rows.ts';
+import type { NumberTable } from './number-table.ts';
 import { Pace } from './pace.ts';
-import { quoted, TableProblems } from './table-problems.ts';
+import { RowReader, type Reading } from './row-reader.ts';
+import { TableProblems, type Place } from './table-problems.ts';
+import { Rows } from './table-rows.ts';
 import { digestOf, type TableVersion } from './table-version.ts';
-import { oddityOf } from './table-warnings.ts';
 
-const MAX_NUMBERS = 500_000;
-const MAX_TARGETS = 4096;
 const MAX_ROWS_PER_NUMBER = 16;
-const MAX_IGNORED_COLUMNS = 8;
-/** A spreadsheet may add decimal places. */
-const PRIORITY = /^\d{1,9}(?:[.,]00?)?$/;
-/** The blocks of ranges may be so many more than the bytes of their files would allow as rows. */
-const SPARE_BLOCKS = 50_000;
-const MIN_ROW_BYTES = 4;
-/** Longer than the name of any target. */
-const MAX_NAME_LENGTH = 64;
 /** What the shortest rows take while they are read, and what the most and longest ones take. */
 const MEMORY_PER_FILE_BYTE = 9;
 const MAX_ROWS_BYTES = 78 * 1024 * 1024;
@@ -35,6 +24,13 @@ export interface ReadTable extends TableVersion {
   readonly problems: TableProblems;
 }
 
+/** One reading of some files. */
+interface Attempt extends Omit<ReadTable, 'digest'> {
+  readonly reader: RowReader;
+  /** Whether 0.3 would have looked for another header in some file. */
+  readonly hasOtherColumns: boolean;
+}
+
 /** The most memory that reading files of this size takes: their bytes, the rows as they grow, and the table. */
 export function bytesToRead(fileBytes: number): number {
   return fileBytes + Math.min(MEMORY_PER_FILE_BYTE * fileBytes, MAX_ROWS_BYTES);
@@ -42,29 +38,60 @@ export function bytesToRead(fileBytes: number): number {
 
 /** Makes one table of CSV files, in steps between which the event loop goes on. */
 export async function readTable(files: readonly TableFile[]): Promise<ReadTable> {
+  let attempt = await readAs(files, {});
+  if (attempt.reader.suggestsGroupedDigits) attempt = await readAs(files, { hasGroupedDigits: true });
+  for (const former of formerReadings(attempt)) {
+    const other = await readAs(files, { former }, attempt.problems.firstPlace);
+    if (other.problems.isEmpty) return finished(other);
+  }
+  return finished(attempt);
+}
+
+async function finished({ problems, table }: Attempt): Promise<ReadTable> {
+  return { table, digest: await digestOf(table.bytes), problems };
+}
+
+/** The readings to try for a table that 0.4 has refused, and 0.3 may have accepted: none of its numbers may be lost. */
+function formerReadings({ hasOtherColumns, problems, reader }: Attempt): NonNullable<Reading['former']>[] {
+  if (!problems.isEmpty) return reader.hasFormerRanges || hasOtherColumns ? ['only'] : [];
+  return reader.hasFormerRanges && reader.hasFormerNumbers ? ['also', 'only'] : [];
+}
+
+/** `refused` is the row at which today's reading has failed. */
+async function readAs(files: readonly TableFile[], reading: Reading, refused?: Place): Promise<Attempt> {
   const problems = new TableProblems();
+  const reader = new RowReader(reading);
   const rows = new Rows(files.reduce((sum, file) => sum + ('bytes' in file ? file.bytes.length : 0), 0));
+  let formerFiles = 0;
+  if (refused) rows.oddities.note('formerTable', refused, '');
   for (const file of files) {
-    const problem = (line: number, message: string): void => {
-      problems.add({ file: file.name, line }, message);
+    let isFormer = false;
+    const sink: RowSink = {
+      needsFormerHeader: reading.former === 'only',
+      problem: (line, message) => {
+        problems.add({ file: file.name, line }, message);
+      },
+      row: (row) => {
+        const why = rows.add(row, reader, file.name);
+        if (why !== undefined) sink.problem(row.line, why);
+        isFormer = row.isOfFormerTable;
+      },
+      ignored: (kind, line, name) => {
+        rows.oddities.note(kind, { file: file.name, line }, name);
+      },
+      hasEnough: () => problems.hasEnough,
     };
-    const row = (cells: Row): void => {
-      const why = rows.add(cells, file.name);
-      if (why !== undefined) problem(cells.line, why);
-    };
-    const ignored = (line: number, text: string): void => {
-      rows.note('column', { file: file.name, line }, text);
-    };
-    if ('problem' in file) problem(0, file.problem);
-    else await readRows(file.bytes, { ignored, problem, row, hasEnough: () => problems.hasEnough });
+    if ('problem' in file) sink.problem(0, file.problem);
+    else await readRows(file.bytes, sink);
     rows.endFile(file.name);
+    formerFiles += Number(isFormer);
     if (problems.hasEnough) break;
   }
   const table = rows.toTable();
-  if (table.size === 0 && problems.isEmpty)
+  if (table.size === 0 && problems.isEmpty && !table.oddities.some(({ kind }) => kind === 'list'))
     problems.add({ file: files[0]?.name ?? 'the table', line: 0 }, 'has no numbers');
   await index(table, problems);
-  return { table, digest: await digestOf(table.bytes), problems };
+  return { table, problems, reader, hasOtherColumns: formerFiles < files.length };
 }
 
 async function index(table: NumberTable, problems: TableProblems): Promise<void> {
@@ -88,121 +115,4 @@ function conflictOf(row: NumberRow, others: readonly NumberRow[]): string | unde
   const advice =
     first.target === row.target ? '' : ': to try both, give each a whole number in a column priority';
   return `${row.pattern} is a duplicate of ${where}${spelling}${advice}`;
-}
-
-/** Collects rows in the layout of a `NumberTable`. */
-class Rows {
-  readonly #words = new Words();
-  readonly #priorities = new Words();
-  #isRanked = false;
-  readonly #oddities = new Map<string, Oddity>();
-  readonly #maxRows: number;
-  #patterns = Buffer.alloc(4096);
-  #patternBytes = 0;
-  #count = 0;
-  #countInFile = 0;
-  readonly #files: { name: string; rows: number }[] = [];
-  readonly #targets = new Map<string, TableTarget & { position: number }>();
-  readonly #prefixLengths = new Set<number>();
-
-  constructor(fileBytes: number) {
-    this.#maxRows = SPARE_BLOCKS + fileBytes / MIN_ROW_BYTES;
-  }
-
-  /** Returns why the row cannot be used. */
-  add({ isPrefix, line, numbers, priority, target }: Row, file: string): string | undefined {
-    if (numbers[0] === '') return `the row has target ${quoted(target)}, but no number`;
-    const read = readPatterns(numbers, isPrefix);
-    if ('problem' in read) return `${numbers.map(quoted).join(' to ')} ${read.problem}`;
-    const [first = ''] = read.patterns;
-    if (target === '') return `${first} has no target`;
-    if (this.#count + read.patterns.length > MAX_NUMBERS) return `a table has at most ${MAX_NUMBERS} numbers`;
-    if (this.#count > this.#maxRows) return 'too many ranges do not begin and end at round numbers';
-    const position = this.#countTarget(target.slice(0, MAX_NAME_LENGTH));
-    if (position === undefined) return `a table names at most ${MAX_TARGETS} targets`;
-    const rank = this.#rankOf(priority, { file, line });
-    const kind = oddityOf(first);
-    if (kind) this.note(kind, { file, line }, first);
-    for (const pattern of read.patterns) this.#append(pattern, line, position, rank);
-    return undefined;
-  }
-
-  note(kind: Oddity['kind'], place: Pick<Oddity, 'file' | 'line'>, cell: string): void {
-    const key = kind === 'column' ? quoted(cell) : kind;
-    const known = this.#oddities.get(key);
-    if (known) known.rows++;
-    else if (kind !== 'column' || this.#oddities.size < MAX_IGNORED_COLUMNS)
-      this.#oddities.set(key, { ...place, kind, text: quoted(cell), rows: 1 });
-  }
-
-  #rankOf(priority: string, place: Pick<Oddity, 'file' | 'line'>): number {
-    if (PRIORITY.test(priority)) return parseInt(priority, 10);
-    if (priority !== '') this.note('priority', place, priority);
-    return NO_PRIORITY;
-  }
-
-  endFile(name: string): void {
-    this.#files.push({ name, rows: this.#countInFile });
-    this.#countInFile = 0;
-  }
-
-  toTable(): NumberTable {
-    const summary = {
-      files: this.#files,
-      targets: [...this.#targets.values()].map(({ name, firstRow, rows }) => ({ name, firstRow, rows })),
-      prefixLengths: [...this.#prefixLengths].sort((left, right) => right - left),
-      oddities: this.#oddities.size > 0 ? [...this.#oddities.values()] : undefined,
-    };
-    const patterns = this.#patterns.subarray(0, this.#patternBytes);
-    return NumberTable.of(
-      summary,
-      this.#words.all,
-      patterns,
-      this.#isRanked ? this.#priorities.all : undefined,
-    );
-  }
-
-  /** Returns the position of the target; undefined if there are too many. */
-  #countTarget(name: string): number | undefined {
-    const position = this.#targets.size;
-    if (!this.#targets.has(name) && position < MAX_TARGETS) {
-      // A slice would keep its whole cell in memory.
-      const copy = structuredClone(name);
-      this.#targets.set(copy, { name: copy, firstRow: this.#count, rows: 0, position });
-    }
-    const target = this.#targets.get(name);
-    if (target) target.rows++;
-    return target?.position;
-  }
-
-  #append(pattern: string, line: number, target: number, priority: number): void {
-    if (this.#patternBytes + pattern.length > this.#patterns.length)
-      this.#patterns = Buffer.concat([this.#patterns], 2 * this.#patterns.length);
-    this.#patternBytes += this.#patterns.write(pattern, this.#patternBytes, 'latin1');
-    for (const word of [this.#patternBytes, line, target]) this.#words.add(word);
-    this.#priorities.add(priority);
-    this.#isRanked ||= priority !== NO_PRIORITY || pattern.endsWith('X');
-    if (/[*X]$/.test(pattern)) this.#prefixLengths.add(prefixLength(pattern));
-    this.#count++;
-    this.#countInFile++;
-  }
-}
-
-/** A growing list outside the heap. */
-class Words {
-  #words = new Uint32Array(1024);
-  #wordCount = 0;
-
-  get all(): Uint32Array {
-    return this.#words.subarray(0, this.#wordCount);
-  }
-
-  add(word: number): void {
-    if (this.#wordCount === this.#words.length) {
-      const larger = new Uint32Array(2 * this.#words.length);
-      larger.set(this.#words);
-      this.#words = larger;
-    }
-    this.#words[this.#wordCount++] = word;
-  }
 }

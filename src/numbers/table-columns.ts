@@ -24,6 +24,8 @@ export interface Columns {
   readonly hasPrefixes: boolean;
   /** Whether it has the names `number` and `target` themselves. */
   readonly isExact: boolean;
+  /** Whether it has them without any separators, as 0.3 needs them. */
+  readonly isFormer: boolean;
   /** The cells that look meant, but are not read. */
   readonly ignored: readonly string[];
 }
@@ -48,6 +50,12 @@ export function columnsIn(cells: readonly string[]): Columns | undefined {
     priority,
     hasPrefixes: [...PREFIX, DESTINATION].includes(name),
     isExact: name === 'number' && names[target] === 'target',
+    isFormer: cells[number] === 'number' && cells[target] === 'target',
     ignored: cells.filter((_, at) => isIgnored(names[at] ?? '', at)),
   };
+}
+
+/** The same for the only columns that 0.3 knew. */
+export function formerColumnsIn(cells: readonly string[]): Columns | undefined {
+  return columnsIn(cells.map((cell) => (cell === 'number' || cell === 'target' ? cell : '')));
 }

@@ -6,8 +6,16 @@ const MAX_NAMED = 10;
 const MAX_COUNTED = 1_000;
 const MAX_QUOTED_LENGTH = 40;
 
+/** A line of a file. Line 0 stands for the whole file. */
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+}
+
 /** Why a table is refused. */
 export class TableProblems {
+  /** Where the first added problem is. */
+  firstPlace: Place | undefined;
   readonly #named: string[];
   #count: number;
 
@@ -44,8 +52,8 @@ export class TableProblems {
     return this.isEmpty ? undefined : this.lines.join('; ');
   }
 
-  /** Line 0 stands for the whole file. */
-  add({ file, line }: { readonly file: string; readonly line: number }, message: string): void {
+  add({ file, line }: Place, message: string): void {
+    this.firstPlace ??= { file, line };
     if (!this.isFull)
       this.#named.push(printable(line === 0 ? `${file} ${message}` : `${file}:${line}: ${message}`));
     if (!this.hasEnough) this.#count++;

@@ -16,6 +16,30 @@ const WARNINGS: Readonly<Record<Oddity['kind'], readonly [string, (use: Use) => 
     'is a column that is ignored: a row has one number and one target, and further targets need rows with a priority',
     () => true,
   ],
+  dates: [
+    'is a column of dates or states, which is ignored: every row takes calls now, so remove those that should not',
+    () => true,
+  ],
+  formerNumber: [
+    'is read as one number, but may be a range: write a number without dashes, dots and slashes, and a range as FIRST to LAST',
+    () => true,
+  ],
+  formerRange: [
+    'is read as a range, but was one number in release 0.3: write a range as FIRST to LAST, and a number without dashes and dots',
+    () => true,
+  ],
+  formerTable: [
+    'conflicts with ranges or other columns, so the whole table is read as in release 0.3: by the columns number and target, and without ranges',
+    () => true,
+  ],
+  list: [
+    'takes no calls, because it looks like a list: write a row for each code, and one code without separators',
+    () => true,
+  ],
+  maybeList: [
+    'is read as one number or prefix, but may be a list: write a row for each, and a single one without separators',
+    () => true,
+  ],
   priority: ['is ignored, because a priority is a whole number', () => true],
   shortPrefix: [
     'takes no call with + or 00: set numbers.international to true if it begins with a country code, or else to false',
@@ -53,9 +77,14 @@ export function tableWarnings(
   const warnings = new TableProblems();
   for (const oddity of oddities) {
     const { kind, rows, text } = oddity;
+    // The table may come from a later release.
+    if (!(kind in WARNINGS)) continue;
     const [message, holds] = WARNINGS[kind];
     if (uses.some(holds))
-      warnings.add(oddity, `${text} ${message}${rows === 1 ? '' : ` (the first of ${rows} rows)`}`);
+      warnings.add(
+        oddity,
+        `${text} ${message}${rows === 1 ? '' : ` (the first of ${rows} rows)`}`.trimStart(),
+      );
   }
   return warnings;
 }

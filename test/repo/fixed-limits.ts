@@ -95,12 +95,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   'Number tables': [
     {
       what: 'numbers and prefixes of a table',
-      constant: ['numbers/read-table.ts', 'MAX_NUMBERS'],
+      constant: ['numbers/table-rows.ts', 'MAX_NUMBERS'],
       beyond: 'The table is refused.',
     },
     {
       what: 'targets that a table names',
-      constant: ['numbers/read-table.ts', 'MAX_TARGETS'],
+      constant: ['numbers/table-rows.ts', 'MAX_TARGETS'],
       beyond: 'The table is refused.',
     },
     {
@@ -128,7 +128,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     {
       what: 'characters of a cell with a number',
       constant: ['numbers/number-cell.ts', 'MAX_CELL_LENGTH'],
-      beyond: 'The table is refused.',
+      beyond: 'The table is refused, unless 0.3 has read that cell.',
     },
     {
       what: 'problems of a table',

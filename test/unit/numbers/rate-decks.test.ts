@@ -65,8 +65,8 @@ test.each([
     cell,
     'is no range',
   ]),
-])('the row %s %s, and is refused with its line', async (cell, why) => {
-  expect(await patternsOf(`${HEADER}${cell},a`)).toContain(`n.csv:2: "${cell}" ${why}`);
+])('the row %s %s, and is refused in a column that 0.3 did not read', async (cell, why) => {
+  expect(await patternsOf(`did,target\n${cell},a`)).toContain(`n.csv:2: "${cell}" ${why}`);
 });
 
 test('a range takes its numbers and no others', async () => {
@@ -159,13 +159,13 @@ test('a table that 0.3 has saved opens, and one without ranges and priorities is
   expect((await tableOf(`${HEADER}1XX,a`)).table.bytes.readUInt32LE(0)).toBe(2);
 });
 
-test('a pod keeps its saved table in force while its file has a row that may be a range', async () => {
+test('a pod keeps its saved table in force while its file is refused', async () => {
   const { digest, table } = await tableOf(`${HEADER}+493012345078,a`);
   const pod = new PodTable('n', new TestPod().runtime);
   const routing = { routes: [{ numbers: { file: 'n' } }], targets: [{ name: 'a', addresses: [] }] };
   for (const content of [
     await openTable(table.bytes, digest),
-    await tableOf(`${HEADER}+49 30 123450-78,a`),
+    await tableOf('did,target\n+49 30 123450-78,a'),
   ]) {
     pod.offer(content);
     pod.settle(routing, Infinity, Infinity);

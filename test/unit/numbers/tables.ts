@@ -1,4 +1,5 @@
 import { readTable, type ReadTable } from '../../../src/numbers/read-table.ts';
+import { tableWarnings } from '../../../src/numbers/table-warnings.ts';
 
 export const HEADER = 'number,target\n';
 
@@ -12,6 +13,12 @@ export async function linesOf(content: string | Uint8Array): Promise<string[]> {
   const { problems, table } = await tableOf(content);
   const rows = Array.from({ length: table.size }, (_, position) => table.rowAt(position));
   return [...rows.map(({ line, pattern, target }) => `${line} ${pattern} ${target}`), ...problems.lines];
+}
+
+/** The warnings that a table gets whatever its route. */
+export async function warningsOf(content: string): Promise<string[]> {
+  const routes = [{ numbers: { file: 'n', international: false } }];
+  return tableWarnings('n', (await tableOf(content)).table, { routes }).lines;
 }
 
 /** A table as a German spreadsheet saves it: +49 30 1000000 and the following numbers. */

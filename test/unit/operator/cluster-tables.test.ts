@@ -80,3 +80,11 @@ test('the version of a ConfigMap is observed at once, and its table is unread un
     { tableVersions: { dids: '1,a' }, unreadTables: [] },
   ]);
 });
+
+test.each(['+49 89 4711-80,a', '0301234500-509,a\n0301234500-519,a', '447 448*,a'])(
+  'the rows %j, which a release has accepted, come into force',
+  async (rows) => {
+    const [, observed] = await new Tables().write(rows, specWith(BY_TABLE, 'a'), PLAIN);
+    expect(observed?.numberTables).toEqual([{ source: 'ConfigMap dids', digest: expect.any(String) }]);
+  },
+);

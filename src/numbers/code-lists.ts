@@ -1,0 +1,74 @@
+// Spaces, slashes and commas stand both inside one code and between several, so only the groups of digits tell which is meant.
+
+/** With `list`, a cell must not be read as one prefix. With `doubt`, it is more likely one prefix or number than several. */
+export type ListSign = 'list' | 'doubt' | undefined;
+
+/** What a cell is known to be. */
+export interface CellUse {
+  /** Its column has prefixes, and so few digits in a cell. */
+  readonly isInPrefixColumn: boolean;
+  /** A spreadsheet has put commas between the thousands in that column. */
+  readonly hasGroupedDigits: boolean;
+}
+
+/** Shorter groups are often alike in one code, as in `39 393`. */
+const MIN_CODE_DIGITS = 3;
+/** An area code and an exchange. As two codes, they would have been read as a range. */
+const DASHED_PAIR = /^\d{3}-\d{3}\*?$/;
+const LINE_BREAK = /[\t\n\v\f\r]/;
+
+/** Whether a cell that reads as one prefix or number may list several. */
+export function listSignOf(cell: string, use: CellUse): ListSign {
+  const groups = cell.match(/\d+/g) ?? [];
+  if (groups.length < 2) return undefined;
+  if (!use.isInPrefixColumn && !cell.endsWith('*')) return mayListNumbers(cell, groups) ? 'doubt' : undefined;
+  if (LINE_BREAK.test(cell) || listsNeighbours(cell, groups)) return 'list';
+  // What begins with a plus goes on with an area code.
+  if (use.isInPrefixColumn && /^\d/.test(cell) && listsCodes(cell, groups, use.hasGroupedDigits))
+    return 'list';
+  return mayListCodes(cell, groups) ? 'doubt' : undefined;
+}
+
+/** Codes that differ only in their last digit. */
+function listsNeighbours(cell: string, groups: readonly string[]): boolean {
+  const stem = groups[0]?.slice(0, -1) ?? '';
+  const areNeighbours =
+    sharedLength(groups) >= MIN_CODE_DIGITS && groups.every((group) => group.startsWith(stem));
+  return areNeighbours && !DASHED_PAIR.test(cell);
+}
+
+/** Codes of one country, or national ones. */
+function areAlike(groups: readonly string[]): boolean {
+  const [first = ''] = groups;
+  const stem = first.slice(0, /^0[1-9]/.test(first) ? 1 : 2);
+  return groups.every((group) => group.length >= MIN_CODE_DIGITS && group.startsWith(stem));
+}
+
+function listsCodes(cell: string, groups: readonly string[], hasGroupedDigits: boolean): boolean {
+  if (areAlike(groups) && !DASHED_PAIR.test(cell)) return true;
+  if (cell.startsWith('0')) return false;
+  if (cell.includes(',')) return !hasGroupedDigits;
+  // A country code has at most three digits, and the rest of a prefix is seldom as long twice.
+  const length = sharedLength(groups);
+  return cell.includes('/') || length > MIN_CODE_DIGITS || (length === MIN_CODE_DIGITS && groups.length > 2);
+}
+
+function mayListCodes(cell: string, groups: readonly string[]): boolean {
+  const [first = '', second = ''] = groups;
+  if (areAlike(groups)) return true;
+  if (first.length === 1 || !/^[1-9]/.test(cell)) return false;
+  const length = sharedLength(groups);
+  if (length >= MIN_CODE_DIGITS || (length > 0 && groups.length > 2)) return true;
+  return /[,/]/.test(cell) || first.length > MIN_CODE_DIGITS || second.startsWith(first);
+}
+
+function mayListNumbers(cell: string, groups: readonly string[]): boolean {
+  return (
+    LINE_BREAK.test(cell) || /^\d{3},\d{3}$/.test(cell) || (sharedLength(groups) > 0 && areAlike(groups))
+  );
+}
+
+/** 0 if the lengths differ. */
+function sharedLength([first = '', ...others]: readonly string[]): number {
+  return others.every(({ length }) => length === first.length) ? first.length : 0;
+}

@@ -1,0 +1,129 @@
+import type { Row } from './csv-rows.ts';
+import { prefixLength } from './number-keys.ts';
+import { NO_PRIORITY, NumberTable, type TableTarget } from './number-table.ts';
+import type { RowReader } from './row-reader.ts';
+import { Oddities } from './table-oddities.ts';
+import { quoted, type Place } from './table-problems.ts';
+import { oddityOf } from './table-warnings.ts';
+
+const MAX_NUMBERS = 500_000;
+const MAX_TARGETS = 4096;
+/** A spreadsheet may add decimal places. */
+const PRIORITY = /^\d{1,9}(?:[.,]00?)?$/;
+/** The blocks of ranges may be so many more than the bytes of their files would allow as rows. */
+const SPARE_BLOCKS = 50_000;
+const MIN_ROW_BYTES = 4;
+/** Longer than the name of any target. */
+const MAX_NAME_LENGTH = 64;
+
+/** Collects rows in the layout of a `NumberTable`. */
+export class Rows {
+  readonly oddities: Oddities = new Oddities();
+  readonly #words = new Words();
+  readonly #priorities = new Words();
+  #isRanked = false;
+  readonly #maxRows: number;
+  #patterns = Buffer.alloc(4096);
+  #patternBytes = 0;
+  #count = 0;
+  #countInFile = 0;
+  readonly #files: { name: string; rows: number }[] = [];
+  readonly #targets = new Map<string, TableTarget & { position: number }>();
+  readonly #prefixLengths = new Set<number>();
+
+  constructor(fileBytes: number) {
+    this.#maxRows = SPARE_BLOCKS + fileBytes / MIN_ROW_BYTES;
+  }
+
+  /** Returns why the row cannot be used. */
+  add(row: Row, reader: RowReader, file: string): string | undefined {
+    const { line, numbers, priority, target } = row;
+    if (numbers[0] === '') return `the row has target ${quoted(target)}, but no number`;
+    const read = reader.read(row);
+    if ('problem' in read) return `${numbers.map(quoted).join(' to ')} ${read.problem}`;
+    if (read.oddity) this.oddities.note(read.oddity, { file, line }, numbers[0] ?? '');
+    const [first] = read.patterns;
+    if (first === undefined) return undefined;
+    if (target === '') return `${first} has no target`;
+    if (this.#count + read.patterns.length > MAX_NUMBERS) return `a table has at most ${MAX_NUMBERS} numbers`;
+    if (this.#count > this.#maxRows) return 'too many ranges do not begin and end at round numbers';
+    const position = this.#countTarget(target.slice(0, MAX_NAME_LENGTH));
+    if (position === undefined) return `a table names at most ${MAX_TARGETS} targets`;
+    const rank = this.#rankOf(priority, { file, line });
+    const kind = oddityOf(first);
+    if (kind) this.oddities.note(kind, { file, line }, first);
+    for (const pattern of read.patterns) this.#append(pattern, line, position, rank);
+    return undefined;
+  }
+
+  #rankOf(priority: string, place: Place): number {
+    if (PRIORITY.test(priority)) return parseInt(priority, 10);
+    if (priority !== '') this.oddities.note('priority', place, priority);
+    return NO_PRIORITY;
+  }
+
+  endFile(name: string): void {
+    this.#files.push({ name, rows: this.#countInFile });
+    this.#countInFile = 0;
+  }
+
+  toTable(): NumberTable {
+    const summary = {
+      files: this.#files,
+      targets: [...this.#targets.values()].map(({ name, firstRow, rows }) => ({ name, firstRow, rows })),
+      prefixLengths: [...this.#prefixLengths].sort((left, right) => right - left),
+      ...this.oddities.summary,
+    };
+    const patterns = this.#patterns.subarray(0, this.#patternBytes);
+    return NumberTable.of(
+      summary,
+      this.#words.all,
+      patterns,
+      this.#isRanked ? this.#priorities.all : undefined,
+    );
+  }
+
+  /** Returns the position of the target; undefined if there are too many. */
+  #countTarget(name: string): number | undefined {
+    const position = this.#targets.size;
+    if (!this.#targets.has(name) && position < MAX_TARGETS) {
+      // A slice would keep its whole cell in memory.
+      const copy = structuredClone(name);
+      this.#targets.set(copy, { name: copy, firstRow: this.#count, rows: 0, position });
+    }
+    const target = this.#targets.get(name);
+    if (target) target.rows++;
+    return target?.position;
+  }
+
+  #append(pattern: string, line: number, target: number, priority: number): void {
+    if (this.#patternBytes + pattern.length > this.#patterns.length)
+      this.#patterns = Buffer.concat([this.#patterns], 2 * this.#patterns.length);
+    this.#patternBytes += this.#patterns.write(pattern, this.#patternBytes, 'latin1');
+    for (const word of [this.#patternBytes, line, target]) this.#words.add(word);
+    this.#priorities.add(priority);
+    this.#isRanked ||= priority !== NO_PRIORITY || pattern.endsWith('X');
+    if (/[*X]$/.test(pattern)) this.#prefixLengths.add(prefixLength(pattern));
+    this.#count++;
+    this.#countInFile++;
+  }
+}
+
+/** A growing list outside the heap. */
+class Words {
+  #words = new Uint32Array(1024);
+  #wordCount = 0;
+
+  get all(): Uint32Array {
+    return this.#words.subarray(0, this.#wordCount);
+  }
+
+  add(word: number): void {
+    if (this.#wordCount === this.#words.length) {
+      const larger = new Uint32Array(2 * this.#words.length);
+      larger.set(this.#words);
+      this.#words = larger;
+    }
+    this.#words[this.#wordCount++] = word;
+  }
+}
