@@ -4,9 +4,9 @@ import type { Draft } from '../base/schema.ts';
 import { OWN_SERVICE } from '../config/contact-settings.ts';
 import { listenersByTarget, tableListeners } from '../routing/called-targets.ts';
 import type { ServiceSettings } from './service-schema.ts';
-import type { ClusterListener, SipClusterSpec } from './sip-cluster.ts';
+import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.ts';
 
-type DraftSpec = Draft<SipClusterSpec>;
+type DraftSpec = Draft<SipClusterDocument>;
 
 /** What follows the name of the cluster in that of the first Service with all ports of a listener; undefined if there is none. */
 export function serviceSuffixOf(listener: Draft<ClusterListener>, spec: DraftSpec): string | undefined {

@@ -67,3 +67,10 @@ it.each([
     ]);
   },
 );
+
+it('a listener has no contact while its Service has no cluster IP', () => {
+  const listeners = SPEC.listeners.map((listener) => ({ ...listener, contact: 'Service' }));
+  const targets = [{ name: 'agents', addresses: ['10.0.0.9'] }];
+  const { configMap } = settled({ ...SPEC, listeners, targets }).observed().cluster;
+  expect(configMap?.data[SHARED_CONFIG]).not.toContain('"contact"');
+});
