@@ -12,8 +12,6 @@ const GONE_MS = 400_000;
 const HARM_SHOWS_MS = 20_000;
 /** Pods that were given up would end their calls when `deletionWait` is over, 30 s after they are told to stop. */
 const GIVEN_UP_ENDS_MS = 60_000;
-/** The verdict knows a request that a partition has delayed by its second retransmission, which is due after 3*T1. */
-const REPEATED_TWICE_MS = 1500;
 const REPLICAS = 3;
 /** Keeps new pods away from a node without draining it. */
 const FULL_TAINT = 'rehome-e2e-full';
@@ -183,7 +181,6 @@ describe('nodes that are lost during live calls', () => {
           await doToNode('cut', node);
           await forget(cut);
           await scene.untilTakenOver(cut);
-          await pause(REPEATED_TWICE_MS);
           await heal(node);
         });
         expect(faults).toEqual([]);

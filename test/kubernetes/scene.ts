@@ -16,6 +16,8 @@ export interface SceneOptions {
   transport?: 'UDP' | 'TCP';
   /** Whether the phones reject requests with a CSeq that is too low. */
   checksCSeq?: boolean;
+  /** Whether a phone hangs up when a request times out. */
+  givesUp?: boolean;
   /** Whether the lasting calls have audio. */
   audio?: boolean;
 }
@@ -55,13 +57,14 @@ export class Scene {
       calls = 60,
       checksCSeq = true,
       freshPerSecond = 5,
+      givesUp = false,
       talkEveryMs = 1000,
       transport = 'UDP',
     } = options;
     scenes += 1;
     const [held, fresh] = [`held${scenes}`, `fresh${scenes}`];
     const through = [await cluster.entrance()];
-    const shared = { through, transport, checksCSeq, sockets: 24 };
+    const shared = { through, transport, checksCSeq, givesUp, sockets: 24 };
     await cluster.phones.place({
       ...shared,
       audio,

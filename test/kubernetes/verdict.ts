@@ -1,6 +1,7 @@
 import type {
   CallSummary,
   EndLedger,
+  Mark,
   RunLedger,
   SentRequest,
 } from '../../workbench/phones/program/run-type.ts';
@@ -20,7 +21,7 @@ const TURNS_WITHIN_MS = 200;
 /** How a ledger tells of requests that were lost, which are judged one by one. */
 const LOST = /(?:^|: )(?:\d+ to \S+ \d+|no response yet to \S+ \d+)$/;
 /** A request that came after later ones; the phone refuses it (RFC 3261 §12.2.2). */
-const OVERTAKEN = /(?:^|: )CSeq \d+ \S+ after \d+$/;
+const OVERTAKEN = /(?:^|: )CSeq (\d+) \S+ after \d+$/;
 
 /** Describes what went wrong in calls that should all have lasted until they were hung up. Only `deaths` can excuse a fault. */
 export function faultsOf({ run, calls, strays }: RunLedger, deaths: readonly Death[] = []): string[] {
@@ -35,45 +36,63 @@ function callFaults(call: CallSummary, deaths: readonly Death[]): string[] {
   if (failure !== undefined)
     return [`${call.call} was not set up through ${call.through}: ${failure.status} ${failure.reason}`];
   if (ends === undefined) return [`${call.call} is still ${state}`];
-  const faults = Object.entries(ends).flatMap(([end, ledger]) =>
-    faultsBesides(ledger, deaths, excusedOf(ends, end, deaths)).map((fault) => `${end}: ${fault}`),
-  );
-  const doubled = Object.entries(ends).flatMap(([end, { duplicates }]) =>
-    duplicates > mayComeTwice(ends, deaths) ? [`${end}: ${duplicates} requests came twice`] : [],
-  );
-  return [...faults, ...doubled, ...hangUpFaults].map((fault) => `${call.call}, ${fault}`);
+  const faults = [
+    ...endFaults(ends.caller, ends.callee, deaths).map((fault) => `caller: ${fault}`),
+    ...endFaults(ends.callee, ends.caller, deaths).map((fault) => `callee: ${fault}`),
+  ];
+  return [...faults, ...hangUpFaults].map((fault) => `${call.call}, ${fault}`);
 }
 
-/** How many requests of one end may reach the other one twice: those that a dying pod relayed without bringing back the response. */
-function mayComeTwice(ends: Record<string, EndLedger>, deaths: readonly Death[]): number {
-  return deaths.length === 0 ? 0 : Math.max(...Object.values(ends).map((end) => lostOrLate(end).length));
+/** What no death explains at one end of a call. */
+function endFaults(end: EndLedger, far: EndLedger, deaths: readonly Death[]): string[] {
+  const lost = end.lost.filter((request) => !isExcused(request, end, deaths));
+  const others = end.faults.filter((fault) => !LOST.test(fault));
+  const fenced = others.filter((fault) => isFenced(fault, end, deaths));
+  const excused = Math.min(fenced.length, leftWithFormerOwner(far, end, deaths).length);
+  // The new owner relays again what the phone has refused.
+  const mayComeTwice = Math.max(excused, deaths.length === 0 ? 0 : unconfirmed(far));
+  return [
+    ...lost.map(({ method, cseq, status, to }) => `${status} to ${method} ${cseq}, sent to ${to}`),
+    ...others.filter((fault) => !fenced.includes(fault)),
+    ...fenced.slice(excused),
+    ...(end.duplicates > mayComeTwice ? [`${end.duplicates} requests came twice`] : []),
+  ];
+}
+
+/** How many requests of an end a dying pod may have relayed without bringing back the response. */
+function unconfirmed({ late, lost }: EndLedger): number {
+  return lost.length + late.filter(isAccepted).length;
+}
+
+/** Whether the phone has refused a request whose CSeq is from before a re-home, as it must (protocol §8). */
+function isFenced(fault: string, end: EndLedger, deaths: readonly Death[]): boolean {
+  const cseq = Number(OVERTAKEN.exec(fault)?.[1]);
+  return deaths.some((death) => cseq < (rehomeAfter(death, end)?.cseq ?? 0));
 }
 
 /**
- * How many requests of the other end a death explains. A pod that was cut off relays them when its link is mended, with a CSeq that is too low
- * by then; the new owner relays them again.
+ * The requests that had gone to a pod that was cut off, and were still open when their receiver was re-homed. Once its link is mended, that
+ * pod passes them on until it learns of its successor (protocol §4).
  */
-function excusedOf(ends: Record<string, EndLedger>, end: string, deaths: readonly Death[]): number {
-  const others = Object.entries(ends).filter(([name]) => name !== end);
-  return others.flatMap(([, other]) =>
-    lostOrLate(other).filter((request) => isExcused(request, other, deaths)),
-  ).length;
+function leftWithFormerOwner(
+  sender: EndLedger,
+  receiver: EndLedger,
+  deaths: readonly Death[],
+): SentRequest[] {
+  return [...sender.lost, ...sender.crossed.filter(isAccepted)].filter((request) =>
+    deaths.some((death) => {
+      const rehomedMs = rehomeAfter(death, receiver)?.atMs ?? Number.POSITIVE_INFINITY;
+      return excuses(death, request, sender) && (request.status === 0 || request.doneAtMs >= rehomedMs);
+    }),
+  );
 }
 
-/** Requests of an end that got no 2xx, or got it late. */
-function lostOrLate({ late, lost }: EndLedger): SentRequest[] {
-  return [...lost, ...late.filter(({ status }) => status >= 200 && status < 300)];
+function isAccepted({ status }: SentRequest): boolean {
+  return status >= 200 && status < 300;
 }
 
-/** What a death does not explain; `late` requests of the far end may come after all. */
-function faultsBesides(end: EndLedger, deaths: readonly Death[], late: number): string[] {
-  const lost = end.lost.filter((request) => !isExcused(request, end, deaths));
-  const others = end.faults.filter((fault) => !LOST.test(fault));
-  return [
-    ...lost.map(({ method, cseq, status, to }) => `${status} to ${method} ${cseq}, sent to ${to}`),
-    ...others.filter((fault) => !OVERTAKEN.test(fault)),
-    ...others.filter((fault) => OVERTAKEN.test(fault)).slice(late),
-  ];
+function rehomeAfter(death: Death, { reinvites }: EndLedger): Mark | undefined {
+  return reinvites.find(({ atMs }) => atMs >= death.atMs);
 }
 
 function isExcused(request: SentRequest, end: EndLedger, deaths: readonly Death[]): boolean {
@@ -81,8 +100,8 @@ function isExcused(request: SentRequest, end: EndLedger, deaths: readonly Death[
 }
 
 /** Whether a request went to the dead pod before its sender had been told of another one, or the pod went on. */
-function excuses(death: Death, { atMs, to }: SentRequest, { reinvites }: EndLedger): boolean {
-  const toldMs = reinvites.find((each) => each.atMs >= death.atMs)?.atMs ?? Number.POSITIVE_INFINITY;
+function excuses(death: Death, { atMs, to }: SentRequest, end: EndLedger): boolean {
+  const toldMs = rehomeAfter(death, end)?.atMs ?? Number.POSITIVE_INFINITY;
   const endMs = Math.min(toldMs, death.overMs ?? Number.POSITIVE_INFINITY) + TURNS_WITHIN_MS;
   return isAt(to, death.address) && atMs >= death.atMs - UNDER_WAY_MS && atMs <= endMs;
 }

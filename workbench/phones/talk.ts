@@ -33,9 +33,12 @@ export interface TalkOptions {
   method?: string;
   /** Time between two requests of one end in ms; 1000 by default. */
   everyMs?: number;
+  /** Whether an end hangs up after a 481, a 408 or a timeout, as RFC 3261 §12.2.1.2 says. */
+  givesUp?: boolean;
 }
 
 const EVERY_MS = 1000;
+const ENDS_DIALOG: ReadonlySet<number> = new Set([408, 481]);
 
 /** Keeps sending requests from both ends of every call, evenly spread, to show whether signalling works at any time. */
 export class Talk {
@@ -46,12 +49,14 @@ export class Talk {
   readonly #requests = new Map<PhoneCall, TalkRequest[]>();
   readonly #timers = new TimerSet();
   readonly #everyMs: number;
+  readonly #givesUp: boolean;
   #stopped = false;
 
   constructor(calls: readonly TalkCall[], options: TalkOptions = {}) {
     this.calls = calls;
     this.method = options.method ?? 'INFO';
     this.#everyMs = options.everyMs ?? EVERY_MS;
+    this.#givesUp = options.givesUp ?? false;
     // The two ends of a call send alternately.
     const ends = TALK_ENDS.flatMap((end) => calls.map((call) => call[end]));
     ends.forEach((end, index) => {
@@ -100,6 +105,7 @@ export class Talk {
     void outcome.then(({ status }) => {
       request.status = status;
       request.doneAtMs = wallClockMs();
+      if (this.#givesUp && ENDS_DIALOG.has(status) && end.state === 'answered') void end.bye();
     });
   }
 }

@@ -1,8 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
-import type { CallSummary, EndLedger, RunLedger } from '../../../workbench/phones/program/run-type.ts';
+import type {
+  CallSummary,
+  EndLedger,
+  RunLedger,
+  SentRequest,
+} from '../../../workbench/phones/program/run-type.ts';
 import { faultsOf } from '../../kubernetes/verdict.ts';
 
 const DEAD = { atMs: 10_000, address: '10.0.0.1' };
+const REHOME = { atMs: 11_000, cseq: 1007, contact: '10.0.0.2:5060' };
 
 function end(some: Partial<EndLedger> = {}): EndLedger {
   return {
@@ -10,6 +16,7 @@ function end(some: Partial<EndLedger> = {}): EndLedger {
     answered: 10,
     lost: [],
     late: [],
+    crossed: [],
     duplicates: 0,
     unknown: 0,
     reinvites: [],
@@ -48,8 +55,8 @@ function ledger(call: Partial<CallSummary>, strays: string[] = []): RunLedger {
 }
 
 function lostAt(atMs: number, to = '10.0.0.1:5060'): EndLedger {
-  const lost = [{ method: 'INFO', cseq: 7, status: 408, atMs, to }];
-  return end({ lost, reinvites: [{ atMs: 11_000, contact: '10.0.0.2:5060' }], faults: ['408 to INFO 7'] });
+  const lost = [{ method: 'INFO', cseq: 7, status: 408, atMs, doneAtMs: atMs + 32_000, to }];
+  return end({ lost, reinvites: [REHOME], faults: ['408 to INFO 7'] });
 }
 
 describe('the verdict on the calls of a scene', () => {
@@ -101,20 +108,48 @@ describe('the verdict on the calls of a scene', () => {
   });
 
   test('with a death, excuses a request that was overtaken if the far end lost one in it', () => {
-    const callee = end({ faults: ['a-1, callee: CSeq 7 INFO after 1008'] });
+    const callee = end({ reinvites: [REHOME], faults: ['a-1, callee: CSeq 7 INFO after 1008'] });
     expect(faultsOf(ledger({ ends: { caller: lostAt(10_500), callee } }), [DEAD])).toEqual([]);
     expect(faultsOf(ledger({ ends: { caller: end(), callee } }), [DEAD])).toHaveLength(1);
-    const twice = end({ faults: [...callee.faults, ...callee.faults] });
+    const twice = { ...callee, faults: [...callee.faults, ...callee.faults] };
     expect(faultsOf(ledger({ ends: { caller: lostAt(10_500), callee: twice } }), [DEAD])).toHaveLength(1);
   });
 
-  test('with a death, excuses a request that the pod relayed after its link was mended, before the new owner did', () => {
-    const callee = end({ duplicates: 1, faults: ['a-1, callee: CSeq 7 INFO after 1029'] });
-    const answeredLate = (atMs: number): EndLedger =>
-      end({ late: [{ method: 'INFO', cseq: 7, status: 200, atMs, to: '10.0.0.1:5060' }] });
-    expect(faultsOf(ledger({ ends: { caller: answeredLate(10_500), callee } }), [DEAD])).toEqual([]);
-    expect(faultsOf(ledger({ ends: { caller: answeredLate(8000), callee } }), [DEAD])).toHaveLength(1);
-    expect(faultsOf(ledger({ ends: { caller: answeredLate(10_500), callee } }))).toHaveLength(2);
+  describe('a request that came with too low a CSeq and then again', () => {
+    const SENT = {
+      method: 'INFO',
+      cseq: 7,
+      status: 200,
+      atMs: 10_900,
+      doneAtMs: 11_400,
+      to: '10.0.0.1:5060',
+    };
+    const REFUSED = { reinvites: [REHOME], duplicates: 1, faults: ['a-1, callee: CSeq 7 INFO after 1008'] };
+
+    function judged(request: Partial<SentRequest>, seen: Partial<EndLedger> = {}, deaths = [DEAD]): string[] {
+      const caller = end({ reinvites: [REHOME], crossed: [{ ...SENT, ...request }] });
+      return faultsOf(ledger({ ends: { caller, callee: end({ ...REFUSED, ...seen }) } }), deaths);
+    }
+
+    test('is excused if it had gone to a pod that was cut off and was open at the re-home, however briefly', () => {
+      expect(judged({})).toEqual([]);
+    });
+
+    test.each<[string, Partial<SentRequest>, Partial<EndLedger>]>([
+      ['went to another pod', { to: '10.0.0.2:5060' }, {}],
+      ['was sent long before the cut', { atMs: 8000 }, {}],
+      ['was sent after its sender knew the new owner', { atMs: 11_300 }, {}],
+      ['was answered before its receiver was re-homed', {}, { reinvites: [{ ...REHOME, atMs: 11_500 }] }],
+      ['has a CSeq of the new owner', {}, { faults: ['a-1, callee: CSeq 1008 INFO after 1009'] }],
+      ['came to a phone that was never re-homed', {}, { reinvites: [] }],
+    ])('is a fault if it %s', (_, request, seen) => {
+      expect(judged(request, seen)).toHaveLength(2);
+    });
+
+    test('is a fault without a death, and explains no further duplicate', () => {
+      expect(judged({}, {}, [])).toHaveLength(2);
+      expect(judged({}, { duplicates: 2 })).toEqual(['a-1, callee: 2 requests came twice']);
+    });
   });
 
   test('with a pod that was paused, excuses nothing that was sent after the pause', () => {

@@ -15,11 +15,15 @@ export function endLedger(talk: Talk, call: TalkCall, end: TalkEnd): EndLedger {
   const { ledger } = phone;
   const repeatsOf = ledger.repeatsOf('sent');
   const came = ledger.requests('received', talk.method).length;
+  const reinvites = [...ledger.reinvites(), ...far.ledger.reinvites()];
+  const isCrossed = ({ doneAtMs, sent }: TalkRequest): boolean =>
+    reinvites.some(({ atMs }) => sent.atMs <= atMs && atMs <= doneAtMs);
   return {
     sent: verdict.sent,
     answered: verdict.answered,
     lost: requests.filter(({ status }) => status < 200 || status >= 300).map(sentRequest),
     late: requests.filter(({ sent }) => repeatsOf(sent) >= LATE_REPEATS).map(sentRequest),
+    crossed: requests.filter(isCrossed).map(sentRequest),
     duplicates: Math.max(0, came - talk.requests(far).length),
     unknown: ledger.entries.filter(({ status }) => status === 481).length,
     reinvites: ledger.reinvites().map(mark),
@@ -30,10 +34,10 @@ export function endLedger(talk: Talk, call: TalkCall, end: TalkEnd): EndLedger {
   };
 }
 
-function sentRequest({ sent, status, to }: TalkRequest): SentRequest {
-  return { method: sent.method, cseq: sent.cseq, status, atMs: sent.atMs, to };
+function sentRequest({ doneAtMs, sent, status, to }: TalkRequest): SentRequest {
+  return { method: sent.method, cseq: sent.cseq, status, atMs: sent.atMs, doneAtMs, to };
 }
 
-function mark({ atMs, contact }: LedgerEntry): Mark {
-  return { atMs, contact };
+function mark({ atMs, contact, cseq }: LedgerEntry): Mark {
+  return { atMs, contact, cseq };
 }

@@ -20,6 +20,7 @@ export interface RunCallOptions {
   name: string;
   talkEveryMs: number;
   checksCSeq: boolean;
+  givesUp: boolean;
   audio: boolean;
 }
 
@@ -98,7 +99,7 @@ export class RunCall {
   }
 
   async #answered(caller: PhoneCall): Promise<void> {
-    const { audio, callees, checksCSeq, name, talkEveryMs } = this.#options;
+    const { audio, callees, checksCSeq, givesUp, name, talkEveryMs } = this.#options;
     this.#summary.answeredAtMs = wallClockMs();
     await until(() => callees.named(name)?.state === 'answered', MISSING_AFTER_MS, 'the ACK');
     const callee = callees.named(name);
@@ -108,7 +109,7 @@ export class RunCall {
       this.#call[end].checksCSeq = checksCSeq;
       if (audio) this.#voices[end] = await Voice.start(this.#call[end]);
     }
-    this.#talk = new Talk([this.#call], { everyMs: talkEveryMs });
+    this.#talk = new Talk([this.#call], { everyMs: talkEveryMs, givesUp });
     this.#summary.state = 'up';
   }
 

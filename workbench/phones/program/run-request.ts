@@ -36,6 +36,7 @@ export function readRunRequest(body: unknown): RunRequest {
     transport,
     audio: given['audio'] === true,
     checksCSeq: given['checksCSeq'] !== false,
+    givesUp: given['givesUp'] === true,
     ...numbersOf(given),
   };
 }

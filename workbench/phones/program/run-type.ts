@@ -16,6 +16,8 @@ export interface RunRequest {
   transport: PhoneTransport;
   /** Whether the phones reject requests with a CSeq that is too low, as RFC 3261 §12.2.2 requires. */
   checksCSeq: boolean;
+  /** Whether a phone hangs up after a 481, a 408 or a timeout, as RFC 3261 §12.2.1.2 says. */
+  givesUp: boolean;
   /** Whether both ends of a call send RTP, 50 packets a second. */
   audio: boolean;
   /** Number of sockets of the callers. A Service chooses a pod for each socket, not for each call. */
@@ -30,6 +32,8 @@ export interface SentRequest {
   status: number;
   /** Wall-clock time of the request in ms. */
   atMs: number;
+  /** Wall-clock time of its final status in ms; 0 while there is none yet. */
+  doneAtMs: number;
   /** host:port that it was sent to. */
   to: string;
 }
@@ -37,6 +41,7 @@ export interface SentRequest {
 /** A received message, with its wall-clock time in ms. */
 export interface Mark {
   atMs: number;
+  cseq: number;
   /** host:port of its Contact, '' for none. */
   contact: string;
 }
@@ -61,6 +66,8 @@ export interface EndLedger {
   lost: SentRequest[];
   /** Requests that needed two or more retransmissions. */
   late: SentRequest[];
+  /** Requests that were open while either end got a re-INVITE. */
+  crossed: SentRequest[];
   /** Number of requests received beyond those that the far end sent. */
   duplicates: number;
   /** Number of 481 responses, sent or received. */

@@ -98,7 +98,7 @@ export class Run {
   }
 
   #placeNext(): void {
-    const { audio, checksCSeq, name, count, perSecond, talkEveryMs } = this.request;
+    const { audio, checksCSeq, givesUp, name, count, perSecond, talkEveryMs } = this.request;
     const index = this.#calls.length;
     if (count > 0 && index >= count) this.#placing = false;
     const caller = this.#callers[index % this.#callers.length];
@@ -107,6 +107,7 @@ export class Run {
       audio,
       caller,
       checksCSeq,
+      givesUp,
       talkEveryMs,
       callees: this.#callees,
       name: `${name}-${index + 1}`,
