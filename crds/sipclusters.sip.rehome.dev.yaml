@@ -3170,7 +3170,7 @@ spec:
                         - rule: self.upperAscii() in ['PATH', 'CONTACT']
                           message: must be one of Path, Contact
                     address:
-                      description: The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Without it, the header has the address of the pod that relayed the REGISTER.
+                      description: "The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Default: the `contact` of the listener towards the registrar, or else the address of the pod that relayed the REGISTER."
                       type: string
                     expires:
                       description: How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that phones notice a dead pod soon, without load on the registrar. Without it, a phone gets what the registrar grants. A duration from 20s to 24h.

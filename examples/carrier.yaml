@@ -17,8 +17,10 @@ spec:
     - name: public
       transports: [UDP, TCP]
       port: 5060
-      # Further messages of a call go directly to the node of its pod. Each pod needs a node of its own; without a spare node, a
-      # rollout replaces the pods in place.
+      # The address that you give both load balancers. A request that the carrier repeats after a pod's death reaches a living pod.
+      contact: 203.0.113.10:5060
+      # Pods send from the addresses of their nodes. Each pod needs a node of its own; without a spare node, a rollout replaces the
+      # pods in place.
       hostPort: true
       advertise: { from: NodeExternalIP }
       # Nobody else may call.
@@ -26,6 +28,7 @@ spec:
     # Without `sources`, only targets may call: here the PBX.
     - name: internal
       port: 5070
+      contact: Service
   # Many providers refuse UDP and TCP in one load balancer.
   service:
     type: LoadBalancer

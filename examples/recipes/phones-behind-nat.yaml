@@ -16,7 +16,8 @@ mesh:
 http: { bind: '$(POD_IP):9090' }
 listeners:
   - { name: phones, bind: $(POD_IP), transports: [UDP, TCP], port: 5060, sources: [any], trusted: false }
-  - { name: internal, bind: $(POD_IP), port: 5070 }
+  # The registrar sends its calls to this contact. It is edge-0; use a load balancer or a virtual IP that leads to any living pod.
+  - { name: internal, bind: $(POD_IP), port: 5070, contact: '127.0.0.11:5070' }
 routes:
   - from: phones
     match: { methods: [REGISTER, INVITE, MESSAGE, SUBSCRIBE, PUBLISH] }
@@ -27,7 +28,5 @@ targets:
   - { name: registrar, addresses: ['127.0.0.2:5060'] }
   - { name: relays, addresses: ['127.0.0.5:2223'], mediaRelays: {} } # listen-ng of rtpengine
 registrations:
-  # For calls of the registrar. This is edge-0; use a load balancer or a virtual IP that leads to any living pod.
-  address: 127.0.0.11:5070
   expires: 25s # phones notice a dead pod soon
   registrarExpires: 1h # the registrar is asked once an hour

@@ -17,7 +17,8 @@ http: { bind: '$(POD_IP):9090' }
 listeners:
   # Behind NAT, add the public address: advertise: { address: 203.0.113.7 }
   - { name: outside, bind: $(POD_IP), port: 5060 }
-  - { name: inside, bind: $(POD_IP), port: 5070 }
+  # This contact is edge-0; use a load balancer or a virtual IP that leads to any living pod.
+  - { name: inside, bind: $(POD_IP), port: 5070, contact: '127.0.0.11:5070' }
 routes:
   - { from: outside, to: agents, via: inside }
   - { from: inside, to: carrier, via: outside }
@@ -28,8 +29,6 @@ targets:
     balance: LeastCalls
     timeouts: { ringing: 6s, answer: 30s }
     maxCallsPerAddress: 50 # what one server can carry
-    # This is edge-0; use a load balancer or a virtual IP that leads to any living pod.
-    contact: 127.0.0.11:5070
     probe: { intervalSeconds: 1, timeoutSeconds: 1 }
     whenServerLost: Replace
     whenServerDrains: Replace

@@ -79,8 +79,9 @@ describe('the commands of the tutorial', () => {
       const printed = await inShell(folder, commands);
       const [, before, after, ledger] = printed as [RunLedger, RunContacts, RunContacts, RunLedger];
       expect([before, after]).toMatchObject([{ up: 1 }, { up: 1 }]);
-      expect(Object.keys(after.contacts).filter((contact) => contact in before.contacts)).toEqual([]);
-      const ends = { caller: { faults: [] }, callee: { faults: [] } };
+      expect(after.contacts).toEqual(before.contacts);
+      const rehomed = { faults: [], reinvites: expect.arrayContaining([expect.anything()]) };
+      const ends = { caller: rehomed, callee: rehomed };
       expect(ledger).toMatchObject({ ended: 1, failed: 0, calls: [{ ends, hangUpFaults: [] }] });
     },
     TIMEOUT_MS,

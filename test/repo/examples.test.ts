@@ -85,7 +85,10 @@ function problemsOf({ kind, metadata, spec }: Resource): Problem[] {
 function configsOf({ kind, metadata, spec }: Resource): ProxyConfig[] {
   const parsed = parseSipClusterSpec(spec);
   if (kind !== 'SipCluster' || !parsed.ok) return [];
-  const { data } = configMap(metadata, parsed.value, [], []);
+  const listeners = parsed.value.listeners.map((each) =>
+    each.contact === 'Service' ? { ...each, contact: `10.96.0.20:${String(each.port)}` } : each,
+  );
+  const { data } = configMap(metadata, { ...parsed.value, listeners }, [], []);
   const configs = Object.entries(data).filter(([key]) => key !== CONTROL_KEYS);
   return configs.map(([, text]) => {
     const { document, problems } = expandEnvironment(JSON.parse(text), POD_ENVIRONMENT);

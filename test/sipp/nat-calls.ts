@@ -44,14 +44,19 @@ function configure(config: ConfigDocument, place: PodPlace): void {
   const { listeners, registrations, routes, targets } = specOfRecipe('phones-behind-nat');
   const binds = [POD_HOSTS[Number(place.pod.at(-1))], place.internal.address];
   const addresses = [hostPort(REGISTRAR), hostPort(RELAY)];
-  config['listeners'] = listeners.map((listener, index) => ({ ...listener, bind: binds[index] }));
+  const balancer = hostPort(at(NETWORK, 11 + BALANCER, 5070));
+  config['listeners'] = listeners.map((listener, index) => ({
+    ...listener,
+    bind: binds[index],
+    ...('contact' in listener && { contact: balancer }),
+  }));
   config['routes'] = routes;
   config['targets'] = targets.map((each, index) => ({
     ...each,
     service: undefined,
     addresses: [addresses[index]],
   }));
-  config['registrations'] = { ...registrations, address: hostPort(at(NETWORK, 11 + BALANCER, 5070)) };
+  config['registrations'] = registrations;
   // Other tests share the cores. The end of a process is noticed at once anyway.
   config['failover'] = { suspectAfter: '4s', warmUp: false };
 }

@@ -7,7 +7,7 @@ import { hostPort, type SocketAddress } from '../../workbench/phones/phone-addre
 import { until } from '../../workbench/until.ts';
 import { Fleet, hangUp } from './fleet.ts';
 import { testNetwork } from './network.ts';
-import { targetOfRecipe } from './recipe.ts';
+import { specOfRecipe, targetOfRecipe } from './recipe.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;
@@ -35,13 +35,15 @@ test(
   async () => {
     const network = await testNetwork();
     const service = at(network, 3, 5070);
-    const { contact, probe } = targetOfRecipe('voice-agents', 'agents');
-    expect(contact).toBe('Service');
+    const { probe } = targetOfRecipe('voice-agents', 'agents');
+    expect(specOfRecipe('voice-agents').listeners[1]?.contact).toBe('Service');
     const fleet = await Fleet.start({
       network,
       configure: (config) => {
         const [target] = config['targets'] as object[];
-        config['targets'] = [{ ...target, probe, contact: hostPort(service) }];
+        config['targets'] = [{ ...target, probe }];
+        const [outside, inside] = config['listeners'] as object[];
+        config['listeners'] = [outside, { ...inside, contact: hostPort(service) }];
       },
     });
     closing.push(() => fleet.stop());

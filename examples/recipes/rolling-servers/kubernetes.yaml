@@ -6,8 +6,8 @@ spec:
   image: registry.example/rehome:0.5.0
   listeners:
     # Everyone may call the servers. If you know your callers, name their networks instead of `any`.
-    - { name: outside, port: 5060, sources: [any], trusted: false }
-    - { name: inside, port: 5070 }
+    - { name: outside, port: 5060, sources: [any], trusted: false, contact: Service }
+    - { name: inside, port: 5070, contact: Service }
   routes:
     - { from: outside, to: agents, via: inside }
   targets:

@@ -13,7 +13,7 @@ export const registrations = {
     },
     address: {
       schema: hostPort,
-      doc: 'The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Without it, the header has the address of the pod that relayed the REGISTER.',
+      doc: 'The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Default: the `contact` of the listener towards the registrar, or else the address of the pod that relayed the REGISTER.',
       optional: true,
     },
     expiresMs: {
