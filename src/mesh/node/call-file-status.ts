@@ -27,7 +27,7 @@ const REPEAT_AFTER_MS = 60_000;
 export class CallFileStatus {
   readonly #log: Logger;
   readonly #metrics: CallFileInstruments;
-  readonly #logged: BoundedMap<CallFileProblem, true>;
+  readonly #logged: BoundedMap<string, true>;
   #isFailing = false;
   /** Whether a problem was logged since saving last worked. */
   #isLogged = false;
@@ -43,19 +43,24 @@ export class CallFileStatus {
   }
 
   /** A problem that does not keep changes from being saved. Returns whether it was logged. */
-  problem(reason: CallFileProblem, details: object): boolean {
+  problem(reason: CallFileProblem, details: object, event: string = EVENTS[reason]): boolean {
     this.#metrics.callFileErrors.inc({ reason });
-    if (this.#logged.has(reason)) return false;
-    this.#logged.set(reason, true);
-    this.#log.warn(EVENTS[reason], { code: 'CALL_FILE', reason, ...details });
+    if (this.#logged.has(event)) return false;
+    this.#logged.set(event, true);
+    this.#log.warn(event, { code: 'CALL_FILE', reason, ...details });
     return true;
   }
 
   /** Changes are not saved until `saved` is called. */
-  failing(reason: CallFileProblem, details: object): void {
-    if (this.problem(reason, details)) this.#isLogged = true;
+  failing(reason: CallFileProblem, details: object, event?: string): void {
+    if (this.problem(reason, details, event)) this.#isLogged = true;
     this.#isFailing = true;
     this.#metrics.callFileFailing.set(1);
+  }
+
+  /** The file is up to date, but lacks this many records. */
+  lacking(records: number): void {
+    this.failing('full', { unsavedCdrs: records }, 'no room to save all waiting CDRs; calls are still saved');
   }
 
   saved(): void {

@@ -1,6 +1,8 @@
+import { NO_BYTES } from '../../common/codec-reader.ts';
 import type { Journal, SavedPart } from '../protocol/index.ts';
 import type { CallFileName, CallStore } from './call-file.ts';
 import { encodeBlock, HEADER } from './call-file-format.ts';
+import { HeldBackRecords, type RankOf } from './held-back-records.ts';
 
 /** The file is rewritten when it is this much larger than twice what a new one would be. */
 const SLACK_BYTES = 1_048_576;
@@ -9,6 +11,12 @@ const ROOM_CHECK_BYTES = 1_048_576;
 const ROOM_CHECK_MS = 5000;
 /** A record takes about as much space as this many ends. */
 const ENDS_PER_RECORD = 100;
+/** How much of its largest size a file may have and still take records of these ranks. The rest is for the needed ones. */
+const WANTED_SHARE = 0.85;
+const SPARE_SHARE = 0.7;
+/** A file that lacks records is rewritten to make room for them, but only after this time, and at this average rate. */
+const COMPACT_AFTER_MS = 3000;
+const COMPACT_BYTES_PER_MS = 2000;
 
 /** The file would exceed its limit, or take the space that the voter file needs. */
 class NoRoomError extends Error {
@@ -22,115 +30,196 @@ export interface CallFileWriterParts {
   readonly marker: Buffer;
   /** Limit of the file, and of its draft. */
   readonly maxBytes: number;
+  readonly rankOf: RankOf;
   readonly nowMs: () => number;
   readonly wallMs: () => number;
+}
+
+/** A file that gets the changes. */
+interface OpenFile {
+  size: number;
+  readonly heldBack: HeldBackRecords;
+  /** Whether it has got any since its snapshot began. */
+  hasChanges: boolean;
 }
 
 /** Appends changes to the call file, and rewrites it in steps. Each step is one block, and steps do not overlap. */
 export class CallFileWriter {
   readonly #parts: CallFileWriterParts;
-  /** The sizes of the files that get the changes. The file of a former process is not among them. */
-  readonly #sizes = new Map<CallFileName, number>();
+  /** The file of a former process is not among them. */
+  readonly #files = new Map<CallFileName, OpenFile>();
   #snapshot: Iterator<SavedPart[], undefined> | undefined;
+  /** The size of its needed records so far. */
   #snapshotBytes = 0;
-  /** The size of the last snapshot, and what the copies counted then. */
-  #rewritten = { bytes: 0, weight: 0 };
-  #room = { bytes: 0, atMs: -Infinity };
+  /** The size of the last snapshot and of its needed records, and what the copies counted then. */
+  #rewritten = { bytes: 0, neededBytes: 0, weight: 0 };
+  /** `forFiles`: the free space, with what the files take. */
+  #room = { bytes: 0, forFiles: Infinity, atMs: -Infinity };
+  #compactAtMs = -Infinity;
 
   constructor(parts: CallFileWriterParts) {
     this.#parts = parts;
   }
 
-  /** Whether there is a file that has all changes taken so far. */
+  /** Whether there is a file that has all changes of needed records taken so far. */
   get hasFile(): boolean {
-    return this.#sizes.has('file');
+    return this.#files.has('file');
   }
 
   get fileBytes(): number {
-    return this.#sizes.get('file') ?? 0;
+    return this.#files.get('file')?.size ?? 0;
+  }
+
+  /** The number of records that the file lacks. */
+  get heldBack(): number {
+    return this.#files.get('file')?.heldBack.size ?? 0;
   }
 
   get isRewriting(): boolean {
     return this.#snapshot !== undefined;
   }
 
-  /** Whether a new file would be much smaller, or there is none. */
+  /** Whether a new file would be much smaller, might have room for more records, or there is none. */
   get needsRewrite(): boolean {
-    const liveBytes = this.#liveBytes();
-    const limit = Math.min(2 * liveBytes + SLACK_BYTES, (liveBytes + this.#parts.maxBytes) / 2);
-    return !this.hasFile || this.fileBytes > limit;
+    const file = this.#files.get('file');
+    if (file === undefined) return true;
+    const liveBytes = this.#rewritten.bytes * this.#liveShare();
+    const largest = liveBytes < this.#largestBytes ? this.#largestBytes : this.#parts.maxBytes;
+    const mayTakeMore = this.heldBack > 0 && file.hasChanges && this.#parts.nowMs() >= this.#compactAtMs;
+    return mayTakeMore || file.size > Math.min(2 * liveBytes + SLACK_BYTES, (liveBytes + largest) / 2);
   }
 
-  /** Encodes parts as a block. */
-  encode(parts: SavedPart[]): Uint8Array {
-    return encodeBlock({ wallMs: Math.floor(this.#parts.wallMs()), parts }, this.#parts.marker);
+  /** Whether the file has a record whose changes were taken. */
+  has(key: string): boolean {
+    return this.#files.get('file')?.heldBack.has(key) === false;
   }
 
-  /** Appends bytes to the file or the draft, if that is in use. */
-  async append(name: CallFileName, bytes: Uint8Array): Promise<void> {
-    const size = this.#sizes.get(name);
-    if (size === undefined) return;
-    await this.#findRoom(size, bytes.length);
-    this.#room.bytes -= bytes.length;
-    await this.#parts.store.append(name, bytes);
-    this.#sizes.set(name, size + bytes.length);
+  /** Lets the next rewrite for lacking records begin at once. */
+  hurry(): void {
+    this.#compactAtMs = -Infinity;
+  }
+
+  /** Appends changes to the file or the draft, if that is in use. */
+  async append(name: CallFileName, changes: readonly SavedPart[]): Promise<void> {
+    const file = this.#files.get(name);
+    if (file === undefined) return;
+    file.hasChanges ||= changes.length > 0;
+    const needed = file.heldBack.holdBack(changes);
+    // The draft gets the others last, when it is known how much room is left.
+    const others = name === 'file' ? await this.#takeHeldBack(file) : [];
+    await this.#write(name, file, this.#encode([...needed, ...others]));
+  }
+
+  /** Appends a step of the records that the file lacks. Returns whether there was room for any. */
+  async catchUp(): Promise<boolean> {
+    const { heldBack } = this;
+    if (heldBack > 0) await this.append('file', []);
+    return this.heldBack < heldBack;
   }
 
   /** Begins a new file, or does its next step. */
   async rewrite(): Promise<void> {
-    const { journal, store } = this.#parts;
-    if (this.#snapshot === undefined) {
-      await store.begin();
-      await this.#findRoom(0, this.#liveBytes());
-      this.#sizes.set('draft', 0);
-      await this.append('draft', HEADER);
-      this.#snapshot = journal.snapshot();
-      this.#snapshotBytes = 0;
-    }
-    const { value: parts } = this.#snapshot.next();
-    if (parts === undefined) await this.#commit();
-    else await this.#appendSnapshot(this.encode(parts));
+    const draft = this.#files.get('draft') ?? (await this.#begin());
+    const snapshot = this.#snapshot?.next().value;
+    const parts = snapshot ? draft.heldBack.holdBack(snapshot) : await this.#takeHeldBack(draft);
+    const block = this.#encode(parts);
+    if (snapshot) this.#snapshotBytes += block.length;
+    if (snapshot || block.length > 0) await this.#write('draft', draft, block);
+    else await this.#commit(draft);
   }
 
   /** Stops using the file or the draft. */
   giveUp(name: CallFileName): void {
-    this.#sizes.delete(name);
+    this.#files.delete(name);
     this.#room.atMs = -Infinity;
     if (name === 'file' || this.#snapshot === undefined) return;
     this.#snapshot = undefined;
     // The next attempt needs at least as much room, and need not write all that to find out.
-    this.#rewritten = { bytes: Math.max(this.#snapshotBytes, this.#liveBytes()), weight: this.#weight() };
+    const share = this.#liveShare();
+    const neededBytes = Math.max(this.#snapshotBytes, this.#rewritten.neededBytes * share);
+    const bytes = Math.max(neededBytes, this.#rewritten.bytes * share);
+    this.#rewritten = { bytes, neededBytes, weight: this.#weight() };
   }
 
-  #appendSnapshot(block: Uint8Array): Promise<void> {
-    this.#snapshotBytes += block.length;
-    return this.append('draft', block);
+  /** The size with which a file leaves room for its draft. */
+  get #largestBytes(): number {
+    return Math.min(this.#parts.maxBytes, this.#room.forFiles / 2);
   }
 
-  async #commit(): Promise<void> {
-    const bytes = this.#sizes.get('draft') ?? 0;
+  async #begin(): Promise<OpenFile> {
+    const { journal, rankOf, store } = this.#parts;
+    await store.begin();
+    await this.#findRoom(0, this.#rewritten.neededBytes * this.#liveShare());
+    const draft = { size: 0, heldBack: new HeldBackRecords(rankOf), hasChanges: false };
+    this.#files.set('draft', draft);
+    await this.#write('draft', draft, HEADER);
+    this.#snapshot = journal.snapshot();
+    this.#snapshotBytes = 0;
+    return draft;
+  }
+
+  async #takeHeldBack({ heldBack, size }: OpenFile): Promise<SavedPart[]> {
+    if (heldBack.size === 0) return [];
+    if (this.#isRoomOld) await this.#measureRoom();
+    // The other file may be larger than it should be, if the disk has filled up since.
+    const largest = Math.min(this.#largestBytes, this.#room.forFiles - this.#allBytes + size);
+    return heldBack.take({ size, wanted: largest * WANTED_SHARE, spare: largest * SPARE_SHARE });
+  }
+
+  #encode(parts: SavedPart[]): Uint8Array {
+    const { marker, wallMs } = this.#parts;
+    return parts.length === 0 ? NO_BYTES : encodeBlock({ wallMs: Math.floor(wallMs()), parts }, marker);
+  }
+
+  async #write(name: CallFileName, file: OpenFile, bytes: Uint8Array): Promise<void> {
+    if (bytes.length === 0) return;
+    await this.#findRoom(file.size, bytes.length);
+    this.#room.bytes -= bytes.length;
+    await this.#parts.store.append(name, bytes);
+    file.size += bytes.length;
+  }
+
+  async #commit(draft: OpenFile): Promise<void> {
+    const { nowMs, store } = this.#parts;
     // If this fails, it is not known which of the two is in place.
-    this.#sizes.clear();
+    this.#files.clear();
     this.#snapshot = undefined;
-    await this.#parts.store.commit();
-    this.#sizes.set('file', bytes);
-    this.#rewritten = { bytes: this.#snapshotBytes, weight: this.#weight() };
+    await store.commit();
+    this.#files.set('file', draft);
+    const neededBytes = this.#snapshotBytes;
+    this.#rewritten = { bytes: neededBytes + draft.heldBack.takenBytes, neededBytes, weight: this.#weight() };
+    this.#compactAtMs = nowMs() + Math.max(COMPACT_AFTER_MS, draft.size / COMPACT_BYTES_PER_MS);
+    // The file of a former process may have gone.
+    this.#room.atMs = -Infinity;
   }
 
   /** Rejects unless a file of that size may grow by these bytes. */
   async #findRoom(size: number, bytes: number): Promise<void> {
-    const { maxBytes, nowMs, store } = this.#parts;
+    const { maxBytes } = this.#parts;
     if (size + bytes > maxBytes) throw new NoRoomError(`the limit is ${String(maxBytes)} bytes`);
-    if (bytes <= this.#room.bytes && nowMs() - this.#room.atMs < ROOM_CHECK_MS) return;
-    const room = await store.room();
-    if (room < bytes) throw new NoRoomError('the rest of the disk is left to the voter file');
-    this.#room = { bytes: Math.min(room, ROOM_CHECK_BYTES), atMs: nowMs() };
+    if (bytes <= this.#room.bytes && !this.#isRoomOld) return;
+    if ((await this.#measureRoom()) < bytes)
+      throw new NoRoomError('the rest of the disk is left to the voter file');
   }
 
-  /** The size of the last snapshot, or less if there are fewer records by now. */
-  #liveBytes(): number {
-    const { bytes, weight } = this.#rewritten;
-    return bytes * Math.min(1, (this.#weight() + 1) / (weight + 1));
+  get #isRoomOld(): boolean {
+    return this.#parts.nowMs() - this.#room.atMs >= ROOM_CHECK_MS;
+  }
+
+  async #measureRoom(): Promise<number> {
+    const { nowMs, store } = this.#parts;
+    const free = await store.room();
+    this.#room = { bytes: Math.min(free, ROOM_CHECK_BYTES), forFiles: free + this.#allBytes, atMs: nowMs() };
+    return free;
+  }
+
+  get #allBytes(): number {
+    return this.fileBytes + (this.#files.get('draft')?.size ?? 0);
+  }
+
+  /** 1, or less if there are fewer records than at the last snapshot. */
+  #liveShare(): number {
+    return Math.min(1, (this.#weight() + 1) / (this.#rewritten.weight + 1));
   }
 
   #weight(): number {

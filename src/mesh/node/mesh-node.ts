@@ -233,6 +233,16 @@ export class MeshNode {
     return this.#mesh.hasEnded(shard, key);
   }
 
+  /** The records of this pod, and its copies of others, whose keys start like this. */
+  copies(keyPrefix: string): { shard: string; key: string; bytes: Uint8Array }[] {
+    return this.#mesh.journal.copies(keyPrefix);
+  }
+
+  /** After `stop`: whether the call file has a record. */
+  isSaved(shard: string, key: string): boolean {
+    return this.#savedCalls?.has(shard, key) === true;
+  }
+
   /** A pod that is about to leave lets other standbys claim the shards of a dead owner first. */
   setLeaving(isLeaving: boolean): void {
     this.#mesh.setLeaving(isLeaving);

@@ -6,6 +6,7 @@ import type { CallFileName, CallStore } from './call-file.ts';
 import { BlockReader, markerOf } from './call-file-format.ts';
 import { CallFileStatus, type CallFileInstruments, type CallFileProblem } from './call-file-status.ts';
 import { CallFileWriter } from './call-file-writer.ts';
+import type { RankOf } from './held-back-records.ts';
 
 /** How long changes wait for their write. With the write itself, this is less than the second that a crash may lose. */
 const SAVE_MS = 500;
@@ -25,6 +26,8 @@ export interface SavedCallsOptions {
   readonly isEnabled: boolean;
   /** Limit of the file, and of its draft. */
   readonly maxBytes: number;
+  /** Without it, all records are needed. */
+  readonly rankOf?: RankOf;
   readonly metrics: CallFileInstruments;
   readonly wallMs: () => number;
 }
@@ -48,6 +51,8 @@ export class SavedCalls {
   #failures = 0;
   #rewriteAtMs = -Infinity;
   #isClosed = false;
+  /** Whether the last changes have reached the file before it was closed. */
+  #isComplete = false;
   #isEnabled: boolean;
   /** Ends when saving has been turned on or off. */
   #switching = Promise.resolve();
@@ -62,7 +67,7 @@ export class SavedCalls {
     this.#clock = clock;
     this.#status = new CallFileStatus(log, options.metrics, nowMs);
     const marker = markerOf(mesh.voterId);
-    this.#writer = new CallFileWriter({ ...options, journal, marker, nowMs });
+    this.#writer = new CallFileWriter({ rankOf: () => 'needed', ...options, journal, marker, nowMs });
   }
 
   /** Gives the mesh what a former process has saved, and begins to save. Never rejects. */
@@ -89,10 +94,12 @@ export class SavedCalls {
   /** Saves the last changes, unless the disk hangs. */
   async close(): Promise<void> {
     this.#isDue = this.#journal.hasChanges;
-    if (this.#isDue) this.#work();
+    this.#writer.hurry();
+    if (this.#hasWork) this.#work();
     await Promise.race([
       (this.#working ?? Promise.resolve()).then(() => {
         this.#isClosed = true;
+        this.#isComplete = !this.#journal.hasChanges;
         return this.#options.store.close();
       }),
       new Promise<void>((resolve) => {
@@ -101,6 +108,11 @@ export class SavedCalls {
     ]);
     this.#isClosed = true;
     this.#journal.stop();
+  }
+
+  /** After `close`: whether the file has a record. */
+  has(shard: string, key: string): boolean {
+    return this.#isComplete && this.#journal.has(shard, key) && this.#writer.has(key);
   }
 
   /** Returns whether there was a file. */
@@ -136,6 +148,11 @@ export class SavedCalls {
     return this.#isEnabled && !this.#isClosed;
   }
 
+  /** Records that the file lacks are tried again and again, since the disk may have room by now. */
+  get #hasWork(): boolean {
+    return this.#isDue || this.#writer.heldBack > 0;
+  }
+
   /** Writes a new file. */
   #begin(): void {
     this.#track();
@@ -168,7 +185,7 @@ export class SavedCalls {
   #turn(): void {
     this.#isDue = this.#journal.hasChanges;
     if (this.#working === undefined) {
-      if (this.#isDue) this.#work();
+      if (this.#hasWork) this.#work();
       return;
     }
     this.#setTimer();
@@ -190,8 +207,10 @@ export class SavedCalls {
       do {
         await this.#step(() => this.#rewrite());
         await this.#step(() => this.#saveChanges());
-      } while (this.#isSaving && (this.#isDue || writer.isRewriting || this.#isRewriteDue()));
+      } while (this.#isSaving && ((await writer.catchUp()) || this.#hasSteps()));
       this.#failures = 0;
+      if (writer.heldBack > 0) this.#status.lacking(writer.heldBack);
+      else this.#noteSaved();
     } catch (error) {
       await this.#fail(error);
     }
@@ -210,6 +229,10 @@ export class SavedCalls {
     this.#track();
   }
 
+  #hasSteps(): boolean {
+    return this.#isDue || this.#writer.isRewriting || this.#isRewriteDue();
+  }
+
   #isRewriteDue(): boolean {
     const writer = this.#writer;
     return !writer.hasFile || (writer.needsRewrite && this.#clock.nowMs() >= this.#rewriteAtMs);
@@ -224,16 +247,17 @@ export class SavedCalls {
 
   async #saveChanges(): Promise<void> {
     if (!this.#isDue) return;
-    const block = this.#writer.encode(this.#journal.takeChanges());
+    const changes = this.#journal.takeChanges();
     this.#isDue = this.#journal.hasChanges;
-    await this.#writer.append('file', block);
-    await this.#forDraft(this.#writer.append('draft', block));
+    await this.#writer.append('file', changes);
+    await this.#forDraft(this.#writer.append('draft', changes));
     this.#noteSaved();
   }
 
   #noteSaved(): void {
-    this.#status.resized(this.#writer.fileBytes);
-    if (this.#writer.hasFile && !this.#hasGap && this.#turns < SLOW_TURNS) this.#status.saved();
+    const { fileBytes, hasFile, heldBack } = this.#writer;
+    this.#status.resized(fileBytes);
+    if (hasFile && heldBack === 0 && !this.#hasGap && this.#turns < SLOW_TURNS) this.#status.saved();
   }
 
   /** A draft that fails does no harm while the file in use gets the changes. */

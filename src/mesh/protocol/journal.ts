@@ -39,6 +39,21 @@ export class Journal {
     return count;
   }
 
+  /** The records in all copies whose keys start like this. */
+  copies(keyPrefix: string): { shard: string; key: string; bytes: Uint8Array }[] {
+    return [...this.#core.shards.values()].flatMap(({ shard, store }) =>
+      store.keys().flatMap((key) => {
+        if (!key.startsWith(keyPrefix)) return [];
+        const bytes = store.bytes(key) ?? this.#core.settings.source.read(shard, key);
+        return bytes ? [{ shard, key, bytes }] : [];
+      }),
+    );
+  }
+
+  has(shard: string, key: string): boolean {
+    return this.#core.shards.get(shard)?.store.has(key) === true;
+  }
+
   /** The number of changes that have not been taken. */
   backlog(): number {
     let count = 0;

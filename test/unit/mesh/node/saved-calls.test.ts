@@ -218,6 +218,89 @@ describe('a bad disk', () => {
   });
 });
 
+describe('a disk that is too small for the waiting CDRs', () => {
+  const rankOf = (key: string) => ({ a: 'wanted', u: 'spare' })[key[0]] ?? 'needed';
+  const countOn = async (prefix: string): Promise<number> =>
+    Object.keys(await afterCrash(disk)).filter((key) => key.startsWith(prefix)).length;
+
+  beforeEach(async () => {
+    disk.capacity = 1_000_000;
+    pod = await SavingPod.start(disk, { rankOf });
+    putMany(20);
+    await pod.run(SECOND_MS);
+  });
+
+  test.each(['disk', 'limit'])(
+    'has the calls at every moment, whatever the %s, and reports the rest',
+    async (what) => {
+      if (what === 'limit') disk.capacity = Infinity;
+      pod = await SavingPod.start(disk, { rankOf, maxBytes: what === 'limit' ? 500_000 : 1e9 });
+      for (let round = 0; round < 30; round++) {
+        putMany(100, `answered-${round}-`);
+        putMany(20);
+        await pod.run(SECOND_MS / 2);
+        expect(await countOn('call')).toBe(20);
+      }
+      expect(await countOn('answered')).toBeGreaterThan(300);
+      expect([pod.isFailing, pod.logged]).toEqual([
+        true,
+        expect.arrayContaining([expect.stringContaining('CDRs')]),
+      ]);
+      expect(pod.logged).not.toContain('no room to save calls');
+    },
+  );
+
+  test('gives the room of unanswered calls to answered ones', async () => {
+    putMany(2_000, 'unanswered-');
+    await pod.run(SECOND_MS);
+    expect(await countOn('unanswered')).toBeGreaterThan(300);
+    putMany(350, 'answered-');
+    putMany(2_000, 'unanswered-later-');
+    await pod.run(5 * SECOND_MS);
+    expect([await countOn('call'), await countOn('answered')]).toEqual([20, 350]);
+  });
+
+  test('gives the room of CDRs to new calls', async () => {
+    putMany(2_000, 'answered-');
+    for (let round = 0; round < 8; round++) {
+      putMany(50, `call-${round}-`);
+      await pod.run(SECOND_MS);
+      expect(await countOn('call')).toBe(70 + 50 * round);
+    }
+  });
+
+  test('keeps the calls when other files take its room', async () => {
+    putMany(2_000, 'answered-');
+    await pod.run(SECOND_MS);
+    disk.capacity = 200_000;
+    await pod.run(10 * SECOND_MS);
+    await save('call-new');
+    await pod.run(5 * SECOND_MS);
+    expect(await countOn('call')).toBe(21);
+  });
+
+  test.each(['they are delivered', 'the disk grows'])('has all records again when %s', async (how) => {
+    putMany(2_000, 'answered-');
+    await pod.run(5 * SECOND_MS);
+    const { length } = disk.writes;
+    await pod.run(20 * SECOND_MS);
+    expect([pod.isFailing, disk.writes.length]).toEqual([true, length]);
+    if (how === 'the disk grows') disk.capacity = Infinity;
+    else for (let index = 0; index < 1_900; index++) pod.end(`answered-${index}`);
+    await pod.run(10 * SECOND_MS);
+    expect([pod.isFailing, pod.logged.at(-1)]).toEqual([false, 'calls are saved again']);
+    await expectAllSaved();
+  });
+
+  test('tells a pod that stops which records it has', async () => {
+    putMany(2_000, 'answered-');
+    await pod.saved.close();
+    const saved = [...pod.records.keys()].filter((key) => pod.saved.has('T', key));
+    expect(saved.sort()).toEqual(Object.keys(await afterCrash(disk)).sort());
+    expect(saved.length).toBeLessThan(500);
+  });
+});
+
 describe('restoring', () => {
   test('a file that is cut off at any byte gives the records of some earlier moment', async () => {
     await save('a', 'b');
