@@ -20,6 +20,7 @@ import { warningsAbout } from './base/config-warnings.ts';
 import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, writeToOutput, type Runtime } from './base/runtime.ts';
+import { CDR_PREFIX, rankOnDisk } from './calls/cdr/cdr-record.ts';
 import { HistoryFiles } from './calls/cdr/history-files.ts';
 import { HttpReceiver } from './calls/cdr/http-receiver.ts';
 import { PostgresReceiver } from './calls/cdr/postgres-receiver.ts';
@@ -50,6 +51,9 @@ const ORDERS_FILE = 'orders';
 const CALL_FILE = 'calls';
 /** Half of the memory: room for the records of this pod, its copies of others, and their outdated versions. */
 const MAX_CALL_FILE_BYTES = MEMORY_BYTES / 2;
+
+/** How often a pod that has drained tells the others that it stops, in ms. */
+const ANNOUNCE_MS = 1_000;
 
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -127,6 +131,10 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   pod.drainWaits.stop();
   feed.touch();
   await pod.leave(control && (() => control.plannedMoves));
+  // Otherwise, pods that stop at the same time would soon rely on this one to keep their CDRs.
+  const announcing = setInterval(() => {
+    pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
+  }, ANNOUNCE_MS);
   configWatch.stop();
   keys.stop();
   await control?.stop();
@@ -139,7 +147,10 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await built.history.stop();
   await hep.stop();
   voterFile.stop();
+  clearInterval(announcing);
+  const lastCdrs = pod.lastCdrs.find(node.copies(CDR_PREFIX));
   await node.stop();
+  pod.lastCdrs.report(lastCdrs, ({ key, shard }) => node.isSaved(shard, key));
   await admin.server.stop();
 }
 
@@ -283,6 +294,7 @@ function openMesh(
       store: new CallFile(join(config.dataDir, CALL_FILE)),
       isEnabled: config.replication.saveToDisk !== false,
       maxBytes: MAX_CALL_FILE_BYTES,
+      rankOf: rankOnDisk,
       metrics,
       wallMs: () => wallMs() + clock.offsetMs(),
     },

@@ -6,6 +6,7 @@ import { CallTable } from './call-table.ts';
 import { CdrQueue } from './cdr/cdr-queue.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
 import { HistoryHandover } from './cdr/history-handover.ts';
+import { LastCdrs } from './cdr/last-cdrs.ts';
 import { MAX_HISTORY_BYTES, RecentCdrs } from './cdr/recent-cdrs.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
 import { CopyWaits } from './copy-waits.ts';
@@ -32,6 +33,7 @@ export interface CallsLayer extends MediaLayer {
   readonly copies: CopyWaits;
   readonly formerCalls: FormerCalls;
   readonly historyHandover: HistoryHandover;
+  readonly lastCdrs: LastCdrs;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly owedAnswers: OwedAnswers;
@@ -76,6 +78,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     cdrs,
     closer,
     historyHandover: new HistoryHandover(below, parts.recentCdrs),
+    lastCdrs: new LastCdrs(below, parts.cdrQueue),
     lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
     owedAnswers,
     refusedCalls: new RefusedCalls(runtime, parts),

@@ -130,6 +130,7 @@ export type RelayNote = Decoded<typeof relayNote>;
  * - `ended`: a call of the receiver's shard has ended. The receiver writes its CDR, `line`.
  *   It answers `written`, with `isRefused` if it does not own the shard; without that, the sender repeats the message.
  * - `history`: a block of the recent CDRs of a pod that stops. The receiver keeps it, and answers `historyTaken`.
+ * - `cdrsCounted`: the sender stops, and logs the CDRs that wait in these shards. The receiver, which stops too, does not count them again.
  * - `claim`: the sender wants to go on with the request whose server transaction has this `key`. `isRinging`: it is an INVITE that the callee
  *   has got. The receiver answers `claimed`, with `isTaken` if it goes on with the request itself.
  * - `catchUp`: the receiver answers `caughtUp` when it has handled all that is in its sockets.
@@ -197,6 +198,7 @@ const podMessage = union({
   written: [18, { id: [1, text], isRefused: [2, flag] }],
   history: [90, { id: [1, ownText], lastMs: [2, uint], count: [3, uint], bytes: [4, bytes] }],
   historyTaken: [91, { id: [1, text] }],
+  cdrsCounted: [92, { shards: [1, list(ownText)] }],
   claim: [19, { key: [1, text], isRinging: [2, flag] }],
   claimed: [20, { key: [1, text], isTaken: [2, flag] }],
   catchUp: [21, { question: [1, uint] }],

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { CDR_PREFIX } from '../../../src/proxy/calls/cdr/cdr-record.ts';
 import { cdrsIn } from '../../../src/proxy/calls/cdr/recent-cdrs.ts';
 import { CallWorld } from './call-world.ts';
 import { SimReceiver } from './sim-receiver.ts';
@@ -52,6 +53,49 @@ test('when all pods stop and no disk stays, the one with CDRs waits for the rece
   await run.run(45_000);
   expect([stopped.length, receiver.rows.length]).toEqual([3, 2]);
 });
+
+/** The pods end one after the other. Returns how many last CDRs each has found. */
+async function lastCdrsOf(run: CallWorld, pods: string, gapMs: number): Promise<number[]> {
+  const counts: number[] = [];
+  for (const name of pods) {
+    for (const each of pods.slice(counts.length))
+      run.proxy(each).pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
+    await run.run(100);
+    const copies = run.world.node(name).mesh.journal.copies(CDR_PREFIX);
+    counts.push(run.proxy(name).pod.lastCdrs.find(copies).length);
+    await run.run(150);
+    run.world.node(name).crash();
+    await run.run(gapMs);
+  }
+  return counts;
+}
+
+test.each(['ABC', 'ACB', 'BAC', 'BCA', 'CAB', 'CBA'])(
+  'pods that all stop, in the order %s, count each waiting CDR once',
+  async (order) => {
+    for (const gapMs of [0, 2_000]) {
+      const [run] = await withWaitingCdrs();
+      const counts = await lastCdrsOf(run, order, gapMs);
+      expect(counts.filter(Boolean)).toEqual([2]);
+    }
+  },
+);
+
+test('a pod that stops counts no CDR of which a pod that stays has a copy', async () => {
+  const [run] = await withWaitingCdrs();
+  expect([await lastCdrsOf(run, 'A', 3_000), await lastCdrsOf(run, 'BC', 0)].map(sum)).toEqual([0, 2]);
+});
+
+test('a standby without a majority counts the CDRs of a pod that has crashed', async () => {
+  const [run] = await withWaitingCdrs({ replication: { factor: 2 } });
+  for (const name of 'AB') run.world.node(name).crash();
+  await run.run(3_000);
+  expect(await lastCdrsOf(run, 'C', 0)).toEqual([2]);
+});
+
+function sum(counts: number[]): number {
+  return counts.reduce((all, count) => all + count);
+}
 
 test('the ended calls of a pod that stops go to one that stays, past one that stops, too', async () => {
   const [run] = await withWaitingCdrs();

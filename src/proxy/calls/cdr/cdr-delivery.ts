@@ -1,14 +1,17 @@
 import { HOUR_MS } from '../../../common/time-units.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { MediaLayer } from '../../media/layer.ts';
+import { CdrBatches, type Batch } from './cdr-batches.ts';
 import { decodeCdr } from './cdr-record.ts';
+import { countOf, DroppedCdrs } from './dropped-cdrs.ts';
 
 /** How long CDRs wait to leave together, in ms. A request costs as much CPU time as a few calls. */
 const ROUND_MS = 1_000;
-const MAX_BATCH = 500;
 const TIMEOUT_MS = 15_000;
 const MAX_RETRY_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 60_000;
+/** A refused CDR waits at least so many times as long as its last attempt has kept the others waiting. */
+const REFUSED_WAIT_FACTOR = 20;
 /** How long a pod that stops waits for the receiver, in ms. */
 const FLUSH_MS = 3_000;
 
@@ -16,8 +19,10 @@ const FLUSH_MS = 3_000;
 export interface DeliveryFailure {
   /** For the log; without credentials. */
   readonly error: string;
-  /** The receiver works, but not for the content or size of this batch. */
+  /** The receiver says that it works, but not for the content or size of this batch. */
   readonly isRefusal?: boolean;
+  /** The receiver has not seen the batch, so no CDR is to blame. */
+  readonly isUnsent?: boolean;
   readonly retryAfterMs?: number;
 }
 
@@ -29,19 +34,26 @@ export interface CdrReceiver {
   close(): void;
 }
 
-/** Sends CDRs to the receiver in batches. A batch that is refused is halved until the CDR to blame is found, which then waits apart. */
-export class CdrDelivery<Cdr extends { readonly bytes: Uint8Array; readonly key: string }> {
+interface DeliveredCdr {
+  readonly bytes: Uint8Array;
+  readonly key: string;
+  readonly isAnswered: boolean;
+}
+
+/** Sends CDRs to the receiver, in a turn of batches each second, and less often while it fails. */
+export class CdrDelivery<Cdr extends DeliveredCdr> {
+  readonly dropped: DroppedCdrs;
   readonly #parts: MediaLayer;
   readonly #end: (cdr: Cdr) => void;
-  readonly #due = new Set<Cdr>();
-  readonly #refused = new Set<Cdr>();
+  readonly #batches = new CdrBatches<Cdr>();
   readonly #rounds: RepeatedTask;
   #receiver: CdrReceiver | undefined;
-  #batchSize = MAX_BATCH;
-  #isSending = false;
-  #failures = 0;
+  /** What the batches of this turn say about the receiver; undefined between turns. */
+  #turn: 'nothing' | 'failing' | 'working' | undefined;
+  #failedTurns = 0;
+  #isFailureLogged = false;
   #retryAtMs = 0;
-  /** When the next refused CDR gets another chance. */
+  /** When refused CDRs get another chance. */
   #refusedAtMs = 0;
   /** For how long CDRs have waited while there was no receiver. */
   #unwantedMs = 0;
@@ -49,6 +61,7 @@ export class CdrDelivery<Cdr extends { readonly bytes: Uint8Array; readonly key:
 
   /** `end` is called for each CDR that is confirmed or dropped, and must delete it. */
   constructor(parts: MediaLayer, end: (cdr: Cdr) => void) {
+    this.dropped = new DroppedCdrs(parts.runtime);
     this.#parts = parts;
     this.#end = end;
     this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => this.#round());
@@ -62,24 +75,23 @@ export class CdrDelivery<Cdr extends { readonly bytes: Uint8Array; readonly key:
   use(receiver: CdrReceiver | undefined): void {
     this.#receiver?.close();
     this.#receiver = receiver;
-    this.#retryAtMs = this.#unwantedMs = 0;
+    this.#retryAtMs = this.#refusedAtMs = this.#unwantedMs = 0;
   }
 
   add(cdr: Cdr): void {
-    this.#due.add(cdr);
+    this.#batches.add(cdr);
     this.#rounds.wake();
   }
 
   delete(cdr: Cdr): void {
-    this.#due.delete(cdr);
-    this.#refused.delete(cdr);
+    this.#batches.delete(cdr);
   }
 
-  /** Drops a refused CDR for a new one. False if there is none, so that the new one counts as dropped. */
-  makeRoom(): boolean {
-    const [refused] = this.#refused;
-    this.drop('cdr.buffer is full', refused);
-    return refused !== undefined;
+  /** Drops a CDR that is worth less than a new one. False if there is none. */
+  makeRoom(isForAnswered: boolean): boolean {
+    const cdr = this.#batches.leastFor(isForAnswered);
+    if (cdr) this.#drop('cdr.buffer is full', [cdr]);
+    return cdr !== undefined;
   }
 
   /** Makes a last attempt, because the process ends. */
@@ -87,114 +99,118 @@ export class CdrDelivery<Cdr extends { readonly bytes: Uint8Array; readonly key:
     await new Promise<void>((resolve) => {
       this.#flushed = resolve;
       this.#parts.wheel.set(FLUSH_MS, resolve);
-      this.#sendNext();
+      this.#batches.beginTurn({ isLast: true });
+      if (!this.#turn) this.#sendNext();
     });
     this.use(undefined);
   }
 
   #round(): boolean {
+    const nowMs = this.#parts.monotonicMs();
     if (!this.#receiver) this.#unwantedMs += ROUND_MS;
-    else if (this.#parts.monotonicMs() >= this.#retryAtMs) this.#sendNext();
+    else if (this.#turn) this.#batches.admitNew();
+    else if (nowMs >= this.#retryAtMs) {
+      this.#batches.beginTurn({ withRefused: nowMs >= this.#refusedAtMs });
+      this.#sendNext();
+    }
     // The setting may only be on its way to this pod.
-    if (this.#unwantedMs >= HOUR_MS)
-      for (const cdr of [...this.#due, ...this.#refused]) this.drop('no receiver is configured', cdr);
-    return this.#due.size + this.#refused.size > 0;
+    if (this.#unwantedMs >= HOUR_MS) this.#drop('no receiver is configured', this.#batches.all);
+    return this.#batches.size > 0;
   }
 
   #sendNext(): void {
-    if (this.#isSending) return;
-    const { wheel } = this.#parts;
+    const { monotonicMs, wheel } = this.#parts;
     const receiver = this.#receiver;
-    const batch = this.#nextBatch();
-    if (!receiver || batch.length === 0) {
-      this.#flushed?.();
+    const batch = receiver && this.#batches.next();
+    if (!batch) {
+      this.#endTurn();
       return;
     }
+    const sentMs = monotonicMs();
     let isOpen = true;
     const done = (failure?: DeliveryFailure): void => {
       if (!isOpen) return;
-      isOpen = this.#isSending = false;
+      isOpen = false;
       wheel.clear(timer);
-      if (!failure) this.#confirmed(batch);
-      else if (failure.isRefusal === true) this.#wasRefused(batch, failure);
-      else this.#failed(batch, failure);
+      if (failure) this.#failed(batch, failure, monotonicMs() - sentMs);
+      else this.#confirmed(batch);
     };
     const timer = wheel.set(TIMEOUT_MS, () => {
+      receiver.close();
       done({ error: 'no answer in time' });
     });
-    this.#isSending = true;
+    this.#turn ??= 'nothing';
     receiver.send(
-      batch.map(({ bytes }) => decodeCdr(bytes)?.line ?? ''),
+      batch.cdrs.map(({ bytes }) => decodeCdr(bytes)?.line ?? ''),
       done,
     );
   }
 
-  #nextBatch(): Cdr[] {
-    const [refused] = this.#refused;
-    if (refused && this.#parts.monotonicMs() >= this.#refusedAtMs) return [refused];
-    const batch: Cdr[] = [];
-    for (const cdr of this.#due) if (batch.push(cdr) === this.#batchSize) break;
-    return batch;
-  }
-
-  #confirmed(batch: readonly Cdr[]): void {
-    const { log, metrics } = this.#parts.runtime;
-    if (this.#failures > 0) log.info('CDR receiver works again', { waiting: this.#due.size });
-    const hasMore = batch.length === this.#batchSize || batch.some((cdr) => this.#refused.has(cdr));
-    this.#failures = 0;
-    this.#batchSize = Math.min(2 * this.#batchSize, MAX_BATCH);
-    metrics.cdrDeliveries.inc({ result: 'confirmed' }, batch.length);
-    for (const cdr of batch) this.#end(cdr);
-    if (hasMore || this.#flushed) this.#sendNext();
-  }
-
-  #wasRefused(batch: readonly Cdr[], { error }: DeliveryFailure): void {
-    const { limitReports, runtime } = this.#parts;
-    const [cdr, second] = batch;
-    if (second) this.#batchSize = Math.ceil(batch.length / 2);
-    else if (cdr && (this.#due.delete(cdr) || this.#refused.delete(cdr))) {
-      this.#refused.add(cdr);
-      this.#refusedAtMs = runtime.monotonicMs() + MAX_RETRY_MS;
-      runtime.metrics.cdrDeliveries.inc({ result: 'refused' });
-      limitReports.logRarely('cdr_refused', (count) => {
-        runtime.log.warn('CDR refused by the receiver; keeping it', {
-          code: 'CDR_REFUSED',
-          record: cdr.key,
-          error,
-          count,
-        });
-      });
+  #endTurn(retryAfterMs = 0): void {
+    let waitMs = 0;
+    if (this.#turn === 'failing') {
+      waitMs = Math.min(ROUND_MS * this.#failedTurns++, MAX_RETRY_MS);
+      this.#receiver?.close();
     }
-    this.#sendNext();
-  }
-
-  #failed(batch: readonly Cdr[], { error, retryAfterMs = 0 }: DeliveryFailure): void {
-    const { limitReports, runtime } = this.#parts;
-    const waitMs = Math.min(ROUND_MS * this.#failures++, MAX_RETRY_MS);
-    this.#retryAtMs = runtime.monotonicMs() + Math.max(waitMs, Math.min(retryAfterMs, MAX_RETRY_AFTER_MS));
-    this.#refusedAtMs = this.#retryAtMs + MAX_RETRY_MS;
-    // A receiver may also fail because of one CDR, or of the size. So the others get ahead, in ever smaller batches.
-    this.#batchSize = Math.ceil(batch.length / 2);
-    for (const cdr of batch) if (this.#due.delete(cdr)) this.#due.add(cdr);
-    this.#receiver?.close();
-    runtime.metrics.cdrDeliveries.inc({ result: 'failed' }, batch.length);
-    limitReports.logRarely('cdr_receiver', () => {
-      runtime.log.warn('CDR receiver failed; keeping its CDRs', {
-        code: 'CDR_RECEIVER',
-        error,
-        waiting: this.#due.size,
-      });
-    });
+    this.#retryAtMs =
+      this.#parts.monotonicMs() + Math.max(waitMs, Math.min(retryAfterMs, MAX_RETRY_AFTER_MS));
+    this.#turn = undefined;
     this.#flushed?.();
   }
 
-  /** Gives up a CDR: this one, or one that was never added. */
-  drop(why: string, cdr?: Cdr): void {
+  #confirmed(batch: Batch<Cdr>): void {
+    const { log, metrics } = this.#parts.runtime;
+    if (this.#isFailureLogged) log.info('CDR receiver works again', { waiting: this.#batches.size });
+    this.#isFailureLogged = false;
+    this.#failedTurns = 0;
+    this.#turn = 'working';
+    this.#batches.confirmed(batch);
+    metrics.cdrDeliveries.inc({ result: 'confirmed' }, batch.cdrs.length);
+    for (const cdr of batch.cdrs) this.#end(cdr);
+    if (this.#flushed) this.#batches.admitNew();
+    this.#sendNext();
+  }
+
+  #failed(batch: Batch<Cdr>, failure: DeliveryFailure, tookMs: number): void {
+    const { error, isRefusal = false, isUnsent = false, retryAfterMs = 0 } = failure;
+    const isRefused = !isUnsent && this.#batches.failed(batch, isRefusal);
+    if (isRefused) this.#noteRefusal(batch, error, Math.max(REFUSED_WAIT_FACTOR * tookMs, retryAfterMs));
+    else if (!isRefusal) this.#noteFailure(batch, error);
+    if (isUnsent || (retryAfterMs > 0 && !isRefused && !isRefusal)) this.#endTurn(retryAfterMs);
+    else this.#sendNext();
+  }
+
+  #noteRefusal({ cdrs }: Batch<Cdr>, error: string, waitMs: number): void {
     const { limitReports, runtime } = this.#parts;
-    if (cdr) this.#end(cdr);
-    runtime.metrics.cdrDeliveries.inc({ result: 'dropped' });
-    limitReports.logRarely('cdr_dropped', (count) => {
-      runtime.log.error('CDRs dropped; only standard output has them', { code: 'CDR_DROPPED', why, count });
+    const longestMs = REFUSED_WAIT_FACTOR * TIMEOUT_MS;
+    this.#refusedAtMs = runtime.monotonicMs() + Math.max(MAX_RETRY_MS, Math.min(waitMs, longestMs));
+    runtime.metrics.cdrDeliveries.inc({ result: 'refused' }, cdrs.length);
+    limitReports.logRarely('cdr_refused', (count) => {
+      runtime.log.warn('CDR refused by the receiver; keeping it', {
+        code: 'CDR_REFUSED',
+        record: cdrs[0]?.key,
+        error,
+        count,
+      });
     });
+  }
+
+  #noteFailure({ cdrs }: Batch<Cdr>, error: string): void {
+    const { limitReports, runtime } = this.#parts;
+    if (this.#turn !== 'working') this.#turn = 'failing';
+    runtime.metrics.cdrDeliveries.inc({ result: 'failed' }, cdrs.length);
+    limitReports.logRarely('cdr_receiver', () => {
+      this.#isFailureLogged = true;
+      runtime.log.warn('CDR receiver failed; keeping its CDRs', {
+        code: 'CDR_RECEIVER',
+        error,
+        waiting: this.#batches.size,
+      });
+    });
+  }
+
+  #drop(why: string, cdrs: readonly Cdr[]): void {
+    for (const cdr of cdrs) this.#end(cdr);
+    if (cdrs.length > 0) this.dropped.add(why, countOf(cdrs));
   }
 }

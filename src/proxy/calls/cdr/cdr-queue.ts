@@ -7,7 +7,8 @@ import { CDR_LEVEL } from '../../cluster/pod-message.ts';
 import type { RecordKind } from '../../cluster/record-kinds.ts';
 import type { MediaLayer } from '../../media/layer.ts';
 import { CdrDelivery } from './cdr-delivery.ts';
-import { decodeCdr, encodeCdr } from './cdr-record.ts';
+import { CDR_PREFIX, decodeCdr, encodeCdr, isOfAnsweredCall, type CdrCopy } from './cdr-record.ts';
+import { countOf } from './dropped-cdrs.ts';
 import { revisionIn } from './revision.ts';
 
 const DEFAULT_BUFFER_BYTES = 64 * 1024 * 1024;
@@ -20,10 +21,10 @@ const SHARE_MS = 500;
 const SHARED_AT_ONCE = 500;
 
 /** A CDR that the receiver has not confirmed. */
-export interface QueuedCdr {
-  readonly key: string;
-  readonly shard: string;
-  readonly bytes: Uint8Array;
+export interface QueuedCdr extends CdrCopy {
+  readonly isAnswered: boolean;
+  /** It has come with its shard. */
+  readonly isTakenOver: boolean;
   /** The last epoch whose owner has got it from this pod. */
   sharedIn?: number;
   /** It was in its shard when a handover began. */
@@ -36,7 +37,7 @@ export interface QueuedCdr {
  * a lease, since a repeat does no harm.
  */
 export class CdrQueue implements RecordKind {
-  readonly keyPrefix: string = 'cdr:';
+  readonly keyPrefix: string = CDR_PREFIX;
   readonly delivery: CdrDelivery<QueuedCdr>;
   readonly #parts: MediaLayer;
   readonly #cdrs = new Map<string, QueuedCdr>();
@@ -75,28 +76,47 @@ export class CdrQueue implements RecordKind {
     );
   }
 
+  /** The CDRs of other pods' shards that no living owner has got. */
+  get unshared(): QueuedCdr[] {
+    const { mesh } = this.#parts;
+    return [...this.#foreign].filter(({ shard, sharedIn }) => {
+      const { epoch, pod = '' } = mesh.ownerOf(shard) ?? {};
+      return sharedIn !== epoch || !mesh.isAlive(pod);
+    });
+  }
+
+  /** Whether a CDR waits here that no former owner of its shard has had. */
+  hasMade(key: string): boolean {
+    return this.#cdrs.get(key)?.isTakenOver === false;
+  }
+
   /** Queues the line of a CDR, in the place of its draft. `id` is its field `cdr`. */
   add(shard: string, id: string, line: string): void {
     if (!this.delivery.hasReceiver) return;
-    const cdr = this.#create(shard, this.#keyOf(shard, id, revisionIn(line)), line);
-    if (cdr) this.delivery.add(cdr);
+    const key = this.#keyOf(shard, id, revisionIn(line));
     const draft = this.#cdrs.get(this.#keyOf(shard, id, 'draft'));
+    if (draft && this.#isNew(shard, key)) this.delivery.add(this.#create(shard, key, line));
+    else this.#queue(shard, key, line);
     if (draft) this.#end(draft);
   }
 
-  /** Queues the CDR of a call without a shard. Anyone can cause those, so they leave half of the buffer to real calls. */
+  /** Queues the CDR of a call without a shard. Anyone can cause those, so they leave half of the buffer to calls that had a target. */
   addRefusal(id: string, line: string): void {
     const { mesh, shards } = this.#parts;
     if (2 * this.#bytes >= this.#maxBytes)
-      this.delivery.drop('cdr.buffer is half full, and the call was refused');
+      this.delivery.dropped.add('cdr.buffer is half full, and the call was refused', {
+        count: 1,
+        answered: 0,
+      });
     else this.add(mesh.takenOverShards()[0] ?? shards.all[0] ?? '', id, line);
   }
 
   /** Gives the standbys a CDR for the case that this pod dies before it has the complete one. */
   addDraft(shard: string, id: string, line: string): void {
-    if (this.#bytes >= this.#maxBytes) return;
-    const cdr = this.#create(shard, this.#keyOf(shard, id, 'draft'), line);
-    if (cdr) cdr.draftTimer = this.#parts.wheel.set(DRAFT_MS, this.delivery.add.bind(this.delivery, cdr));
+    const key = this.#keyOf(shard, id, 'draft');
+    if (!this.#isNew(shard, key) || !this.#findRoom(line)) return;
+    const cdr = this.#create(shard, key, line);
+    cdr.draftTimer = this.#parts.wheel.set(DRAFT_MS, this.delivery.add.bind(this.delivery, cdr));
   }
 
   read(_shard: string, key: string): Uint8Array | undefined {
@@ -111,6 +131,8 @@ export class CdrQueue implements RecordKind {
       key: flat(key),
       shard,
       bytes: bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes,
+      isAnswered: isOfAnsweredCall(bytes),
+      isTakenOver: true,
     };
     this.#keep(cdr);
     this.delivery.add(cdr);
@@ -118,8 +140,7 @@ export class CdrQueue implements RecordKind {
 
   adopt(bytes: Uint8Array): void {
     const given = decodeCdr(bytes);
-    const cdr = given && this.#create(flat(given.shard), flat(given.key), given.line);
-    if (cdr) this.delivery.add(cdr);
+    if (given) this.#queue(flat(given.shard), flat(given.key), given.line);
   }
 
   ended(_shard: string, key: string): void {
@@ -169,11 +190,26 @@ export class CdrQueue implements RecordKind {
     return [this.keyPrefix + shard, id, revision].join(':');
   }
 
-  /** Undefined if the CDR is known, or there is no room for it. */
-  #create(shard: string, key: string, line: string): QueuedCdr | undefined {
-    if (this.#cdrs.has(key) || this.#parts.mesh.hasEnded(shard, key)) return undefined;
-    while (this.#bytes >= this.#maxBytes) if (!this.delivery.makeRoom()) return undefined;
-    const cdr = { key, shard, bytes: encodeCdr({ key, shard, line }) };
+  #isNew(shard: string, key: string): boolean {
+    return !this.#cdrs.has(key) && !this.#parts.mesh.hasEnded(shard, key);
+  }
+
+  #queue(shard: string, key: string, line: string): void {
+    if (!this.#isNew(shard, key)) return;
+    if (this.#findRoom(line)) this.delivery.add(this.#create(shard, key, line));
+    else this.delivery.dropped.add('cdr.buffer is full', countOf([{ isAnswered: isOfAnsweredCall(line) }]));
+  }
+
+  /** After a takeover, the buffer may be far more than full. A CDR then displaces only as much as it takes. */
+  #findRoom(line: string): boolean {
+    const limit = Math.max(this.#maxBytes, this.#bytes - Buffer.byteLength(line) - ENTRY_BYTES);
+    while (this.#bytes >= limit) if (!this.delivery.makeRoom(isOfAnsweredCall(line))) return false;
+    return true;
+  }
+
+  #create(shard: string, key: string, line: string): QueuedCdr {
+    const bytes = encodeCdr({ key, shard, line });
+    const cdr = { key, shard, bytes, isAnswered: isOfAnsweredCall(line), isTakenOver: false };
     this.#keep(cdr);
     this.#replicate(cdr);
     return cdr;

@@ -1,6 +1,11 @@
 import { decode, encode, list, record, struct, text, uint } from '../../../common/codec.ts';
+import type { DiskRank } from '../../../mesh/node/held-back-records.ts';
 
+/** How the keys of these records start. */
+export const CDR_PREFIX = 'cdr:';
 const LAYOUT = 1;
+/** No text of an endpoint can look like this, since JSON escapes its quotes. */
+const UNANSWERED = '"answer":""';
 const NO_LEGS = [{}, {}];
 
 /** A CDR as a record of a shard. */
@@ -8,6 +13,13 @@ export interface CdrRecord {
   readonly key: string;
   readonly shard: string;
   readonly line: string;
+}
+
+/** Such a record as the mesh has it. */
+export interface CdrCopy {
+  readonly key: string;
+  readonly shard: string;
+  readonly bytes: Uint8Array;
 }
 
 /** The low ids are those of a call's record. So 0.2 and 0.3 read an unanswered call, which they keep and ignore. */
@@ -28,4 +40,16 @@ export function encodeCdr({ key, line, shard }: CdrRecord): Uint8Array {
 export function decodeCdr(bytes: Uint8Array): CdrRecord | undefined {
   const value = decode(cdrRecord, bytes);
   return typeof value === 'string' || value.layout !== LAYOUT ? undefined : value;
+}
+
+/** Whether a CDR can be billed, by its line or the bytes of its record. Anyone can cause the others. */
+export function isOfAnsweredCall(cdr: string | Uint8Array): boolean {
+  const text = typeof cdr === 'string' ? cdr : Buffer.from(cdr.buffer, cdr.byteOffset, cdr.length);
+  return !text.includes(UNANSWERED);
+}
+
+/** On a small disk, CDRs give way to calls, and those of unanswered calls give way first. */
+export function rankOnDisk(key: string, bytes: Uint8Array): DiskRank {
+  if (!key.startsWith(CDR_PREFIX)) return 'needed';
+  return isOfAnsweredCall(bytes) ? 'wanted' : 'spare';
 }

@@ -1,5 +1,6 @@
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { FileError } from '../../../runtime/text-file.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import type { HttpReceiverSettings } from '../../../schema/config/cdr-settings.ts';
 import { connectionErrorText } from '../../transport/handshake-errors.ts';
@@ -26,7 +27,7 @@ export class HttpReceiver implements CdrReceiver {
 
   send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void {
     this.#post(`${lines.join('\n')}\n`).then(done, (error: unknown) => {
-      done({ error: connectionErrorText(error as Error) });
+      done({ error: connectionErrorText(error as Error), isUnsent: isUnsent(error) });
     });
   }
 
@@ -54,6 +55,13 @@ export class HttpReceiver implements CdrReceiver {
       request.end(body);
     });
   }
+}
+
+/** Other errors, such as a reset, may be what the receiver makes of a CDR. */
+function isUnsent(error: unknown): boolean {
+  const { code = '', syscall = '' } = error as NodeJS.ErrnoException;
+  const isOfConnecting = error instanceof AggregateError || ['connect', 'getaddrinfo'].includes(syscall);
+  return isOfConnecting || error instanceof FileError || /CERT|^UNABLE_TO_/.test(code);
 }
 
 function failureOf({ headers, statusCode = 0 }: IncomingMessage): DeliveryFailure | undefined {

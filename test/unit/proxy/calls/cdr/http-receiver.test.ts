@@ -45,6 +45,15 @@ test.each([
   expect(failure).toEqual({ error: `HTTP status ${status}`, isRefusal, retryAfterMs: 7_000 });
 });
 
+test('a batch counts as unsent if nothing listens, but not if the receiver hangs up on it', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const receiver = new HttpReceiver({ url: `http://127.0.0.1:${server.address().port}/` });
+  await once(server.close(), 'close');
+  expect(await new Promise((resolve) => receiver.send(['{}'], resolve))).toMatchObject({ isUnsent: true });
+  expect(await post((request) => request.destroy())).toMatchObject({ isUnsent: false });
+});
+
 test('an answer without an end is cut off', async () => {
   const failure = await post((_request, response) => response.writeHead(500).write(Buffer.alloc(2 ** 20)));
   expect(failure).toMatchObject({ error: 'HTTP status 500' });
@@ -53,7 +62,7 @@ test('an answer without an end is cut off', async () => {
 test.each(['secret', 'secret with spaces'])(
   'the error of a request with the token "%s" has no secret',
   async (token) => {
-    expect(await post((request) => request.destroy(), token)).toEqual({
+    expect(await post((request) => request.destroy(), token)).toMatchObject({
       error: expect.not.stringContaining('secret'),
     });
   },
