@@ -3,13 +3,15 @@ import { join } from 'node:path';
 import { failureText } from '../../../runtime/failure-text.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { MediaLayer } from '../../media/layer.ts';
-import { BLOCK_BYTES, cdrsIn, type CdrBlock, type RecentCdrs } from './recent-cdrs.ts';
+import { BLOCK_BYTES, sizeOf, type CdrBlock, type RecentCdrs } from './recent-cdrs.ts';
 
 /** Its number is the version of the layout. */
 const FOLDER = 'ended-calls-1';
 /** ID.jsonl for an open block, and LAST_MS-COUNT-ID.jsonl.gz for the others. */
-const FILE_NAME = /^(?:(\d{1,15})-(\d{1,6})-)?([\da-f]{16})\.jsonl(\.gz)?$/;
+const FILE_NAME = /^(?:(\d{1,15})-\d{1,6}-)?([\da-f]{16})\.jsonl(\.gz)?$/;
 const SAVE_MS = 1_000;
+/** How much of the free space the files may take. The rest is left to the call file. */
+const DISK_SHARE = 0.25;
 /** How long a process that stops waits for its disk, in ms. */
 const CLOSE_MS = 3_000;
 
@@ -74,24 +76,19 @@ export class HistoryFiles {
   }
 
   async #load(name: string): Promise<void> {
-    const [, lastMs, count, id] = FILE_NAME.exec(name) ?? [];
+    const [, lastMs, id] = FILE_NAME.exec(name) ?? [];
     if (id === undefined) return;
     const path = join(this.#folder, name);
     const file = await stat(path);
     if (!file.isFile()) return;
     this.#lengths.set(name, file.size);
-    if (file.size > BLOCK_BYTES) return;
-    const block = { id, bytes: await readFile(path), isOpen: lastMs === undefined };
-    this.#parts.recentCdrs.add({
-      ...block,
-      lastMs: Math.ceil(Number(lastMs ?? file.mtimeMs)),
-      count: Number(count ?? cdrsIn(block).length),
-    });
+    const block = { id, lastMs: Math.ceil(Number(lastMs ?? file.mtimeMs)), isOpen: lastMs === undefined };
+    if (file.size > BLOCK_BYTES || !this.#parts.recentCdrs.add({ ...block, bytes: await readFile(path) }))
+      throw new Error(`${path} is damaged; using the CDRs that are whole`);
   }
 
   async #save(): Promise<void> {
-    const { config, recentCdrs } = this.#parts;
-    const blocks = config.replication.saveToDisk === false ? [] : recentCdrs.blocks;
+    const blocks = this.#parts.config.replication.saveToDisk === false ? [] : await this.#blocksThatFit();
     const wanted = new Map(blocks.map((block) => [nameOf(block), block.bytes]));
     try {
       for (const [name, bytes] of wanted)
@@ -105,12 +102,20 @@ export class HistoryFiles {
     }
   }
 
+  /** Answered calls come first. */
+  async #blocksThatFit(): Promise<CdrBlock[]> {
+    const { recentCdrs } = this.#parts;
+    if (recentCdrs.blocks.length === 0) return [];
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const taken = [...this.#lengths.values()].reduce((sum, length) => sum + length, 0);
+    let room = DISK_SHARE * ((await this.#room()) + taken);
+    const blocks = recentCdrs.blocks.filter((block) => (room -= sizeOf(block)) >= 0);
+    if (room < 0) this.#report('the disk has no room for all of them');
+    return blocks;
+  }
+
   async #write(name: string, bytes: Uint8Array): Promise<void> {
     const written = this.#lengths.get(name) ?? 0;
-    if (written === 0) {
-      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-      if ((await this.#room()) < BLOCK_BYTES) throw new Error('the disk is full');
-    }
     // After a failure, the file is written anew.
     this.#lengths.set(name, 0);
     await (written === 0 ? writeFile : appendFile)(join(this.#folder, name), bytes.subarray(written));

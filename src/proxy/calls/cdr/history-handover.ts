@@ -31,7 +31,7 @@ export class HistoryHandover {
     });
   }
 
-  /** Spreads the blocks over the other pods, newest first. What nobody takes stays here. */
+  /** Spreads the blocks over the other pods, answered calls first. What nobody takes stays here. */
   async run(): Promise<void> {
     const { leaving, mesh, monotonicMs, peers, ways } = this.#parts;
     this.#isLeaving = true;
