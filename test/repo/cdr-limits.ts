@@ -2,7 +2,7 @@
 export const CDR_LIMITS = [
   {
     what: 'CDRs in one batch for the receiver',
-    constant: ['proxy/calls/cdr/cdr-delivery.ts', 'MAX_BATCH'],
+    constant: ['proxy/calls/cdr/cdr-batches.ts', 'MAX_BATCH'],
     beyond: 'They go into the next one.',
   },
   {
@@ -11,13 +11,13 @@ export const CDR_LIMITS = [
     beyond: 'The batch is sent again.',
   },
   {
-    what: 'what PostgreSQL sends for one batch',
-    constant: ['proxy/calls/cdr/postgres-receiver.ts', 'MAX_ANSWER_BYTES'],
+    what: 'what PostgreSQL sends for one transaction',
+    constant: ['proxy/calls/cdr/postgres/session.ts', 'MAX_ANSWER_BYTES'],
     unit: 'bytes',
     beyond: 'The connection is closed.',
   },
   {
-    what: 'the compressed history of ended calls in a pod',
+    what: 'the compressed history of answered calls in a pod',
     constant: ['proxy/calls/cdr/recent-cdrs.ts', 'MAX_HISTORY_BYTES'],
     unit: 'bytes',
     beyond: 'The oldest are forgotten.',

@@ -1,5 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
+import pg from 'pg';
+import { printableJson } from '../../src/common/printable.ts';
 import type { DeliveryFailure } from '../../src/proxy/calls/cdr/cdr-delivery.ts';
 import { PostgresReceiver } from '../../src/proxy/calls/cdr/postgres-receiver.ts';
 import { pause, until } from '../../workbench/until.ts';
@@ -34,7 +36,7 @@ afterAll(() => database.remove());
 
 async function send(cdrs: object[], settings = {}): Promise<DeliveryFailure | undefined> {
   const receiver = new PostgresReceiver({ uriFile: database.uriFile, ...settings });
-  const lines = cdrs.map((cdr) => JSON.stringify({ ...CDR, ...cdr }));
+  const lines = cdrs.map((cdr) => printableJson(JSON.stringify({ ...CDR, ...cdr })));
   return new Promise<DeliveryFailure>((resolve) => receiver.send(lines, resolve)).finally(() =>
     receiver.close(),
   );
@@ -56,6 +58,59 @@ test('characters that PostgreSQL cannot store are replaced, and no others', asyn
   ]);
 });
 
+test.each([
+  ['UTF8', 'é Ж € \u200f \u0085 😀 \ufffd \\u200f'],
+  ['SQL_ASCII', 'é Ж € \u200f \u0085 😀 \ufffd \\u200f'],
+  ['LATIN1', 'é \\u0416 \\u20ac \\u200f \u0085 \\ud83d\\ude00 \\ufffd \\u200f'],
+  ['WIN1251', '\\u00e9 Ж € \\u200f \\u0085 \\ud83d\\ude00 \\ufffd \\u200f'],
+  ['EUC_JP', 'é Ж \\u20ac \\u200f \\u0085 \\ud83d\\ude00 \\ufffd \\u200f'],
+])(
+  'a database in %s stores every CDR, with escapes for the characters that it lacks',
+  async (encoding, stored) => {
+    const name = encoding.toLowerCase();
+    await database.query(`CREATE DATABASE ${name} ENCODING '${encoding}' TEMPLATE template0`);
+    const uriFile = database.file('other', database.uriOf(name));
+    expect(await send([{ callId: 'é Ж € \u200f \u0085 😀 \0 \\u200f' }], { uriFile })).toBeUndefined();
+    expect(await database.query('SELECT call_id FROM cdrs', name)).toEqual([{ call_id: stored }]);
+  },
+);
+
+async function waitingSessions(): Promise<number> {
+  const busy = "SELECT 1 FROM pg_stat_activity WHERE application_name = 'rehome' AND state <> 'idle'";
+  return (await database.query(busy)).length;
+}
+
+test.each([
+  ['the table', 'LOCK cdrs IN SHARE MODE'],
+  ['the creation of the table', "SELECT pg_advisory_xact_lock(hashtext('rehome'))"],
+])('the server gives up waiting for a lock on %s', async (what, lock) => {
+  if (what === 'the table') await send([]);
+  const holder = new pg.Client(database.uri);
+  await holder.connect();
+  await holder.query(`BEGIN; ${lock}`);
+  const [failure, sessions] = [await send([{}]), await waitingSessions()];
+  await holder.end();
+  expect([failure, sessions]).toEqual([
+    { isRefusal: false, error: expect.stringContaining('lock timeout') },
+    0,
+  ]);
+  expect(await send([{}])).toBeUndefined();
+});
+
+test('a commit that waits for a standby ends when the pod gives up', async () => {
+  await send([]);
+  await database.configure("synchronous_standby_names = 'absent'");
+  const receiver = new PostgresReceiver({ uriFile: database.uriFile });
+  receiver.send([JSON.stringify(CDR)], () => undefined);
+  const waiting = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+  await until(async () => (await database.query(waiting)).length > 0, 60_000, 'the commit');
+  receiver.close();
+  await until(async () => (await waitingSessions()) === 0, 60_000, 'its end').finally(() =>
+    database.configure(),
+  );
+  expect(await database.query(waiting)).toEqual([]);
+});
+
 test('a row that breaks a constraint is a refusal', async () => {
   await send([]);
   await database.query('ALTER TABLE cdrs ADD CHECK (status < 600)');
@@ -73,7 +128,7 @@ test.each([
   ],
 ])('%s is no refusal, and its error has no password', async (_what, change, text) => {
   const failure = await send([{}], { uriFile: database.file('other', change(database.uri)) });
-  expect(failure).toEqual({ isRefusal: false, error: expect.stringMatching(text) });
+  expect([failure.isRefusal ?? false, failure.error]).toEqual([false, expect.stringMatching(text)]);
   expect(failure.error).not.toContain('of-billing');
 });
 
@@ -100,6 +155,24 @@ test('a running pod turns to another receiver, with the CDRs that wait', async (
   writeFileSync(pod.files.config, config.replace(failing.postgres.uriFile, database.uriFile));
   await until(() => pod.logTail().includes('CDR receiver works again'), 60_000, 'the delivery');
   expect(await database.query('SELECT call_id FROM cdrs')).toEqual([{ call_id: caller.identity.callId }]);
+});
+
+test('a trigger that fails with the SQLSTATE of an outage holds up only its own CDRs', async () => {
+  await send([]);
+  await database.query(`
+    CREATE OR REPLACE FUNCTION picky() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+      IF NEW.record->>'from' LIKE '%odd%' THEN RAISE 'no' USING ERRCODE = '53100'; END IF; RETURN NEW;
+    END $$;
+    CREATE TRIGGER picky BEFORE INSERT ON cdrs FOR EACH ROW EXECUTE FUNCTION picky()`);
+  const cdr = { postgres: { uriFile: database.uriFile } };
+  fleet = await Fleet.start({ network, pods: 1, configure: (config) => (config['cdr'] = cdr) });
+  const odd = await fleet.hold(20, fleet.pod(0), { from: '<sip:odd@callers.test>' });
+  for (const { caller } of [...odd, ...(await fleet.hold(3, fleet.pod(0)))]) await caller.bye();
+  const rows = async (): Promise<number> => (await database.query('SELECT 1 FROM cdrs')).length;
+  await until(async () => (await rows()) === 3, 60_000, 'the other rows');
+  await database.query('DROP TRIGGER picky ON cdrs');
+  await until(async () => (await rows()) === 23, 60_000, 'all rows');
+  expect(readFileSync(fleet.pod(0).files.log, 'utf8')).not.toContain('CDR_DROPPED');
 });
 
 async function whyRefused({ files }): Promise<string> {

@@ -18,6 +18,8 @@ export class Postgres {
   readonly uri: string;
   readonly uriFile: string;
   readonly caFile: string;
+  /** The same CA's certificate for the user `rehome`, and its key. */
+  readonly client: { crt: string; key: string };
   readonly #folder = mkdtempSync(join(tmpdir(), 'postgres-'));
   readonly #programs: string;
   readonly #address: string;
@@ -37,12 +39,30 @@ export class Postgres {
       cwd: this.#folder,
     });
     this.file('data/pg_hba.conf', 'host all all 127.0.0.0/8 scram-sha-256\n');
+    this.file('data/postgresql.conf', "ssl = on\nssl_ca_file = '../ca.crt'\n");
+    this.caFile = join(this.#folder, 'ca.crt');
+    this.client = { crt: join(this.#folder, 'rehome.crt'), key: join(this.#folder, 'rehome.key') };
+    this.renewAuthority();
+  }
+
+  /** Writes a new CA and its certificates. A running server gets them with `configure`. */
+  renewAuthority(): void {
     const authority = new TestAuthority();
-    const identity = authority.issue('server', `IP:${address}`);
-    this.caFile = this.file('ca.crt', authority.certificate);
-    for (const kind of ['crt', 'key'])
-      this.file(`data/server.${kind}`, readFileSync(join(identity, `tls.${kind}`), 'utf8'));
+    this.file('ca.crt', authority.certificate);
+    for (const [name, folder] of Object.entries({ server: 'data', rehome: '.' })) {
+      const identity = authority.issue(name, `IP:${this.#address},DNS:billing.test`);
+      for (const kind of ['crt', 'key'])
+        this.file(`${folder}/${name}.${kind}`, readFileSync(join(identity, `tls.${kind}`), 'utf8'));
+    }
     authority.remove();
+  }
+
+  /** Restarts the server with these settings, and this rule for all but the database `postgres`. */
+  async configure(settings = '', rule = 'host all all all scram-sha-256'): Promise<void> {
+    this.file('data/postgresql.auto.conf', `${settings}\n`);
+    this.file('data/pg_hba.conf', `host postgres all all scram-sha-256\n${rule}\n`);
+    await this.#stop('SIGINT');
+    await this.start();
   }
 
   /** Writes a file that goes with the server, and returns its path. */
@@ -55,7 +75,7 @@ export class Postgres {
 
   async start(): Promise<void> {
     // Only processes are killed, so nothing needs to be synced.
-    const options = ['-D', 'data', '-h', this.#address, '-p', String(PORT), '-k', '', '-l', '-F'];
+    const options = ['-D', 'data', '-h', this.#address, '-p', String(PORT), '-k', this.#folder, '-F'];
     const isUp = (): Promise<boolean> => {
       // It refuses to start while processes of a killed server are left.
       this.#server ??= spawn(join(this.#programs, 'postgres'), options, {
@@ -80,8 +100,13 @@ export class Postgres {
     await once(server, 'exit');
   }
 
-  async query(text: string): Promise<Record<string, unknown>[]> {
-    const client = new pg.Client(this.uri);
+  /** The URI of another database of this server. */
+  uriOf(name: string): string {
+    return this.uri.replace(/postgres$/, name);
+  }
+
+  async query(text: string, name = 'postgres'): Promise<Record<string, unknown>[]> {
+    const client = new pg.Client(this.uriOf(name));
     await client.connect();
     return (await client.query(text).finally(() => client.end())).rows;
   }
@@ -94,7 +119,11 @@ export class Postgres {
   }
 
   async remove(): Promise<void> {
-    if (this.#server?.kill('SIGQUIT')) await once(this.#server, 'exit');
+    await this.#stop('SIGQUIT');
     rmSync(this.#folder, { recursive: true });
+  }
+
+  async #stop(signal: NodeJS.Signals): Promise<void> {
+    if (this.#server?.kill(signal)) await once(this.#server, 'exit');
   }
 }

@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
-import { FileError, readTextFileSync } from '../../runtime/text-file.ts';
+import { FileError, readTextFileSync, type TextFile } from '../../runtime/text-file.ts';
 import { certificatesIn } from './pem.ts';
 
 /** How long the content of a file is used before it is read again, in ms. */
@@ -14,8 +14,13 @@ export function readToken(path: string): string {
 
 /** The CA certificates in a file, as PEM. Throws FileError. */
 export function readAuthorities(path: string): string {
-  const pems = certificatesIn(readTextFileSync(path)).map((each) => each?.pem);
-  if (pems.includes(undefined)) throw new FileError(`a certificate in ${path} is damaged or cut off`);
+  return authoritiesIn(readTextFileSync(path));
+}
+
+/** The same for a file that was read. */
+export function authoritiesIn(file: TextFile): string {
+  const pems = certificatesIn(file).map((each) => each?.pem);
+  if (pems.includes(undefined)) throw new FileError(`a certificate in ${file.path} is damaged or cut off`);
   return pems.join('');
 }
 

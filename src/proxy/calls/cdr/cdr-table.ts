@@ -16,8 +16,8 @@ const COLUMNS: readonly (readonly [name: string, type: string, value: string])[]
   ['record', 'jsonb', 'r'],
 ];
 
-/** An escaped backslash, or what jsonb refuses. `JSON.stringify` escapes only those surrogates that have no partner. */
-const ESCAPE = /\\(?:\\|u0000|ud[89a-f][\da-f]{2})/g;
+/** An escaped backslash, U+0000, or a character beyond ASCII, which jsonb refuses as an escape in some encodings. */
+const ESCAPE = /\\(?:\\|u(0000|(?!00[0-7])[\da-f]{4}))/g;
 
 /** The statement that creates the table of CDRs. */
 export function createStatement(table: string): string {
@@ -37,7 +37,14 @@ export function upsertStatement(table: string): string {
 
 /** The parameter of that statement. Characters that PostgreSQL cannot store become U+FFFD. */
 export function batchParameter(lines: readonly string[]): string {
-  return `[${lines.join(',')}]`.replace(ESCAPE, (escape) => (escape === '\\\\' ? escape : '\ufffd'));
+  return `[${lines.join(',')}]`.replace(ESCAPE, (escape, code: string | undefined) =>
+    code === undefined ? escape : characterOf(code),
+  );
+}
+
+/** `JSON.stringify` escapes only those surrogates that have no partner. */
+function characterOf(code: string): string {
+  return code === '0000' ? '\ufffd' : String.fromCharCode(parseInt(code, 16)).toWellFormed();
 }
 
 function quoted(table: string): string {
