@@ -1,13 +1,16 @@
 import { wordsOf } from '../../src/schema/base/any-case.ts';
 import { DURATION } from '../../src/schema/base/duration.ts';
 import type { JsonSchema } from '../../src/schema/base/json-schema.ts';
+import { SIZE } from '../../src/schema/base/memory-size.ts';
 import { NEEDS_QUOTES } from '../../src/schema/base/schema-value.ts';
 
 /** Describes the type of a setting for the user. */
 export function typeText(json: JsonSchema): string {
   const words = json.enum ?? wordsOf(json);
   if (words) return words.map((word) => `\`${word}\``).join(' or ');
-  if ([json, ...(json.oneOf ?? [])].some(({ pattern }) => pattern === DURATION)) return durationText(json);
+  const patterns = [json, ...(json.oneOf ?? [])].map(({ pattern }) => pattern);
+  if (patterns.includes(DURATION)) return durationText(json);
+  if (patterns.includes(SIZE)) return 'size, such as `64Mi`';
   if (json.oneOf) return json.oneOf.map(typeText).join(' or ');
   if (json['x-kubernetes-validations']?.includes(NEEDS_QUOTES) === true) return 'string';
   if (json.type === undefined && json.pattern === undefined) return 'list of strings or string';

@@ -31,6 +31,7 @@ import { avoidingNodes } from './node-affinity.ts';
 import { ownedMetadata } from '../owner.ts';
 import { containerPorts } from '../network/pod-ports.ts';
 import { podResources } from './pod-resources.ts';
+import { servicesOf } from '../../schema/resources/cluster-policy.ts';
 import { credentialSecrets, tlsSecrets } from './template-hash.ts';
 
 /** Seconds for each phase of a drain; the grace period is their sum. */
@@ -236,6 +237,9 @@ interface MountedVolume {
   mountPath: string;
 }
 
+/** All that pods read of a Secret with certificates. That of a database's CA may have the CA's key, too, which stays out of the pods. */
+const TLS_FILES = ['ca.crt', 'tls.crt', 'tls.key', 'fullchain.pem', 'privkey.pem'];
+
 /** Volumes of the pod, and their mounts in the container. */
 export function podVolumes(
   cluster: string,
@@ -253,6 +257,7 @@ export function podVolumes(
 }
 
 function mountedVolumes(cluster: string, spec: SipClusterSpec): MountedVolume[] {
+  const isOfService = (name: string): boolean => servicesOf(spec).some((each) => each.caSecretName === name);
   return [
     { name: 'config', source: { configMap: { name: `${cluster}-proxy` } }, mountPath: CONFIG_DIRECTORY },
     { name: 'keys', source: keySource(cluster, spec), mountPath: KEY_DIRECTORY },
@@ -263,7 +268,7 @@ function mountedVolumes(cluster: string, spec: SipClusterSpec): MountedVolume[] 
     })),
     ...tlsSecrets(spec).map((secretName, index) => ({
       name: `tls-${index}`,
-      source: optionalSecret(secretName),
+      source: optionalSecret(secretName, isOfService(secretName) ? TLS_FILES : undefined),
       mountPath: tlsDirectory(secretName),
     })),
     // The root file system is read-only.
@@ -282,8 +287,9 @@ function keySource(cluster: string, { sites }: SipClusterSpec): MountedVolume['s
 }
 
 /** Pods start without it, and report what is missing. */
-function optionalSecret(secretName: string): object {
-  return { secret: { secretName, optional: true } };
+function optionalSecret(secretName: string, keys?: readonly string[]): object {
+  const items = keys?.map((key) => ({ key, path: key }));
+  return { secret: { secretName, optional: true, ...(items && { items }) } };
 }
 
 /** User and group of the image. */

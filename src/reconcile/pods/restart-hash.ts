@@ -1,5 +1,6 @@
 import { memoised } from '../../common/memoised.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
+import { without } from '../../common/without.ts';
 import type { ObjectMember } from '../../schema/base/schema.ts';
 import { sipClusterSchema } from '../../schema/resources/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
@@ -16,8 +17,18 @@ export const restartHash: (spec: SipClusterSpec) => string = memoised((spec) => 
     sipClusterSchema.write({ ...spec, routes: [], targets: [] }),
     HASHED_MEMBERS,
   );
-  return digest([spec.image, podVolumes('', spec).volumes, markedValues(written, HASHED_MEMBERS, '').sort()]);
+  return digest([
+    spec.image,
+    podVolumes('', spec).volumes.map(hashedVolume),
+    markedValues(written, HASHED_MEMBERS, '').sort(),
+  ]);
 });
+
+/** The files that are left out of a Secret with certificates make no difference to a pod, and 0.4 has left none out. */
+function hashedVolume(volume: ReturnType<typeof podVolumes>['volumes'][number]): object {
+  const { name, secret } = volume;
+  return secret && name.startsWith('tls-') ? { ...volume, secret: without(secret, 'items') } : volume;
+}
 
 /** One text for each marked value, and one for each entry of a list that has some; their order does not matter. */
 function markedValues(written: unknown, members: readonly ObjectMember[], path: string): string[] {

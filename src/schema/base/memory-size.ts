@@ -2,7 +2,8 @@ import { Invalid, quoted, value, type Schema } from './schema.ts';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
-const SIZE = '^(0|[0-9]{1,4}[MG]i)$';
+/** The pattern of a size. */
+export const SIZE = '^(0|[0-9]{1,4}[MG]i)$';
 
 /** An amount of memory in bytes; written as `64Mi`, `1Gi` or 0. */
 export const memorySize: Schema<number> = value(

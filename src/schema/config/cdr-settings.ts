@@ -27,7 +27,7 @@ const buffer = {
 } as const;
 
 const postgres = object({
-  uriFile: { schema: line, doc: `File with ${URI_DOC}. It is read for each new connection.` },
+  uriFile: { schema: line, doc: `File with ${URI_DOC}. A change needs no restart.` },
   caFile: { schema: line, doc: `PEM file with ${CA_DOC}`, optional: true },
   table,
 });
@@ -51,7 +51,10 @@ const clusterPostgres = object({
     mount: 'Secret',
     doc: `Secret whose key \`uri\` has ${URI_DOC}. Running pods follow its content.`,
   },
-  caSecretName: { ...serviceSecrets.caSecretName, doc: `Secret whose \`ca.crt\` has ${CA_DOC}` },
+  caSecretName: {
+    ...serviceSecrets.caSecretName,
+    doc: `Secret whose \`ca.crt\` has ${CA_DOC} Running pods follow its content, and get no \`ca.key\`.`,
+  },
   table,
 });
 
