@@ -31,7 +31,7 @@ const MIB_OF_512 = {
   sourceTable: 4,
   /** Log lines and CDRs that nobody has read yet. */
   output: 8,
-  /** The last CDRs, for `rehome calls --ended`. */
+  /** The last answered calls, for `rehome calls --ended`. Unanswered ones take a quarter more. */
   recentCdrs: 8,
   /** Most that `cdr.buffer` may take for CDRs that wait for their receiver. Most of it is outside the heap. */
   waitingCdrs: 64,

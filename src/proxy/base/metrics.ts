@@ -317,7 +317,7 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly callFileFailing: Gauge = this.gauge(
     'rehome_call_file_failing',
-    'Whether changes of calls are not being saved (1), because the disk is full, slow or cannot be written.',
+    'Whether changes of calls, or waiting CDRs, are not being saved (1), because the disk is full, slow or cannot be written.',
   );
   readonly callFileErrors: Counter<'reason'> = this.counter(
     'rehome_call_file_errors_total',

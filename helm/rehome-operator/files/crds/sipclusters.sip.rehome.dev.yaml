@@ -3212,7 +3212,7 @@ spec:
                           maxLength: 253
                           type: string
                         caSecretName:
-                          description: Secret whose `ca.crt` has the CA certificates that verify the server. It implies `sslmode=verify-full`. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
+                          description: Secret whose `ca.crt` has the CA certificates that verify the server. It implies `sslmode=verify-full`. Running pods follow its content, and get no `ca.key`. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
                           pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                           maxLength: 253
                           type: string

@@ -134,7 +134,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the receiver of {{ $labels.job }} does not take its call detail records'
-          description: They wait in the pods, which drop new ones once cdr.buffer is full.
+          description: They wait in the pods, which drop some once cdr.buffer is full.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecdrswaiting
       - alert: RehomeCdrsDropped
         expr: sum by (namespace, job) (increase(rehome_cdr_deliveries_total{result="dropped"}[10m])) > 0

@@ -42,6 +42,8 @@ interface DeliveredCdr {
 
 /** Sends CDRs to the receiver, in a turn of batches each second, and less often while it fails. */
 export class CdrDelivery<Cdr extends DeliveredCdr> {
+  /** Each call asks for it, so it is no getter. */
+  hasReceiver = false;
   readonly dropped: DroppedCdrs;
   readonly #parts: MediaLayer;
   readonly #end: (cdr: Cdr) => void;
@@ -67,14 +69,11 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => this.#round());
   }
 
-  get hasReceiver(): boolean {
-    return this.#receiver !== undefined;
-  }
-
   /** What waits goes to this receiver from now on. */
   use(receiver: CdrReceiver | undefined): void {
     this.#receiver?.close();
     this.#receiver = receiver;
+    this.hasReceiver = receiver !== undefined;
     this.#retryAtMs = this.#refusedAtMs = this.#unwantedMs = 0;
   }
 

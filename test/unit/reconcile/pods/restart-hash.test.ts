@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { configMap } from '../../../../src/reconcile/config/config-map.ts';
 import { isEqual } from '../../../../src/reconcile/equal.ts';
-import { podObject } from '../../../../src/reconcile/pods/pod-template.ts';
+import { podObject, podVolumes } from '../../../../src/reconcile/pods/pod-template.ts';
 import { restartHash } from '../../../../src/reconcile/pods/restart-hash.ts';
 import { controlStateSchema } from '../../../../src/schema/reports/control.ts';
 import { usedFields } from '../../../../src/schema/base/field-names.ts';
@@ -105,6 +105,16 @@ describe('the hash of what replaces pods', () => {
     const targets = [{ name: 'media', addresses: ['10.0.3.1'], credentials: { secretName: 'login' } }];
     const spec = specOf({ image: 'rehome:0.1.0', podTemplate: { labels: { team: 'voice' } }, targets });
     expect(restartHash(spec)).toBe('352678dc914ab726');
+  });
+
+  it("is that of 0.4 for a database's CA, although pods no longer get its key", () => {
+    const cdr = { postgres: { secretName: 'billing-app', caSecretName: 'billing-ca' } };
+    const spec = specOf({ image: 'rehome:0.1.0', cdr });
+    const { secret } = podVolumes('edge', spec).volumes.find(
+      (each) => each.secret?.secretName === 'billing-ca',
+    );
+    expect(secret.items.map(({ key }) => key).filter((key) => key.startsWith('ca.'))).toEqual(['ca.crt']);
+    expect(restartHash(spec)).toBe('955f2d303541828e');
   });
 });
 
