@@ -64,8 +64,13 @@ export function inContext(local: string, prefix: string): string | undefined {
   return global.length > MIN_PUBLIC_DIGITS ? global : undefined;
 }
 
+/** The country code that these digits begin with. */
+export function countryCodeOf(digits: string): string {
+  return COUNTRY_CODE.exec(digits)?.[0] ?? '';
+}
+
 function isCountryCode(digits: string): boolean {
-  return COUNTRY_CODE.exec(`${digits}00`)?.[0] === digits;
+  return countryCodeOf(`${digits}00`) === digits;
 }
 
 /** Reads a number such as `+49 (0)30 123456`, `0049-30-123456` or `030/123456`; undefined for other text. */

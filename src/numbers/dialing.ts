@@ -1,14 +1,20 @@
-import { MIN_PUBLIC_DIGITS, type Dialing, type NumberFormat } from '../common/phone-number.ts';
-import { planOf, type NumberingPlan } from './numbering-plan.ts';
+import { countryCodeOf, MIN_PUBLIC_DIGITS, type Dialing, type NumberFormat } from '../common/phone-number.ts';
+import { planOf, planOfCode, type NumberingPlan } from './numbering-plan.ts';
 
 /** Shorter numbers are extensions or services. Pauses and keys may follow. */
-const DIALLED = /^(\+?\d{6,})(\D.*)?$/s;
+const DIALLED = /^(\+?\d{5,})(\D.*)?$/s;
 /** Those that begin with 11 are services. */
+const SERVICE = /^11/;
 const LOCAL = /^(?!0|11)\d{6,10}$/;
 /** With its area code, a local number has at least so many digits. */
 const MIN_WITH_AREA = 9;
 /** Only with so many digits is a number that begins like its country's code too long for a local one. */
 const MIN_WITH_CODE = 10;
+/** No number is longer, with all its prefixes. */
+const MAX_DIGITS = 24;
+/** What may be a public number in a small country, and in any other. */
+const MAYBE_IN_SMALL = /^\d{4,}$/;
+const MAYBE = /^\d{6,}$/;
 
 /** A number without separators in E.164; undefined unless it is a public one. It need not exist: such facts age. */
 export function e164Of(number: string, dialing: Dialing): string | undefined {
@@ -17,8 +23,31 @@ export function e164Of(number: string, dialing: Dialing): string | undefined {
   if (digits === undefined || !plan) return undefined;
   const global = digits.length < MIN_PUBLIC_DIGITS ? undefined : globalIn(digits, plan, dialing);
   if (global !== undefined) return `+${global}${rest}`;
-  const local = localIn(digits, plan, dialing);
-  return local === undefined ? undefined : `+${plan.code}${local}${rest}`;
+  const national = localIn(digits, plan, dialing) ?? shortIn(digits, plan) ?? overlongIn(digits, plan);
+  return national === undefined ? undefined : `+${plan.code}${national}${rest}`;
+}
+
+/**
+ * What a lenient carrier may dial for these digits, besides {@link e164Of}: it ignores extra digits, misses no trunk prefix, and drops one after
+ * a country code. They may as well be an extension, or a foreign number without its `+`, so this is only good for blocks.
+ */
+export function possibleE164sOf(dialled: string, dialing: Dialing): string[] {
+  const digits = dialled.slice(0, MAX_DIGITS);
+  const certain = e164Of(digits, dialing);
+  const possible = certain === undefined ? guessesFor(digits, dialing) : [withoutInnerTrunk(certain)];
+  return [...new Set(possible)].filter((each) => each !== undefined).filter((each) => each !== certain);
+}
+
+/** The digits of a number from its country code on, if it begins with `+` or the prefix for abroad. */
+export function afterExit(number: string, dialing: Dialing | undefined): string | undefined {
+  const abroad = number.replace((dialing && planOf(dialing.country)?.exits) ?? /^(?:\+|00)(?=[1-9])/, '');
+  return abroad === number ? undefined : abroad;
+}
+
+/** The digits of a number of the own country after its code; undefined for any other. */
+export function domesticPartOf(e164: string, { country }: Dialing): string | undefined {
+  const code = planOf(country)?.code;
+  return code !== undefined && e164.startsWith(code, 1) ? e164.slice(1 + code.length) : undefined;
 }
 
 /** A number of E.164 as these endpoints dial it. One of another country has no national form. */
@@ -56,13 +85,10 @@ function afterTrunk(digits: string, { insteadOfTrunk, numbers, trunks }: Numberi
   return national !== digits && (/^0[1-9]/.test(digits) || numbers.test(national)) ? national : undefined;
 }
 
-function withoutTrunk(digits: string, { formats, numbers, trunk }: NumberingPlan): string | undefined {
-  if (!numbers.test(digits)) return undefined;
-  if (trunk === '') return digits;
-  const isWhole =
-    digits.length > MIN_PUBLIC_DIGITS &&
-    formats.find(({ groups }) => groups.test(digits))?.needsTrunk === false;
-  return isWhole ? digits : undefined;
+function withoutTrunk(digits: string, plan: NumberingPlan): string | undefined {
+  if (!plan.numbers.test(digits)) return undefined;
+  if (plan.trunk === '') return digits;
+  return digits.length > MIN_PUBLIC_DIGITS && needsTrunk(digits, plan) === false ? digits : undefined;
 }
 
 function localIn(digits: string, plan: NumberingPlan, { areaCode }: Dialing): string | undefined {
@@ -71,4 +97,49 @@ function localIn(digits: string, plan: NumberingPlan, { areaCode }: Dialing): st
   const national = afterTrunk(dialled, plan) ?? dialled;
   const isLong = digits.length >= MIN_PUBLIC_DIGITS || national.length >= MIN_WITH_AREA;
   return isLong && plan.numbers.test(national) ? national : undefined;
+}
+
+/** A whole number of a small country, which is dialled without a prefix. */
+function shortIn(digits: string, plan: NumberingPlan): string | undefined {
+  if (!plan.isSmall || SERVICE.test(digits) || !plan.numbers.test(digits)) return undefined;
+  return plan.trunk === '' || (digits.length === MIN_PUBLIC_DIGITS && needsTrunk(digits, plan) === false)
+    ? digits
+    : undefined;
+}
+
+/** The trunk prefix and a whole number, after which carriers ignore further digits. */
+function overlongIn(digits: string, plan: NumberingPlan): string | undefined {
+  if (plan.trunk === '' || !digits.startsWith(plan.trunk)) return undefined;
+  const national = digits.slice(plan.trunk.length);
+  const isOverlong = beginningsOf(national).some(
+    (each) => each.length > MIN_PUBLIC_DIGITS && plan.numbers.test(each),
+  );
+  return isOverlong ? national : undefined;
+}
+
+function guessesFor(digits: string, dialing: Dialing): (string | undefined)[] {
+  const plan = planOf(dialing.country);
+  if (!plan || SERVICE.test(digits)) return [];
+  const maybe = plan.isSmall ? MAYBE_IN_SMALL : MAYBE;
+  return beginningsOf(digits).map((each) => {
+    const isWhole = maybe.test(each) && plan.numbers.test(each) && needsTrunk(each, plan) !== true;
+    const whole = e164Of(each, dialing) ?? (isWhole ? `+${plan.code}${each}` : undefined);
+    return whole && whole + digits.slice(each.length);
+  });
+}
+
+function withoutInnerTrunk(e164: string): string | undefined {
+  const plan = planOfCode(countryCodeOf(e164.slice(1)));
+  const rest = e164.slice(1 + (plan?.code.length ?? 0));
+  const national = plan && (afterTrunk(rest, plan) ?? overlongIn(rest, plan));
+  return national && `+${plan.code}${national}`;
+}
+
+/** Undefined if the country has no format for the number. */
+function needsTrunk(national: string, { formats }: NumberingPlan): boolean | undefined {
+  return formats.find(({ groups }) => groups.test(national))?.needsTrunk;
+}
+
+function beginningsOf(digits: string): string[] {
+  return Array.from({ length: Math.min(digits.length, MAX_DIGITS) }, (_, at) => digits.slice(0, at + 1));
 }

@@ -15,7 +15,7 @@ type CountryFacts = [
   code: string,
   exit: string,
   numbers: string,
-  lengths: unknown,
+  lengths: number[],
   formats?: Maybe<FormatFacts[]>,
   trunk?: Maybe<string>,
   withPrefix?: Maybe<string>,
@@ -55,18 +55,33 @@ export interface NumberingPlan {
   /** What may follow the country code. */
   readonly numbers: RegExp;
   readonly formats: readonly Format[];
+  /** In a small country, a public number may be as short as a local one or an extension is elsewhere. */
+  readonly isSmall: boolean;
 }
 
+/** No number of a small country has more digits. */
+const MAX_SMALL_DIGITS = 9;
+
 const plans = new Map<string, NumberingPlan>();
+let metadata: Metadata | undefined;
 
 /** Undefined for an unknown country. The first call loads the facts. */
 export function planOf(country: string): NumberingPlan | undefined {
   if (plans.has(country)) return plans.get(country);
-  const metadata = createRequire(import.meta.url)('libphonenumber-js/min/metadata') as Metadata;
-  const own = metadata.countries[country];
-  const main = own && metadata.countries[metadata.country_calling_codes[own[0]]?.[0] ?? ''];
+  const { countries, country_calling_codes: byCode } = loadedMetadata();
+  const own = countries[country];
+  const main = own && countries[byCode[own[0]]?.[0] ?? ''];
   if (main) plans.set(country, compiled(own, main));
   return plans.get(country);
+}
+
+/** The plan of the first country with this calling code; undefined for a code without a country. */
+export function planOfCode(code: string): NumberingPlan | undefined {
+  return planOf(loadedMetadata().country_calling_codes[code]?.[0] ?? '');
+}
+
+function loadedMetadata(): Metadata {
+  return (metadata ??= createRequire(import.meta.url)('libphonenumber-js/min/metadata') as Metadata);
 }
 
 function compiled(own: CountryFacts, main: CountryFacts): NumberingPlan {
@@ -80,6 +95,7 @@ function compiled(own: CountryFacts, main: CountryFacts): NumberingPlan {
     trunk: or(trunk, ''),
     insteadOfTrunk: or(insteadOfTrunk, ''),
     numbers: new RegExp(`^(?:${numbers}|${mainNumbers})$`),
+    isSmall: Math.max(...own[3]) <= MAX_SMALL_DIGITS,
     formats: or(formats, []).map(([groups, layout, starts, ownPrefix, isOptional]) => {
       const rule = or(ownPrefix, or(withPrefix, '$1'));
       return {

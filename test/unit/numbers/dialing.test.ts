@@ -21,8 +21,8 @@ test('each country of the library can be configured, and its example is read and
       dialled.some((each) => e164Of(each, settings) !== example.number)
     );
   });
-  // In Hong Kong, 008 chooses a carrier. The other two have a trunk prefix that the library does not write.
-  expect(wrong).toEqual(['HK', 'KI', 'MH']);
+  // In Hong Kong, 008 chooses a carrier. Kiribati has a trunk prefix that the library does not write.
+  expect(wrong).toEqual(['HK', 'KI']);
 });
 
 test.each([
