@@ -1,6 +1,6 @@
 import type { Rewrite } from '../../dialog/rewrite.ts';
-import type { RouteAnswer } from '../routes/route-answer.ts';
-import { chosenBy, type Route, type RouteTable } from '../routes/routes.ts';
+import { chosenBy, type RouteAnswer } from '../routes/route-answer.ts';
+import type { Route, RouteTable } from '../routes/routes.ts';
 import type { TargetChoice } from '../routes/target-chooser.ts';
 
 /** What the answer of a service changes. What it leaves out stays. */

@@ -58,8 +58,13 @@ export class RedirectQuestion {
     this.#parts = parts;
     this.#start = start;
     this.#invite = withoutBody(start.invite);
-    this.#destination =
-      service && parts.destinations.atRoute({ ...service, rewrites: rulesFor(route, service) }, this.#invite);
+    // The service dials nothing. Blocks apply to what its answer makes of the call.
+    const asked = service && {
+      ...service,
+      rewrites: rulesFor(route, service),
+      origin: { ...service.origin, blocks: undefined },
+    };
+    this.#destination = asked && parts.destinations.atRoute(asked, this.#invite);
   }
 
   start(): void {

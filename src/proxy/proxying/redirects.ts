@@ -1,9 +1,9 @@
-import { isSameUri, type SipMessage } from '../../sip/index.ts';
+import { isSameUri, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { skipText } from '../routes/blocked-targets.ts';
 import type { Destinations, RoutedDestination } from '../routes/destinations.ts';
 import { redirectContacts, redirectedLines } from '../routes/redirect-contacts.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
-import type { Flow } from '../transport/flow.ts';
 
 /** Contacts that count, in all 3xx to one request together. */
 const MAX_CONTACTS = 16;
@@ -29,15 +29,13 @@ export function mayFollow({ status }: SipMessage, { redirects }: Route): boolean
 export class Redirects {
   readonly #parts: RedirectParts;
   readonly #request: SipMessage;
-  readonly #flow: Flow;
   readonly #known: string[] = [];
   #waiting: RoutedDestination[] = [];
   #room = MAX_CONTACTS;
 
-  constructor(parts: RedirectParts, request: SipMessage, flow: Flow) {
+  constructor(parts: RedirectParts, request: SipMessage) {
     this.#parts = parts;
     this.#request = request;
-    this.#flow = flow;
   }
 
   /** The Contacts that have not been tried, the next one first. */
@@ -57,17 +55,13 @@ export class Redirects {
   }
 
   #add(response: SipMessage, from: Route): RedirectResult {
-    const { destinations, routes } = this.#parts;
     const contacts = redirectContacts(response, this.#room);
     this.#room -= contacts.length;
     const found: RoutedDestination[] = [];
     let isListed = false;
     for (const { text, uri } of contacts) {
-      if (!uri || routes.rejects(uri, { flow: this.#flow, request: this.#request }, from)) continue;
-      const firstHeaders = redirectedLines(response, text, routes.copiedHeadersOf(from.target));
-      const copied = firstHeaders.length === 0 ? [] : [{ removeHeaders: [], setHeaders: [], firstHeaders }];
-      const allowed = routes.redirectsOf(from, copied);
-      const next = destinations.atContact(uri, this.#request, { from, allowed });
+      if (!uri) continue;
+      const next = this.#follow({ text, uri }, response, from);
       isListed ||= next !== undefined;
       if (!next || this.#known.some((known) => isSameUri(known, uri.text))) continue;
       this.#known.push(uri.text);
@@ -77,5 +71,23 @@ export class Redirects {
     this.#waiting = [...found, ...this.#waiting].sort((one, other) => isDown(one) - isDown(other));
     if (found.length > 0) return 'followed';
     return isListed ? 'loop' : 'unlisted';
+  }
+
+  /** Undefined unless the Contact names an allowed target and number. */
+  #follow(
+    { text, uri }: { text: string; uri: SipUri },
+    response: SipMessage,
+    from: Route,
+  ): RoutedDestination | undefined {
+    const { destinations, routes, runtime } = this.#parts;
+    const firstHeaders = redirectedLines(response, text, routes.copiedHeadersOf(from.target));
+    const copied = firstHeaders.length === 0 ? [] : [{ removeHeaders: [], setHeaders: [], firstHeaders }];
+    const next = destinations.atContact(uri, this.#request, {
+      from,
+      allowed: routes.redirectsOf(from, copied),
+    });
+    if (!next?.destination.block) return next;
+    runtime.decisions.aboutRequest(this.#request, 'route', skipText(next.route, next.destination.block));
+    return undefined;
   }
 }

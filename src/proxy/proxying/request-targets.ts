@@ -5,13 +5,13 @@ import { listsStatus } from '../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
+import { tracedBlockOf } from '../routes/blocked-targets.ts';
 import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import { rewritingSteps } from '../routes/number-steps.ts';
 import type { Route } from '../routes/routes.ts';
 import { shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
-import type { Flow } from '../transport/flow.ts';
 import { mayFollow, Redirects } from './redirects.ts';
 import { afterChallenge, isAmong, serverOf } from './resumed-search.ts';
 
@@ -32,7 +32,6 @@ type TurnCause = 'failed' | 'full';
 export class RequestTargets {
   readonly #parts: AskingLayer;
   readonly #request: SipMessage;
-  readonly #flow: Flow;
   readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
   readonly #untilMs: number;
@@ -53,7 +52,7 @@ export class RequestTargets {
 
   constructor(
     parts: AskingLayer,
-    { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
+    { request }: Pick<ServerHandle, 'request'>,
     {
       addressee,
       destination,
@@ -65,7 +64,6 @@ export class RequestTargets {
     this.#untilMs = request.method === 'INVITE' ? Infinity : nowMs() + SENDER_TIMEOUT_MS;
     this.#parts = parts;
     this.#request = request;
-    this.#flow = flow;
     this.#route = addressee.kind === 'route' ? addressee.route : undefined;
     this.#current = { route: this.#route, destination };
     this.hasTimeouts = this.#route?.timeouts !== undefined;
@@ -234,7 +232,7 @@ export class RequestTargets {
 
   #follow(response: SipMessage, from: Route): number | undefined {
     this.#sentTo.pop();
-    this.#redirects ??= new Redirects(this.#parts, this.#request, this.#flow);
+    this.#redirects ??= new Redirects(this.#parts, this.#request);
     const result = this.#redirects.add(response, from);
     if (result === 'unlisted' && this.#redirects.waiting.length === 0) return undefined;
     // The other addresses of the target would say the same.
@@ -268,10 +266,11 @@ export class RequestTargets {
 
   /** The next target of the route that has room. */
   #further(cause: TurnCause): Stop | undefined {
-    const { destinations, limitReports } = this.#parts;
+    const { destinations, limitReports, runtime } = this.#parts;
     const former = this.#route;
     let route = former?.next;
-    while (route && !this.#enter(route)) route = route.next;
+    while (route && (tracedBlockOf(route, this.#request, runtime.decisions) || !this.#enter(route)))
+      route = route.next;
     if (former && route && cause === 'failed') limitReports.targetFailed(former.target, route.target);
     this.#route = route;
     return route && { route, destination: destinations.atRoute(route, this.#request) };

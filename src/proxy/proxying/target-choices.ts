@@ -2,6 +2,7 @@ import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
+import { tracedBlockOf } from '../routes/blocked-targets.ts';
 import type { RouteAnswer } from '../routes/route-answer.ts';
 import type { Route } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
@@ -107,25 +108,37 @@ export class TargetChoices {
     }
     const outcome = this.withRoom(server.request, route, choice.route);
     if (!('status' in outcome)) return outcome;
+    if (outcome.rule === 'route_reject')
+      this.#runtime.metrics.routeAnswers.inc({ status: String(outcome.status) });
     this.#parts.responder.refuse(server, outcome);
     return undefined;
   }
 
-  /** The route to the first chosen target that has room. The route's own target has counted the request already. */
+  /** The route to the first chosen target that has room and may get the number. The route's own target has counted the request already. */
   withRoom(request: SipMessage, route: Route, chosen: Route): Route | RouteAnswer {
-    const { callLimits, marks } = this.#parts;
+    const { decisions } = this.#runtime;
+    let firstBlock: RouteAnswer | undefined;
+    let isFull = false;
     for (let next: Route | undefined = chosen; next; next = next.next) {
-      if (!callLimits.stillHasRoom(request.method, next.meters) && !marks.admitted.has(request)) continue;
-      if (next.target !== route.target && !callLimits.enterFurther(request.method, next.meters)) continue;
-      if (next !== route)
-        this.#runtime.decisions.aboutRequest(
-          request,
-          'route',
-          `${next.chosenBy} leads to target ${next.target}`,
-        );
-      return next;
+      const block = tracedBlockOf(next, request, decisions);
+      firstBlock ??= block;
+      if (block) continue;
+      if (this.#enter(request, route, next)) {
+        if (next !== route)
+          decisions.aboutRequest(request, 'route', `${next.chosenBy} leads to target ${next.target}`);
+        return next;
+      }
+      isFull = true;
     }
-    return { status: 503, rule: 'target_call_limit', chosenBy: chosen.chosenBy };
+    return firstBlock && !isFull
+      ? firstBlock
+      : { status: 503, rule: 'target_call_limit', chosenBy: chosen.chosenBy };
+  }
+
+  #enter(request: SipMessage, own: Route, { meters, target }: Route): boolean {
+    const { callLimits, marks } = this.#parts;
+    if (!callLimits.stillHasRoom(request.method, meters) && !marks.admitted.has(request)) return false;
+    return target === own.target || callLimits.enterFurther(request.method, meters);
   }
 }
 

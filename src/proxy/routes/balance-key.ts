@@ -44,7 +44,7 @@ export function hashInputOf(route: Route, request: SipMessage): HashInput | unde
       return { source: 'calling user', value: user === 'anonymous' ? '' : user };
     }
     case 'Header': {
-      const [value = ''] = new RoutedRequest(request, { address: '' }, true).header(
+      const [value = ''] = new RoutedRequest(request, { address: '', listener: '' }, true).header(
         plainHeaderName(hashHeader),
       );
       return { source: `header ${hashHeader}`, value };

@@ -13,6 +13,7 @@ import { legAt } from '../transport/flow.ts';
 import { dependsOnCalls, ownKeyOf, sharedKeyOf } from './balance-key.ts';
 import { reasonText } from './balance-reasons.ts';
 import type { Balancer } from './balancer.ts';
+import { blockOf } from './blocked-targets.ts';
 import { hasRule } from './bound-rewrites.ts';
 import { withOwnNumber } from './called-endpoint.ts';
 import type { Balancing, Destination, NextHops } from './next-hop.ts';
@@ -56,6 +57,8 @@ interface Reach {
   /** Whether a call may follow its key to a server, which may be one that drains. */
   readonly mayJoin: (server: RoutedServer) => boolean;
   readonly uriAt: (server: RoutedServer) => string;
+  /** The redirect from which that URI is made. */
+  readonly contact: Route['contact'];
 }
 
 const ANY = (): boolean => true;
@@ -115,7 +118,7 @@ export class Destinations {
       return rewriteUri(uri, route.rewrites, 'requestUri') ?? uri;
     };
     const servers = this.#inOrder(route, request, hashKey);
-    return this.#atServers(route, request, { servers, hashKey, mayJoin: ANY, uriAt });
+    return this.#atServers(route, request, { servers, hashKey, mayJoin: ANY, uriAt, contact: undefined });
   }
 
   /** Where a request goes that the target of `from` has redirected to this URI; undefined if that names none of the allowed targets. */
@@ -136,6 +139,7 @@ export class Destinations {
         hashKey,
         mayJoin: (each) => servers.includes(each),
         uriAt: () => requestUri,
+        contact: { uri, from },
       };
       return { route, destination: this.#atServers(route, request, reach) };
     }
@@ -155,7 +159,15 @@ export class Destinations {
     return this.#parts.targets.inOrder({ addresses, hashKey, target, via }, request);
   }
 
+  /** Every address that a route leads to comes from here. */
   #atServers(route: Route, request: SipMessage, reach: Reach): Destination {
+    const block = blockOf(route, reach.contact);
+    if (!block) return this.#atOpenServers(route, request, reach);
+    const destination = this.#atOpenServers(route, request, { ...reach, servers: [] });
+    return { ...destination, balancing: undefined, block, refusal: block.status };
+  }
+
+  #atOpenServers(route: Route, request: SipMessage, reach: Reach): Destination {
     const { chosenBy, key, mayRepeat, media, rewrites, stableContact, target } = route;
     const inOrder = this.#pausedLast(target, reach.servers);
     const usable = inOrder.filter((server) => mayCarry(server, request));

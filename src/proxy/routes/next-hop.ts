@@ -12,6 +12,7 @@ import type { PhonesLayer } from '../phones/layer.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import { usesTransport } from '../transport/known-targets.ts';
 import type { RankReason } from './balancer.ts';
+import type { RouteAnswer } from './route-answer.ts';
 
 /** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
 const INVALID = /(?:^|\.)invalid$/;
@@ -44,6 +45,8 @@ export interface Destination extends TargetStart {
   isDown?: boolean;
   /** Response to the request if there is no address to try; 503 by default. */
   refusal?: number;
+  /** Set if there is none because the routes block the Request-URI. */
+  block?: RouteAnswer;
   /** Value of Replaces as the endpoint there knows that dialog, if the INVITE has the header. */
   replaces?: string;
 }

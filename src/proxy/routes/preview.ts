@@ -18,6 +18,7 @@ import { isSharedAddress } from '../base/sites.ts';
 import { withoutServers } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
 import { previewText } from './balance-reasons.ts';
+import { blockOf, skipText } from './blocked-targets.ts';
 import { Destinations } from './destinations.ts';
 import type { Listening } from './dialings.ts';
 import { readingSteps, rewritingSteps } from './number-steps.ts';
@@ -97,14 +98,30 @@ export function previewInvite(
       ? { kind: 'refusal', answer: route }
       : choose({ route, invite, flow, parts: { destinations, routes } });
   if (choice.kind === 'refusal') return withSteps(answered(invite, choice.answer), steps);
-  const further: string[] = [];
-  for (let { next } = choice.route; next; next = next.next)
-    further.push(`if that fails, target ${next.target} is tried`);
-  return withSteps(sentInSite(invite, choice.route, destinations, routing), [
-    ...steps,
-    ...rewritingSteps(choice.route, invite),
-    ...further,
-  ]);
+  return alongTargets(choice.route, steps, {
+    invite,
+    sendTo: (open) => sentInSite(invite, open, destinations, routing),
+  });
+}
+
+/** The preview at the first target whose Request-URI the routes do not block. */
+function alongTargets(
+  chosen: Route,
+  readings: readonly string[],
+  { invite, sendTo }: { invite: SipMessage; sendTo: (route: Route) => Preview | string },
+): Preview | string {
+  const steps = [...readings];
+  let preview: Preview | string | undefined;
+  let refusal: RouteAnswer | undefined;
+  for (let route: Route | undefined = chosen; route; route = route.next) {
+    const block = blockOf(route, route.contact);
+    if (preview === undefined) steps.push(...rewritingSteps(route, invite));
+    if (block) steps.push(skipText(route, block));
+    else if (preview !== undefined) steps.push(`if that fails, target ${route.target} is tried`);
+    else preview = sendTo(route);
+    refusal ??= block;
+  }
+  return withSteps(preview ?? (refusal ? answered(invite, refusal) : ''), steps);
 }
 
 function withSteps(preview: Preview | string, steps: string[]): Preview | string {

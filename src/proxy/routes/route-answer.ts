@@ -3,6 +3,9 @@ import type { RouteConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
 
+/** Each record of a call has a `chosenBy`, so it is cut off. */
+const MAX_CHOSEN_BY = 200;
+
 /** The response of a route that sends its requests to no target. */
 export interface RouteAnswer {
   readonly status: number;
@@ -50,4 +53,9 @@ export function redirection(
     return [H.Contact, all.length === 1 ? `<${uri}>` : `<${uri}>;q=${(1 - index / 10).toFixed(1)}`];
   });
   return { status: 302, headers, rule: 'route_redirect', chosenBy };
+}
+
+/** The label of a route with a note of what decided there, in printable ASCII. */
+export function chosenBy({ label }: { readonly label: string }, note: string): string {
+  return (note === '' ? label : `${label}: ${note}`).slice(0, MAX_CHOSEN_BY).replace(/[^ -~]/g, '?');
 }

@@ -4,7 +4,7 @@ import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { DialledLeg } from '../../dialog/transfer-record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
-import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
+import type { Rewrite } from '../../dialog/rewrite.ts';
 import { contextsIn } from '../../dialog/uri-number.ts';
 import { sourceOf } from '../../schema/routing/number-settings.ts';
 import type { StatusPattern } from '../../schema/routing/next-on.ts';
@@ -14,17 +14,24 @@ import type {
   TargetAddress,
   TargetConfig,
 } from '../../schema/config/proxy-config.ts';
-import { parseUri, type SipMessage, type SipUri } from '../../sip/index.ts';
+import type { SipMessage, SipUri } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
+import { Blocks, judgedRoutes } from './blocks.ts';
 import { boundRewrites, dependsOnRequest, withFormats } from './bound-rewrites.ts';
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
 import { Dialings, type Listening, type SenderOf } from './dialings.ts';
 import { asJudged } from './judged-numbers.ts';
-import { calledBy } from './matching/called.ts';
-import { readingsOf, uriIn } from './matching/request-numbers.ts';
+import { uriIn } from './matching/request-numbers.ts';
 import { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
-import { redirection, rejection, SEVERAL_CONTEXTS, tooLong, type RouteAnswer } from './route-answer.ts';
+import {
+  chosenBy,
+  redirection,
+  rejection,
+  SEVERAL_CONTEXTS,
+  tooLong,
+  type RouteAnswer,
+} from './route-answer.ts';
 import { routeKey } from './route-key.ts';
 import { tableOutcome } from './table-outcome.ts';
 import type { TimeLimits } from './time-limits.ts';
@@ -55,6 +62,8 @@ export interface Route {
   media: string;
   /** Rules of the route, of the answers of its services and of the target, in this order. */
   rewrites: readonly Rewrite[];
+  /** How the target reads numbers, if not like the sender. */
+  dialing: Dialing | undefined;
   /** The meters that count the calls of the route and of its target, if they have limits. */
   meters: readonly CallMeter[];
   /** This route with its next target, for calls that the current one cannot take. */
@@ -79,6 +88,8 @@ interface RouteOrigin extends Metered<RouteConfig> {
   readonly position: number;
   /** How traces name the route. */
   readonly label: string;
+  /** Set if the routes may block a number that this one sends. */
+  readonly blocks: Blocks | undefined;
   /** The one request that it is for, if its numbers or rules depend on that. */
   readonly request?: RoutedRequest;
   /** What the services of the route have said about one request. */
@@ -96,9 +107,6 @@ interface CompiledRoute {
 
 /** Routes and targets, and the listeners that the routes are for. */
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'> & Listening;
-
-/** Each record of a call has a `chosenBy`, so it is cut off. */
-const MAX_CHOSEN_BY = 200;
 
 /** The routes of a config in order; the first match wins. */
 export class RouteTable {
@@ -143,12 +151,16 @@ export class RouteTable {
     }
     const compiled: CompiledRoute[] = [];
     const byKey = new Map<string, RouteOrigin>();
+    const matcher = yield* RouteMatcher.of(routes);
+    const blocks = new Blocks(matcher, (position) => compiled[position]?.origin);
+    const isJudged = judgedRoutes(targets);
     for (const [index, config] of routes.entries()) {
       const key = routeKey(config);
       const origin = {
         config,
         key,
         position: index,
+        blocks: isJudged(config) ? blocks : undefined,
         label: labelOf(config, index),
         meter: meterOf('route_call_limit', config, key),
       };
@@ -156,7 +168,7 @@ export class RouteTable {
       if (!byKey.has(key)) byKey.set(key, origin);
       yield;
     }
-    this.#matcher = yield* RouteMatcher.of(routes);
+    this.#matcher = matcher;
     this.#routes = compiled;
     this.#byKey = byKey;
     this.#targets = byName;
@@ -212,10 +224,11 @@ export class RouteTable {
       const config = asJudged(origin.config, routed, (called) =>
         [...this.#matcher.positionsFor(routed.calling(called), flow.listener)].includes(position),
       );
-      const isPlain = config === origin.config && !this.#bindsRules && !routed.dialing && !config.hook;
+      const isPlain =
+        config === origin.config && !this.#bindsRules && !routed.dialing && !needsRequest(origin);
       const found = isPlain
         ? (route.outcome ??= this.#outcomeOf(origin))(routed)
-        : this.#unlessBlocked(this.#outcomeOf({ ...origin, config, request: routed })(routed), routed);
+        : this.#outcomeOf({ ...origin, config, request: routed })(routed);
       if (found) return found;
     }
     return routed.oversized === '' ? undefined : tooLong(routed.oversized);
@@ -232,45 +245,8 @@ export class RouteTable {
     return `the nearest is ${chosenBy(origin, failures.join(', and ') || noRow)}`;
   }
 
-  /** Whether a route before `taken` would have rejected the request, had its sender dialled the number in this Contact of a redirect. */
-  rejects(contact: SipUri, { flow, request }: { flow: Flow; request: SipMessage }, taken: Route): boolean {
-    const routed = this.dialings.read(request, flow);
-    const dialings = [routed.dialing, this.#dialingAt(taken.target, taken.via)];
-    const judged = readingsOf(
-      parseUri(rewriteUri(request.requestUri, taken.rewrites, 'requestUri') ?? ''),
-      dialings,
-    );
-    const others = readingsOf(contact, dialings).filter((number) => !judged.includes(number));
-    return this.#blockOf(others, routed, taken) !== undefined;
-  }
-
-  /** A number that a rule copies into the Request-URI must pass the same blocks as a dialled one. */
-  #unlessBlocked(found: ReturnType<Outcome>, routed: RoutedRequest): ReturnType<Outcome> {
-    if (!found || 'status' in found) return found;
-    const copied: string[] = [];
-    for (let route: Route | undefined = found; route; route = route.next)
-      for (const { requestUri } of route.rewrites)
-        if (requestUri?.copied !== undefined)
-          copied.push(...readingsOf(parseUri(requestUri.copied), [routed.dialing]));
-    return this.#blockOf(copied, routed, found) ?? found;
-  }
-
-  /** The response of a route before `taken` that rejects one of these numbers. */
-  #blockOf(numbers: readonly string[], routed: RoutedRequest, taken: Route): RouteAnswer | undefined {
-    for (const number of numbers) {
-      const called = calledBy(routed.message);
-      const calling = routed.calling({ ...called, address: `${number}@${called.host}`, users: [number] });
-      const origin = [...this.#matcher.positionsFor(calling, taken.origin.config.from)]
-        .flatMap((position) => this.#routes[position]?.origin ?? [])
-        .find(({ config }) => !config.numbers || config.numbers.table?.find(number, config.numbers));
-      const end = this.#byKey.get(taken.key)?.position ?? 0;
-      if (origin?.config.reject && origin.position < end)
-        return rejection(origin.config.reject, chosenBy(origin, ''));
-    }
-    return undefined;
-  }
-
-  #dialingAt(target: string, via: string | undefined): Dialing | undefined {
+  /** How the endpoints of a target read numbers at a listener. */
+  dialingAt(target: string, via: string | undefined): Dialing | undefined {
     return this.#targets.get(target)?.config.dialing ?? this.dialings.at(via);
   }
 
@@ -319,7 +295,7 @@ export class RouteTable {
       (each) => each !== undefined,
     );
     return request && rules.length > 0
-      ? boundRewrites(rules, request, this.#dialingAt(target, config.via))
+      ? boundRewrites(rules, request, this.dialingAt(target, config.via))
       : rules;
   }
 
@@ -340,12 +316,17 @@ export class RouteTable {
       redirects: redirects?.to ?? [],
       ...whenToLeave(config, settings),
       rewrites: this.#rulesOf(origin, to),
+      dialing: this.dialingAt(to, config.via),
       stableContact: contact,
       meters: (target ? [meter, target.meter] : [meter]).filter(({ hasLimit }) => hasLimit),
       next: further,
       origin,
     };
   }
+}
+
+function needsRequest({ blocks, config }: RouteOrigin): boolean {
+  return blocks !== undefined || config.hook !== undefined;
 }
 
 function labelOf({ from, match }: RouteConfig, index: number): string {
@@ -374,11 +355,6 @@ function whenToLeave(
 
 function mayRepeatAt(target: TargetConfig | undefined, further: Route | undefined): boolean {
   return target?.credentials !== undefined || target?.redirects !== undefined || further?.mayRepeat === true;
-}
-
-/** The label of a route with a note of what decided there, in printable ASCII. */
-export function chosenBy({ label }: Pick<RouteOrigin, 'label'>, note: string): string {
-  return (note === '' ? label : `${label}: ${note}`).slice(0, MAX_CHOSEN_BY).replace(/[^ -~]/g, '?');
 }
 
 function leadsToRegistrar({ match, redirect, reject }: RouteConfig): boolean {

@@ -21,7 +21,7 @@ import { RequestTargets } from '../proxying/request-targets.ts';
 import type { Answer } from '../proxying/responder.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
-import { flowTo, type Flow } from '../transport/flow.ts';
+import { flowTo } from '../transport/flow.ts';
 import { asReplacing, findParty, type PartyRoute } from './party-routes.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
 import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
@@ -63,7 +63,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.record = this.#newRecord(NOWHERE);
     this.record.numbers = parts.routes.dialings.read(invite, flow).numbers;
     this.#limitTo(RING_MS);
-    findParty(parts, { invite, flow, use: this.#routed.bind(this, flow) });
+    findParty(parts, { invite, flow, use: this.#routed.bind(this) });
   }
 
   #newRecord(current: Destination): DialogRecord {
@@ -84,7 +84,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     return record;
   }
 
-  #routed(flow: Flow, outcome: PartyRoute | Answer): void {
+  #routed(outcome: PartyRoute | Answer): void {
     if ('status' in outcome) {
       const { chosenBy = '', rule, status } = outcome;
       this.record.chosenBy = chosenBy;
@@ -96,11 +96,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     destinations.find(addressee, this.#invite, (found) => {
       const start = { addressee, destination: asReplacing(found, addressee), isResumed: false };
       if (this.#state !== 'calling') left?.();
-      else
-        this.#begin(
-          new RequestTargets(this.#parts, { flow, request: this.#invite }, start, monotonicMs),
-          left,
-        );
+      else this.#begin(new RequestTargets(this.#parts, { request: this.#invite }, start, monotonicMs), left);
     });
   }
 

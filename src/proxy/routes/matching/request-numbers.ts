@@ -35,14 +35,6 @@ export function e164In(uri: UserOfUri | undefined, dialing: Dialing | undefined)
   return number === undefined ? undefined : e164Of(number, dialing);
 }
 
-/** The numbers that a URI may stand for. */
-export function readingsOf(uri: SipUri | undefined, dialings: readonly (Dialing | undefined)[]): string[] {
-  const readings = uri
-    ? [numberIn(uri), globalNumberIn(uri), ...dialings.map((each) => e164In(uri, each))]
-    : [];
-  return readings.filter((each) => each !== undefined);
-}
-
 /** The calling number is the asserted one if that is public, and otherwise that in From. */
 export function numbersIn(request: SipMessage, dialing: Dialing): CallNumbers {
   const userIn = (uri: SipUri | undefined): string =>

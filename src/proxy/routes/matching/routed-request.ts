@@ -24,6 +24,7 @@ export function plainHeaderName(name: string): string {
 export class RoutedRequest {
   readonly message: SipMessage;
   readonly source: string;
+  readonly listener: string;
   /** How its sender writes numbers. */
   readonly dialing: Dialing | undefined;
   /** The name of a header that was asked for, and that has too many values or bytes to be compared; '' for none. */
@@ -39,13 +40,14 @@ export class RoutedRequest {
   /** `isTrusted`: whether its sender may assert an identity (RFC 3325 §5). */
   constructor(
     message: SipMessage,
-    { address }: Pick<Flow, 'address'>,
+    { address, listener }: Pick<Flow, 'address' | 'listener'>,
     isTrusted: boolean,
     dialing?: Dialing,
   ) {
     this.dialing = dialing;
     this.message = message;
     this.source = address;
+    this.listener = listener;
     this.#isTrusted = isTrusted;
   }
 
@@ -66,7 +68,8 @@ export class RoutedRequest {
 
   /** The same request, if its Request-URI were read like this. */
   calling(called: Called): RoutedRequest {
-    const other = new RoutedRequest(this.message, { address: this.source }, this.#isTrusted, this.dialing);
+    const flow = { address: this.source, listener: this.listener };
+    const other = new RoutedRequest(this.message, flow, this.#isTrusted, this.dialing);
     other.#uris.requestUri = [called];
     return other;
   }

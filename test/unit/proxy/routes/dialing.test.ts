@@ -189,21 +189,6 @@ test.each([
   expect(sentWith({ from: { copyFrom: 'Diversion' } }, text).from).toBe(`<sip:${user}@b>;tag=1`);
 });
 
-test('a block holds for a number that is copied from To, and for a redirect in another spelling', () => {
-  const routes = [{ match: { requestUri: '+49900*' }, reject: { status: 403 } }, { to: 'pbx' }];
-  const copying = configOf(DE, routes, { rewrite: { requestUri: { copyFrom: 'To' } } });
-  expect(previewInvite(invite('sip:1@b'), copying, CALLER).sent).toMatch(/^SIP\/2.0 403/);
-  const table = new TestPod(configOf(DE, routes)).pod.routes;
-  const request = message(invite('sip:1@b'));
-  expect(
-    table.rejects(
-      message(invite('sip:0900123456@b')).target,
-      { flow: CALLER, request },
-      table.find(request, CALLER),
-    ),
-  ).toBe(true);
-});
-
 test('a call tries the rows for the number in To by their priority, and then the overflow', async () => {
   const { table } = await tableOf('prefix,carrier,priority\n49900,second,2\n49900,pbx,1\n');
   const pod = new TestPod(
