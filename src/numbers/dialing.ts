@@ -3,8 +3,8 @@ import { planOf, planOfCode, type NumberingPlan } from './numbering-plan.ts';
 
 /** Shorter numbers are extensions or services. Pauses and keys may follow. */
 const DIALLED = /^(\+?\d{5,})(\D.*)?$/s;
-/** Those that begin with 11 are services. */
-const SERVICE = /^11/;
+/** Short numbers that begin like this are services. */
+const SERVICE = '11';
 const LOCAL = /^(?!0|11)\d{6,10}$/;
 /** With its area code, a local number has at least so many digits. */
 const MIN_WITH_AREA = 9;
@@ -12,9 +12,11 @@ const MIN_WITH_AREA = 9;
 const MIN_WITH_CODE = 10;
 /** No number is longer, with all its prefixes. */
 const MAX_DIGITS = 24;
-/** What may be a public number in a small country, and in any other. */
-const MAYBE_IN_SMALL = /^\d{4,}$/;
-const MAYBE = /^\d{6,}$/;
+/** No shorter number may be a public one, in a small country and in any other. */
+const MIN_GUESSED_IN_SMALL = 4;
+const MIN_GUESSED = 6;
+/** A longer number without the trunk prefix is hardly a local one. */
+const MAX_LOCAL = 8;
 
 /** A number without separators in E.164; undefined unless it is a public one. It need not exist: such facts age. */
 export function e164Of(number: string, dialing: Dialing): string | undefined {
@@ -34,14 +36,23 @@ export function e164Of(number: string, dialing: Dialing): string | undefined {
 export function possibleE164sOf(dialled: string, dialing: Dialing): string[] {
   const digits = dialled.slice(0, MAX_DIGITS);
   const certain = e164Of(digits, dialing);
-  const possible = certain === undefined ? guessesFor(digits, dialing) : [withoutInnerTrunk(certain)];
-  return [...new Set(possible)].filter((each) => each !== undefined).filter((each) => each !== certain);
+  // Some countries replace a prefix only before a number of the right length.
+  const isOpen =
+    certain === undefined || (digits.startsWith('0') && planOf(dialing.country)?.insteadOfTrunk !== '');
+  const possible = [...(isOpen ? guessesFor(digits, dialing) : []), ...withoutInnerTrunk(certain ?? '')];
+  return [...new Set(possible)].filter((each) => each !== certain);
 }
 
 /** The digits of a number from its country code on, if it begins with `+` or the prefix for abroad. */
 export function afterExit(number: string, dialing: Dialing | undefined): string | undefined {
   const abroad = number.replace((dialing && planOf(dialing.country)?.exits) ?? /^(?:\+|00)(?=[1-9])/, '');
   return abroad === number ? undefined : abroad;
+}
+
+/** Whether these digits are a country code and a whole number of that country. */
+export function isWholeGlobal(digits: string): boolean {
+  const plan = planOfCode(countryCodeOf(digits));
+  return plan?.numbers.test(digits.slice(plan.code.length)) === true;
 }
 
 /** The digits of a number of the own country after its code; undefined for any other. */
@@ -101,7 +112,7 @@ function localIn(digits: string, plan: NumberingPlan, { areaCode }: Dialing): st
 
 /** A whole number of a small country, which is dialled without a prefix. */
 function shortIn(digits: string, plan: NumberingPlan): string | undefined {
-  if (!plan.isSmall || SERVICE.test(digits) || !plan.numbers.test(digits)) return undefined;
+  if (!plan.isSmall || digits.startsWith(SERVICE) || !plan.numbers.test(digits)) return undefined;
   return plan.trunk === '' || (digits.length === MIN_PUBLIC_DIGITS && needsTrunk(digits, plan) === false)
     ? digits
     : undefined;
@@ -117,22 +128,35 @@ function overlongIn(digits: string, plan: NumberingPlan): string | undefined {
   return isOverlong ? national : undefined;
 }
 
-function guessesFor(digits: string, dialing: Dialing): (string | undefined)[] {
+function guessesFor(digits: string, dialing: Dialing): string[] {
   const plan = planOf(dialing.country);
-  if (!plan || SERVICE.test(digits)) return [];
-  const maybe = plan.isSmall ? MAYBE_IN_SMALL : MAYBE;
-  return beginningsOf(digits).map((each) => {
-    const isWhole = maybe.test(each) && plan.numbers.test(each) && needsTrunk(each, plan) !== true;
-    const whole = e164Of(each, dialing) ?? (isWhole ? `+${plan.code}${each}` : undefined);
-    return whole && whole + digits.slice(each.length);
-  });
+  if (!plan || digits.startsWith(SERVICE)) return [];
+  return readByBeginnings(digits, (each) => e164Of(each, dialing) ?? guessFor(each, plan));
 }
 
-function withoutInnerTrunk(e164: string): string | undefined {
+function guessFor(digits: string, plan: NumberingPlan): string | undefined {
+  const { code, isSmall, numbers, trunk } = plan;
+  if (digits.length < (isSmall ? MIN_GUESSED_IN_SMALL : MIN_GUESSED)) return undefined;
+  const afterCode = digits.startsWith(code) ? digits.slice(code.length) : '';
+  if (trunk === '' && numbers.test(afterCode)) return `+${digits}`;
+  const isLocal =
+    trunk !== '' &&
+    !isSmall &&
+    digits.length <= MAX_LOCAL &&
+    (needsTrunk(digits, plan) ?? digits.length < MAX_LOCAL);
+  return numbers.test(digits) && !isLocal ? `+${code}${digits}` : undefined;
+}
+
+function withoutInnerTrunk(e164: string): string[] {
   const plan = planOfCode(countryCodeOf(e164.slice(1)));
   const rest = e164.slice(1 + (plan?.code.length ?? 0));
-  const national = plan && (afterTrunk(rest, plan) ?? overlongIn(rest, plan));
-  return national && `+${plan.code}${national}`;
+  if (!plan?.trunks.exec(rest)?.[0]) return [];
+  return readByBeginnings(rest, (each) => afterTrunk(each, plan)).map((each) => `+${plan.code}${each}`);
+}
+
+/** What `read` makes of each beginning of the digits, followed by the other ones. */
+function readByBeginnings(digits: string, read: (beginning: string) => string | undefined): string[] {
+  return beginningsOf(digits).flatMap((each) => read(each)?.concat(digits.slice(each.length)) ?? []);
 }
 
 /** Undefined if the country has no format for the number. */

@@ -1,6 +1,6 @@
 import { countryCodeOf, type Dialing } from '../../common/phone-number.ts';
 import { globalNumberIn } from '../../dialog/uri-number.ts';
-import { afterExit, domesticPartOf, e164Of, possibleE164sOf } from '../../numbers/dialing.ts';
+import { afterExit, domesticPartOf, e164Of, isWholeGlobal, possibleE164sOf } from '../../numbers/dialing.ts';
 import { dialledIn } from '../../numbers/number-keys.ts';
 import { calledBy } from './matching/called.ts';
 import { e164In } from './matching/request-numbers.ts';
@@ -35,33 +35,39 @@ export function uncoveredIn(dialled: string, { user }: NumberForm, habits: Habit
   const global = dialled.startsWith('+') ? dialled.slice(1) : (afterExit(dialled, habits.sender) ?? '');
   if (uncovered === undefined || !global.endsWith(uncovered)) return undefined;
   const cutOff = global.slice(0, -uncovered.length);
-  const isWhole = cutOff === '' || (cutOff === countryCodeOf(global) && !cutOff.startsWith('0'));
+  const isWhole = cutOff.length <= countryCodeOf(global).length && !cutOff.startsWith('0');
   return isWhole ? undefined : { users: [user, `+${uncovered}`], given: [] };
 }
 
 function readingsBy(dialing: Dialing | undefined, form: NumberForm, habits: Habits): Reading[] {
   const { uri, user } = form;
   // A target may ignore the context.
-  const globals = [globalNumberIn(uri), e164In(uri, dialing), dialing && e164Of(user, dialing)].filter(
-    (each) => each !== undefined,
-  );
+  const globals = [
+    globalNumberIn(uri),
+    e164In(uri, dialing),
+    dialing && e164Of(dialledIn(user), dialing),
+  ].filter((each) => each !== undefined);
   const spellings = calledBy({ method: '', requestUri: uri.text, target: uri }).users;
   const prefix = addedPrefixOf(form, habits);
   // Without `dialing` of the sender, `+*` stands for foreign numbers.
   const isDomestic = dialing && globals.every((each) => domesticPartOf(each, dialing) !== undefined);
   const plus = isDomestic && !habits.sender && !user.startsWith('+') ? ['+'] : [];
   return [
-    { users: [...new Set([...spellings, ...globals])], given: prefix === '' ? plus : [prefix, ...plus] },
+    {
+      users: [...new Set([...spellings, ...globals])],
+      given: prefix === '' ? plus : [prefix, ...plus],
+    },
     // An exception for one spelling must not hide a block of another.
     ...[...new Set(globals)].filter((each) => each !== user).map((each) => ({ users: [each], given: plus })),
     ...(dialing && prefix === '' ? guessesOf(form, dialing) : []),
   ];
 }
 
-/** A guess is not enough for the block of a whole country. A number whose `+` the config has stripped needs none. */
+/** A guess is not enough for the block of a whole country. A whole number whose `+` the config has stripped needs none. */
 function guessesOf({ madeFrom, user }: NumberForm, dialing: Dialing): Reading[] {
   const [digits] = /^\+?\d+/.exec(dialledIn(user)) ?? [];
-  if (digits === undefined || (madeFrom?.user === `+${user}` && !user.startsWith('0'))) return [];
+  const isStripped = madeFrom && afterExit(madeFrom.user, dialing) === user && isWholeGlobal(user);
+  if (digits === undefined || isStripped) return [];
   return possibleE164sOf(digits, dialing).map((each) => ({
     users: [each],
     given: [`+${countryCodeOf(each.slice(1))}`],

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { expect, test } from '@jest/globals';
-import { e164Of, inFormat } from '../../../src/numbers/dialing.ts';
+import { e164Of, inFormat, possibleE164sOf } from '../../../src/numbers/dialing.ts';
 import { DocumentPosition } from '../../../src/schema/base/document-position.ts';
 import { dialing } from '../../../src/schema/routing/dialing-settings.ts';
 
@@ -35,6 +35,15 @@ test.each([
   ['US', undefined, '5550100', undefined],
   ['US', '212', '3105555', '+12123105555'],
   ['US', '212', '8765550100', '+18765550100'],
+  ['US', undefined, '190055501234', '+190055501234'],
+  ['US', '212', '442079460000', undefined],
+  ['RU', undefined, '880912345678', '+780912345678'],
+  ['AD', undefined, '912345', '+376912345'],
+  ['FO', undefined, '901123', '+298901123'],
+  ['FO', undefined, '116111', undefined],
+  ['NC', undefined, '366711', '+687366711'],
+  ['LI', undefined, '9002222', '+4239002222'],
+  ['LU', undefined, '200100', undefined],
   ['IT', undefined, '3931234567', '+393931234567'],
   ['RU', undefined, '8121234567', '+78121234567'],
   ['RU', undefined, '8104930123456', '+4930123456'],
@@ -50,4 +59,26 @@ test('a carrier may leave out the plus', () => {
     e164Of(each, { country: 'DE', international: true }),
   );
   expect(read).toEqual(['+442079460000', '+4930123456', undefined]);
+});
+
+test.each([
+  ['US', '90055501234', ['+190055501234']],
+  ['ES', '8061234567', ['+348061234567']],
+  ['IT', '89912345678', ['+3989912345678']],
+  ['CN', '16812345', ['+8616812345']],
+  ['DE', '+4409091234567', ['+449091234567']],
+  ['US', '+119005550123', ['+19005550123']],
+  ['DE', '9001234567', ['+499001234567']],
+  ['DE', '90012345', []],
+  ['DE', '030123456', []],
+  ['LU', '9001', []],
+])('in %s, a lenient carrier may take %s for %j', (country, digits, numbers) => {
+  expect(possibleE164sOf(digits, { country })).toEqual(numbers);
+});
+
+test('no country reads an emergency number, a service or a short extension as a public number', () => {
+  const short = ['112', '911', '999', '000', '110', '15', '200', '11833', '116117', '118118'];
+  const isRead = (country: string, number: string): boolean =>
+    e164Of(number, { country }) !== undefined || possibleE164sOf(number, { country }).length > 0;
+  expect(getCountries().flatMap((country) => short.filter(isRead.bind(undefined, country)))).toEqual([]);
 });
