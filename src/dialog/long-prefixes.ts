@@ -23,11 +23,14 @@ export function withLongPrefixes(
   [ofRoute, ofTarget]: readonly [Rewrite | undefined, Rewrite | undefined],
 ): readonly Rewrite[] {
   // Those of services stand between the two, and have no long lists.
-  const ofFirst = rewrites.length > 1 ? ofRoute : (ofTarget ?? ofRoute);
   return rewrites.map((rewrite, position) =>
-    withAddresses(rewrite, (rule, which) =>
-      rule.lacksPrefixes === true ? withListOf((position === 0 ? ofFirst : ofTarget)?.[which], rule) : rule,
-    ),
+    withAddresses(rewrite, (rule, which) => {
+      if (rule.lacksPrefixes !== true) return rule;
+      const isFirst = position === 0 && rewrites.length > 1;
+      const [likely, other] = isFirst ? [ofRoute, ofTarget] : [ofTarget, ofRoute];
+      // After a transfer, inherited rules stand before and after them.
+      return withListOf([likely?.[which], other?.[which]].find(isLong) ?? likely?.[which], rule);
+    }),
   );
 }
 

@@ -27,6 +27,7 @@ function noteIdentity(leg: Leg, message: SipMessage): void {
   const assertedIdentity = valueOf(message, H.PAssertedIdentity);
   const remotePartyId = valueOf(message, H.RemotePartyId);
   const privacy = valueOf(message, H.Privacy);
+  leg.aliases = valueOf(message, H.PPreferredIdentity) ?? leg.aliases;
   if (assertedIdentity === undefined && remotePartyId === undefined && privacy === undefined) return;
   leg.privacy = privacy ?? '';
   // The number that stays withheld is needed to find it in other headers.

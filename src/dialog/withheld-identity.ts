@@ -26,7 +26,10 @@ const WITHHOLDING = ['id', 'user', 'header'];
 const ANONYMOUS = /sips?:anonymous@|@anonymous\.invalid/i;
 
 /** What an endpoint has said about itself. */
-type Party = Pick<Leg, 'assertedIdentity' | 'privacy' | 'remote' | 'remotePartyId' | 'remoteTarget'>;
+type Party = Pick<
+  Leg,
+  'aliases' | 'assertedIdentity' | 'privacy' | 'remote' | 'remotePartyId' | 'remoteTarget'
+>;
 
 /**
  * What the endpoint of leg `to` must not see of the other one, whose `message` it may be about to get; undefined if it may see all.
@@ -66,26 +69,38 @@ export function withholdsIdentity(request: SipMessage): boolean {
   return withheldOf([senderOf(request)], [], false) !== undefined;
 }
 
+/** Whether these rules withhold the identity of a party by the Privacy that they set. */
+export function withholdsByRule(rewrites: readonly Rewrite[]): boolean {
+  return rewrites.flatMap(privacySetBy).some(isWithholding);
+}
+
+/** Whether a value of Privacy withholds the identity. */
+export function isWithholding(privacy: string): boolean {
+  return names(privacy, WITHHOLDING);
+}
+
 function withheldOf(
   parties: readonly Party[],
   rewrites: readonly Rewrite[],
   isKnown: boolean,
 ): Withheld | undefined {
   const privacy = [...parties.map((party) => party.privacy), ...rewrites.flatMap(privacySetBy)].join(';');
-  if (!isKnown && !names(privacy, WITHHOLDING) && !parties.some((party) => isAnonymous(party, privacy)))
+  if (!isKnown && !isWithholding(privacy) && !parties.some((party) => isAnonymous(party, privacy)))
     return undefined;
-  const addresses = parties.flatMap((party) => [
-    party.remote,
-    party.remoteTarget,
-    ...splitList(party.assertedIdentity),
-    ...splitList(party.remotePartyId),
-  ]);
+  const addresses = parties.flatMap(addressesOf);
   return { addresses, hidesDetails: names(privacy, ['user']), rewrites };
+}
+
+/** All by which an endpoint is known. */
+export function addressesOf(party: Party): string[] {
+  const lists = [party.assertedIdentity, party.remotePartyId, party.aliases];
+  return [party.remote, party.remoteTarget, ...lists.flatMap((list) => splitList(list))];
 }
 
 function senderOf(message: SipMessage): Party {
   return {
-    assertedIdentity: [...message.all(H.PAssertedIdentity), ...message.all(H.PPreferredIdentity)].join(),
+    aliases: message.all(H.PPreferredIdentity).join(),
+    assertedIdentity: message.all(H.PAssertedIdentity).join(),
     privacy: message.all(H.Privacy).join(';'),
     remote: message.isRequest ? message.from : '',
     remotePartyId: message.all(H.RemotePartyId).join(),

@@ -3,16 +3,19 @@ import { formatHostPort } from '../common/host-port.ts';
 import type { Rewritten } from '../dialog/address-rewrite.ts';
 import { firstCallerOf, replacementAt, rewritesTo } from '../dialog/either-leg.ts';
 import { WITHHELD_USER } from '../dialog/hop.ts';
+import { removes, valueSetBy } from '../dialog/lasting-privacy.ts';
 import { isOwnHeader } from '../dialog/own-headers.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../dialog/record.ts';
 import { rewriteAddress } from '../dialog/rewrite.ts';
 import type { Transfer } from '../dialog/transfer-record.ts';
+import { isWithholding, withholdsByRule } from '../dialog/withheld-identity.ts';
 import {
   asRequestUri,
   buildRequest,
   buildResponse,
   H,
   MAGIC_COOKIE,
+  MessageEdit,
   parseMessage,
   parseUri,
   SipMessage,
@@ -23,6 +26,7 @@ import {
   uriParam,
   validateRequest,
   withTag,
+  type HeaderId,
   type HeaderLine,
 } from '../sip/index.ts';
 
@@ -96,19 +100,34 @@ export function referredInvite(
     : undefined;
 }
 
+/** A request as the INVITE to this URI, as which the routes can judge it. */
+export function inviteFor(request: SipMessage, uri: string): SipMessage | undefined {
+  const edit = new MessageEdit(request).requestLine('INVITE', asRequestUri(uri)).set(H.CSeq, '1 INVITE');
+  edit.set(H.To, `<${asRequestUri(uri)}>`);
+  const replaces = uriHeader(uri, 'replaces');
+  if (replaces !== undefined) edit.set(H.Replaces, replaces);
+  const invite = parseMessage(edit.toString());
+  return invite instanceof SipMessage ? invite : undefined;
+}
+
+/** The identity of the remaining party after the rules for the referrer. */
 function identityOf(record: DialogRecord, leg: LegIndex): HeaderLine[] {
-  const { assertedIdentity, privacy, remotePartyId } = record.legs[otherLeg(leg)];
-  const shown = (values: string, which: Rewritten): string =>
-    values === ''
-      ? ''
-      : splitList(values)
-          .map((value) => rewriteAddress(value, rewritesTo(record, leg), which))
-          .join(', ');
+  const remaining = record.legs[otherLeg(leg)];
+  const rewrites = rewritesTo(record, leg);
+  const shown = (header: HeaderId, values: string, which: Rewritten): HeaderLine => {
+    const kept = values === '' || removes(rewrites, header) ? [] : splitList(values);
+    const rewritten = kept.map((value) => rewriteAddress(value, rewrites, which)).join(', ');
+    return [header, valueSetBy(rewrites, header) ?? rewritten];
+  };
+  const privacy = valueSetBy(rewrites, H.Privacy) ?? remaining.privacy;
   const wasWithheld =
-    replacementAt(record, leg)?.isOtherWithheld === true || record.legs[leg].contactUser === WITHHELD_USER;
+    replacementAt(record, leg)?.isOtherWithheld === true ||
+    record.legs[leg].contactUser === WITHHELD_USER ||
+    isWithholding(remaining.privacy) ||
+    withholdsByRule(rewrites);
   return [
-    [H.PAssertedIdentity, shown(assertedIdentity, 'assertedIdentity')],
-    [H.RemotePartyId, shown(remotePartyId, 'remoteParty')],
-    [H.Privacy, wasWithheld && !/id|user|header/i.test(privacy) ? 'id' : privacy],
+    shown(H.PAssertedIdentity, remaining.assertedIdentity, 'assertedIdentity'),
+    shown(H.RemotePartyId, remaining.remotePartyId, 'remoteParty'),
+    [H.Privacy, wasWithheld && !isWithholding(privacy) ? 'id' : privacy],
   ];
 }

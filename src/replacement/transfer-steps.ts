@@ -1,15 +1,14 @@
 import { bareLeg, replacementOf, rewritesTo } from '../dialog/either-leg.ts';
+import { WITHHELD_USER } from '../dialog/hop.ts';
+import { inheritedRewrites } from '../dialog/lasting-privacy.ts';
 import { otherLeg, type Attachments, type DialogRecord, type Leg, type LegIndex } from '../dialog/record.ts';
-import type { Rewrite } from '../dialog/rewrite.ts';
 import { encodeRecord } from '../dialog/snapshot.ts';
 import { publicPartOf } from '../dialog/token.ts';
 import type { Transfer } from '../dialog/transfer-record.ts';
+import { isWithheld, withholdsByRule } from '../dialog/withheld-identity.ts';
 import { formerLegsOf } from './steps.ts';
 
 /* What a transfer changes in the record of a call, besides the steps of a replacement. */
-
-/** Each transfer of a call may add to them. */
-const MAX_IDENTITY_RULES = 8;
 
 /** The leg of the referrer, before or after the commit; undefined if the call has forgotten it. */
 export function referrerOf(record: DialogRecord, { callId, leg }: Transfer): Leg | undefined {
@@ -25,10 +24,13 @@ export function storedCall(party: DialogRecord): Uint8Array {
 export function attachParty(record: DialogRecord, transfer: Transfer, party: DialogRecord): void {
   const { leg } = transfer;
   const { id, legs, media, route, sentRequestUri, target } = party;
-  const rewrites = [...identityRulesOf(rewritesTo(record, leg)), ...party.rewrites];
+  const rewrites = inheritedRewrites(rewritesTo(record, leg), party.rewrites);
   const replacement = replacementOf(record, leg);
   replacement.first ??= bareLeg(record.legs[leg]);
   replacement.firstCallId ||= record.legs[leg].callId;
+  // A later transfer must know this, even if the rules of the new party have removed Privacy.
+  if (withholdsByRule(rewritesTo(record, leg))) replacement.isOtherWithheld = true;
+  if (legs[0].contactUser === WITHHELD_USER) withholdParty(record, leg, party);
   transfer.dialling = undefined;
   record.beforeTransfer = exchange(record, leg, {
     media,
@@ -45,19 +47,10 @@ export function attachParty(record: DialogRecord, transfer: Transfer, party: Dia
   });
 }
 
-/** The rules of a new party begin with the identity as the referrer was shown it, also in later messages. */
-function identityRulesOf(rewrites: readonly Rewrite[]): Rewrite[] {
-  return rewrites
-    .filter((rewrite) => rewrite.assertedIdentity ?? rewrite.identities)
-    .slice(0, MAX_IDENTITY_RULES)
-    .map(({ assertedIdentity, identities, receiver, sender }) => ({
-      assertedIdentity,
-      identities,
-      receiver,
-      sender,
-      removeHeaders: [],
-      setHeaders: [],
-    }));
+/** The identity of a party that was withheld in the call which it leaves is withheld from the remaining one, too. */
+function withholdParty(record: DialogRecord, leg: LegIndex, { legs: [, party] }: DialogRecord): void {
+  record.legs[otherLeg(leg)].contactUser = WITHHELD_USER;
+  if (!isWithheld('', party.privacy)) party.privacy = 'id';
 }
 
 /** The remaining party has accepted the new one, or refused it. Returns what the call no longer uses. */

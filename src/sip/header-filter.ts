@@ -41,6 +41,11 @@ export class HeaderFilter {
     return isKept.includes(false) ? withLines(message, isKept) : message;
   }
 
+  /** Whether a known header is among them. */
+  has(header: HeaderId): boolean {
+    return this.#ids.has(header);
+  }
+
   /** Names and values of these header fields in a message. */
   select(message: SipMessage): [name: string, value: string][] {
     const { headers, text } = message;

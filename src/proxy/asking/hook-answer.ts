@@ -1,4 +1,5 @@
 import { jsonIn } from '../../common/plain-object.ts';
+import { IDENTITY_HEADERS, withLastingPrivacy } from '../../dialog/lasting-privacy.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { parseHookAnswer, type HookAnswer } from '../../schema/routing/hook-messages.ts';
 import type { HeaderLine } from '../../sip/index.ts';
@@ -47,7 +48,7 @@ function mayName(name: string, route: Route): boolean {
 function rewriteOf({ rewrite }: HookAnswer, firstHeaders: readonly HeaderLine[]): Rewrite | undefined {
   if (!rewrite && firstHeaders.length === 0) return undefined;
   const setHeaders = (rewrite?.setHeaders ?? []).map(({ name, value }) => ({ name, value: encoded(value) }));
-  return { removeHeaders: [], ...rewrite, setHeaders, firstHeaders };
+  return withLastingPrivacy({ removeHeaders: [], ...rewrite, setHeaders, firstHeaders }, IDENTITY_HEADERS);
 }
 
 /** A message has one character for each byte of its UTF-8. Otherwise the low byte of U+010A would be sent as a line feed. */

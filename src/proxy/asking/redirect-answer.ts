@@ -1,6 +1,7 @@
 import { flat } from '../../common/flat.ts';
 import type { AddressRewrite } from '../../dialog/address-rewrite.ts';
 import { MAX_PHRASE } from '../../dialog/final-response.ts';
+import { withLastingPrivacy } from '../../dialog/lasting-privacy.ts';
 import { withoutRemoved, type Rewrite } from '../../dialog/rewrite.ts';
 import { isWithheld, withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import {
@@ -102,7 +103,12 @@ function amendmentBy(response: SipMessage, contact: string, { invite, route }: A
   const assertedIdentity = { prefixes: [], verstat: verstat ?? '', name };
   return {
     note: [`ask got ${String(response.status)}`, ...found.filter(Boolean)].join(', '),
-    rewrite: { ...verstatRules(route), assertedIdentity, requestUri: portabilityIn(contact), firstHeaders },
+    rewrite: withLastingPrivacy({
+      ...verstatRules(route),
+      assertedIdentity,
+      requestUri: portabilityIn(contact),
+      firstHeaders,
+    }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { withLastingPrivacy } from '../../dialog/lasting-privacy.ts';
 import { isSameUri, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { skipText } from '../routes/blocked-targets.ts';
@@ -81,7 +82,10 @@ export class Redirects {
   ): RoutedDestination | undefined {
     const { destinations, routes, runtime } = this.#parts;
     const firstHeaders = redirectedLines(response, text, routes.copiedHeadersOf(from.target));
-    const copied = firstHeaders.length === 0 ? [] : [{ removeHeaders: [], setHeaders: [], firstHeaders }];
+    const copied =
+      firstHeaders.length === 0
+        ? []
+        : [withLastingPrivacy({ removeHeaders: [], setHeaders: [], firstHeaders })];
     const next = destinations.atContact(uri, this.#request, {
       from,
       allowed: routes.redirectsOf(from, copied),

@@ -2,11 +2,12 @@ import { flat } from '../../common/flat.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
 import { forkOf, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
-import { withTokenOf } from '../../dialog/hop.ts';
+import { WITHHELD_USER, withTokenOf } from '../../dialog/hop.ts';
 import { otherLeg, type DialogRecord } from '../../dialog/record.ts';
+import { addressesOf } from '../../dialog/withheld-identity.ts';
 import { storedCall } from '../../replacement/transfer-steps.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import { H, parseMessage, sdpOf, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { H, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../sip/index.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { Durability } from '../calls/call-writer.ts';
@@ -22,8 +23,9 @@ import type { Answer } from '../proxying/responder.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
-import { asReplacing, findParty, type PartyRoute } from './party-routes.ts';
+import { findParty, type PartyRoute } from './party-routes.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
+import { addressedTo, asReplacing, isWithheldParty } from './replaced-party.ts';
 import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
 import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
 
@@ -43,7 +45,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   failure: CallEnd | undefined;
   readonly #parts: TransferParts;
   readonly #running: RunningTransfer;
-  readonly #invite: SipMessage;
+  #invite: SipMessage;
   readonly #forks: Forks;
   #state: 'calling' | 'handedOver' | 'left' | 'abandoned' = 'calling';
   #call: Call | undefined;
@@ -52,6 +54,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   #limit: TimerEntry | undefined;
   #sent: SipMessage | undefined;
   #earlySdp = '';
+  #isWithheld = false;
   #acknowledge: (() => void) | undefined;
 
   constructor(parts: TransferParts, running: RunningTransfer, invite: SipMessage) {
@@ -70,7 +73,8 @@ export class DialledParty implements Party, SearchUser, Setup {
     const { runtime, tokens } = this.#parts;
     const { legs, shard } = this.#running.call.record;
     const id = tokens.mint(shard, (digits) => runtime.random.hex(digits));
-    const source = { flow: flowTo(legs[otherLeg(this.#running.transfer.leg)]), request: this.#invite };
+    const remaining = legs[otherLeg(this.#running.transfer.leg)];
+    const source = { flow: flowTo(remaining), request: this.#invite };
     // The party gets a Call-ID of its own.
     const record = newRecord(runtime, this.#parts, source, {
       id,
@@ -81,6 +85,13 @@ export class DialledParty implements Party, SearchUser, Setup {
     // The transferred call counts at the server of the remaining party.
     record.legs[0].target = '';
     record.legs[0].sdpOriginal = sdpOf(this.#invite);
+    // The referrer may know more of it than the INVITE shows, and put that into other headers.
+    record.legs[0].aliases = flat(
+      addressesOf(remaining)
+        .map((each) => `<${uriOf(each)}>`)
+        .join(),
+    );
+    if (this.#isWithheld) record.legs[0].contactUser = WITHHELD_USER;
     return record;
   }
 
@@ -93,6 +104,8 @@ export class DialledParty implements Party, SearchUser, Setup {
     }
     const { addressee, left } = outcome;
     const { destinations, monotonicMs } = this.#parts;
+    this.#invite = addressedTo(addressee, this.#invite);
+    this.#isWithheld = isWithheldParty(addressee);
     destinations.find(addressee, this.#invite, (found) => {
       const start = { addressee, destination: asReplacing(found, addressee), isResumed: false };
       if (this.#state !== 'calling') left?.();

@@ -7,7 +7,6 @@ import { decodeBinding, encodeBinding } from '../phones/binding.ts';
 import { phoneToken } from '../phones/phones.ts';
 import type { Answer } from '../proxying/responder.ts';
 import type { Addressee } from '../routes/destinations.ts';
-import type { Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { TransferParts } from './running-transfer.ts';
@@ -113,15 +112,4 @@ function enter(parts: TransferParts, question: PartyQuestion, own: Route): void 
       use('status' in chosen ? chosen : { addressee: { kind: 'route', route: chosen }, left });
     });
   }
-}
-
-/** A leg that replaces a call goes on with its relays, and counts and is billed where that was. */
-export function asReplacing(destination: Destination, addressee: Addressee): Destination {
-  if (addressee.kind !== 'endpoint') return destination;
-  const { chosenBy, media, numbers, route: key, target } = addressee.record;
-  return {
-    ...destination,
-    media: media?.target ?? '',
-    ...(addressee.leg === 1 && { chosenBy, numbers, route: key, target }),
-  };
 }
