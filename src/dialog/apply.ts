@@ -51,6 +51,7 @@ export function applyRequest(
 ): Applied {
   const { method } = request;
   if (method === 'CANCEL') return NOTHING;
+  if (record.state !== 'early') noteFirstContact(record.legs[from], request, context);
   noteFlow(record.legs[from], request, context);
   if (method === 'ACK') return applyAck(record, from, request);
   noteRemoteCSeq(record.legs[from], request.cseq);
@@ -278,6 +279,13 @@ function refreshTargets(record: DialogRecord, from: LegIndex, { response, reques
   answerer.remoteTarget = contactUri(response, answerer.remoteTarget);
   sender.remoteTarget = contactUri(request, sender.remoteTarget);
   noteCapabilities(answerer, response);
+}
+
+function noteFirstContact(leg: Leg, request: SipMessage, { peer }: RequestContext): void {
+  if (leg.target === '' || leg.firstContact !== '') return;
+  const { remoteTarget } = leg;
+  if (peer.address !== leg.peer.address || (request.contact?.uri ?? remoteTarget) !== remoteTarget)
+    leg.firstContact = remoteTarget;
 }
 
 function noteFlow(

@@ -69,3 +69,8 @@ export function makesOffer({ method }: SipMessage): boolean {
 export function statusOfWait(request: SipMessage): number {
   return makesOffer(request) ? 491 : 500;
 }
+
+/** Whether an endpoint may take a request for a REFER. Methods are case-sensitive (RFC 3261 §7.1), but not to every parser. */
+export function isRefer({ method }: SipMessage): boolean {
+  return method.length === 'REFER'.length && method.toUpperCase() === 'REFER';
+}

@@ -1,3 +1,4 @@
+import type { LegStart } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -12,6 +13,7 @@ import { InitialSubscribe, type InitialSubscribeParts } from './initial-subscrib
 import { epochOf, newMask, newRecord, type NewCall } from './new-call.ts';
 import { RegisterTranslation } from './register-translation.ts';
 import { RequestTargets } from './request-targets.ts';
+import type { Answer } from './responder.ts';
 import { StandaloneRequest } from './standalone-request.ts';
 import type { TargetChoices } from './target-choices.ts';
 
@@ -40,6 +42,9 @@ export type NewRequestParts = InitialInviteParts &
 
 /** Passes on what is outside dialogs: calls, subscriptions, registrations and single requests. */
 export class NewRequests {
+  /** Gets each REFER, and the first address that it is for. Returns its refusal, if it must not go there. */
+  refusalOfRefer: (server: ServerHandle, recipient: LegStart | undefined) => Answer | undefined = () =>
+    undefined;
   readonly #runtime: Runtime;
   readonly #parts: NewRequestParts;
 
@@ -145,6 +150,13 @@ export class NewRequests {
       };
     parts.destinations.find(addressee, request, (destination) => {
       if (isCancelled) return;
+      const refusal =
+        request.method === 'REFER' ? this.refusalOfRefer(server, destination.hops[0]) : undefined;
+      if (refusal) {
+        parts.responder.refuse(server, refusal);
+        entry.left();
+        return;
+      }
       const targets = new RequestTargets(
         parts,
         server,

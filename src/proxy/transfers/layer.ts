@@ -1,5 +1,6 @@
 import { endDialledLegs } from './dialled-legs.ts';
 import { answerForParty } from './party-routes.ts';
+import { refusalOfNewRefer } from './passed-refers.ts';
 import { Referrals } from './referrals.ts';
 import type { TransferParts } from './running-transfer.ts';
 
@@ -9,9 +10,10 @@ export interface TransfersLayer extends TransferParts {
 }
 
 export function newTransfersLayer(below: TransferParts): TransfersLayer {
-  const { closer, inbox, inDialog, lostCalls } = below;
+  const { closer, inbox, inDialog, lostCalls, newRequests } = below;
   const referrals = new Referrals(below);
   inDialog.takeForTransfer = referrals.take.bind(referrals);
+  newRequests.refusalOfRefer = refusalOfNewRefer.bind(undefined, below);
   lostCalls.register(referrals);
   closer.onClosed(endDialledLegs.bind(undefined, below));
   inbox.on('party', answerForParty.bind(undefined, below));

@@ -1,7 +1,7 @@
 import { flat } from '../../common/flat.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
-import { isInDialog, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { isInDialog, isRefer, legOfRequest, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
@@ -15,10 +15,16 @@ import type { Loss, Rescuer } from '../calls/lost-calls.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import type { ReceivedRequest } from '../proxying/in-dialog.ts';
 import { statusOfRefusal } from '../proxying/refused-request.ts';
+import type { Answer } from '../proxying/responder.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
 import { CallTransfer } from './call-transfer.ts';
+import { judgeRefer } from './passed-refers.ts';
+import { isFromServer, isOfHandledTarget } from './referrers.ts';
 import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
 import { TransferReports } from './transfer-reports.ts';
+
+const LATER: Answer = { status: 500, headers: [[H.RetryAfter, '1']] };
 
 /** Begins the transfers of servers with `transfers: Handle`, and takes what else concerns them (protocol §10). */
 export class Referrals implements Rescuer {
@@ -34,8 +40,10 @@ export class Referrals implements Rescuer {
   take(received: ReceivedRequest): boolean {
     const { call, from, server } = received;
     const { transfer } = call.record;
-    if (server.request.method === 'REFER' && from !== undefined && this.#handles(call.record.legs[from]))
-      return this.#refer(received, from);
+    if (isRefer(server.request) && from !== undefined && isOfHandledTarget(this.#parts, call, from)) {
+      this.#refer(received, from);
+      return true;
+    }
     const status = transfer && this.#answer({ call, transfer }, from, server.request);
     if (status !== undefined) this.#parts.responder.respond(server, status);
     return status !== undefined;
@@ -60,32 +68,43 @@ export class Referrals implements Rescuer {
     return transferOf(call)?.lose(loss) === true;
   }
 
-  /** A call that this pod only finishes counts at no server, but its REFER must not get past the routes. */
-  #handles({ server, target }: Leg): boolean {
-    return server !== undefined && this.#parts.knownTargets.named(target)?.transfers === 'Handle';
-  }
-
-  #refer(received: ReceivedRequest, from: LegIndex): boolean {
-    const { replacements, responder, runtime } = this.#parts;
+  #refer(received: ReceivedRequest, from: LegIndex): void {
     const { call, server } = received;
     const { request } = server;
-    if (replacementAt(call.record, from)?.lastRefer === nameOf(request)) {
-      responder.respond(server, 202);
-      return true;
+    if (!isFromServer(call.record.legs[from], server)) {
+      this.#refuse(server, { status: 403, rule: 'unknown_source' });
+    } else if (request.method !== 'REFER') {
+      this.#refuse(server, { status: 501, rule: 'invalid_request', reason: 'method' });
+    } else if (replacementAt(call.record, from)?.lastRefer === nameOf(request)) {
+      this.#parts.responder.respond(server, 202);
+    } else {
+      const obstacle = this.#obstacleIn(call, from);
+      if (obstacle === undefined) this.#carryOut(received, from);
+      else this.#pass(received, from, obstacle);
     }
-    if (replacements.podBelow(EITHER_LEG_LEVEL) !== undefined)
-      return this.#pass(call, 'a pod runs an earlier release');
-    if (hasSession(call) && offerForNewServer(call.record, from) === undefined)
-      return this.#pass(call, FAILURES.media);
+  }
+
+  /** Why the pod cannot carry out the transfers of a leg; undefined if it can. */
+  #obstacleIn(call: Call, from: LegIndex): string | undefined {
+    const { record } = call;
+    if (!record.legs[from].server) return 'the pod does not know its sender as a server';
+    if (this.#parts.replacements.podBelow(EITHER_LEG_LEVEL) !== undefined)
+      return 'a pod runs an earlier release';
+    return hasSession(call) && offerForNewServer(record, from) === undefined ? FAILURES.media : undefined;
+  }
+
+  #carryOut(received: ReceivedRequest, from: LegIndex): void {
+    const { call, server } = received;
+    const { request } = server;
     const transfer =
       statusOfRefusal(call, from, request) ?? this.#statusOfWait(call) ?? transferIn(request, from);
-    if (typeof transfer === 'number') {
-      runtime.metrics.transfers.inc({ result: 'refused' });
-      responder.respond(server, transfer, transfer === 500 ? [[H.RetryAfter, '1']] : []);
-    } else {
-      this.#begin(received, transfer);
-    }
-    return true;
+    if (typeof transfer === 'number') this.#refuse(server, transfer === 500 ? LATER : { status: transfer });
+    else this.#begin(received, transfer);
+  }
+
+  #refuse(server: ServerHandle, answer: Answer): void {
+    this.#parts.runtime.metrics.transfers.inc({ result: 'refused' });
+    this.#parts.responder.refuse(server, answer);
   }
 
   #statusOfWait(call: Call): number | undefined {
@@ -95,11 +114,22 @@ export class Referrals implements Rescuer {
       : 500;
   }
 
-  #pass({ record }: Call, why: string): false {
-    const { decisions, metrics } = this.#parts.runtime;
-    decisions.aboutCall(record, 'transfer', `passes the REFER on: ${why}`);
-    metrics.transfers.inc({ result: 'passed' });
-    return false;
+  /** Later requests of the call wait, too, while a service of the route is asked. */
+  #pass(received: ReceivedRequest, from: LegIndex, why: string): void {
+    const { inDialog, runtime } = this.#parts;
+    const { call, server } = received;
+    const { phase, record } = call;
+    const judge = judgeRefer.bind(undefined, this.#parts, { from, record, refer: server.request });
+    call.outbox.after(judge, (refusal) => {
+      const hasChanged = call.phase.name !== phase.name || legOfRequest(call.record, server.request) !== from;
+      if (refusal ?? hasChanged) {
+        this.#refuse(server, refusal ?? LATER);
+        return;
+      }
+      runtime.decisions.aboutCall(call.record, 'transfer', `passes the REFER on: ${why}`);
+      runtime.metrics.transfers.inc({ result: 'passed' });
+      inDialog.passOn({ ...received, from });
+    });
   }
 
   #begin({ call, postpone, server }: ReceivedRequest, transfer: Transfer): void {
