@@ -1,3 +1,4 @@
+import type { HookClient } from '../../../../src/proxy/asking/hook-client.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { ResolveAll } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
@@ -30,7 +31,13 @@ export interface Content {
   sdp?: string;
   /** That of a body which is no session description. */
   type?: string;
+  /** What differs from the usual source of a server. */
+  source?: Partial<Flow>;
+  /** Further parameters of Via. */
+  via?: string;
 }
+
+type Settings = Record<string, unknown> & { hook?: HookClient };
 
 /** How an endpoint answers a request; undefined for not at all. */
 export type Behaviour = (request: SipMessage) => (Content & { status: number }) | undefined;
@@ -78,9 +85,14 @@ export class ReplacingPod extends TestPod {
   #handled = 0;
   #serial = 0;
 
-  /** `agents` has further settings of the target. */
-  constructor(agents: object = {}, hasRelay = false, resolve?: ResolveAll) {
-    super(proxyConfig(routing(agents, hasRelay)), undefined, resolve);
+  /** `agents` has further settings of the target, and `settings` replace parts of the config. */
+  constructor(
+    agents: object = {},
+    hasRelay = false,
+    resolve?: ResolveAll,
+    { hook, ...settings }: Settings = {},
+  ) {
+    super(proxyConfig({ ...routing(agents, hasRelay), ...settings }), undefined, resolve, hook);
     this.#agents = agents;
     this.#hasRelay = hasRelay;
     this.pod.relays.start(this.config.targets);
@@ -158,10 +170,14 @@ export class ReplacingPod extends TestPod {
       to: invite.from,
       uri: invite.contact?.uri ?? '',
     };
-    const sent = this.#send({ ...CALLER, listener: 'trunk', address }, method, start, { ...content, cseq });
+    const sent = this.#send({ ...CALLER, listener: 'trunk', address, ...content.source }, method, start, {
+      ...content,
+      cseq,
+    });
     this.#answerAll();
-    return this.sentTo(address, 'SIP/2.0').findLast((each) => each.cseq === sent && each.status >= 200)
-      ?.status;
+    return this.sentTo(content.source?.address ?? address, 'SIP/2.0').findLast(
+      (each) => each.cseq === sent && each.status >= 200,
+    )?.status;
   }
 
   /** The INVITEs that have begun dialogs at a server. */
@@ -178,10 +194,11 @@ export class ReplacingPod extends TestPod {
       headers = [],
       sdp = '',
       type = 'application/sdp',
+      via = '',
     }: Content & { cseq: number | undefined },
   ): number {
     const all: HeaderLine[] = [
-      [H.Via, `SIP/2.0/UDP ${flow.address};branch=z9hG4bKtest${String(++this.#serial)}`],
+      [H.Via, `SIP/2.0/UDP ${flow.address};branch=z9hG4bKtest${String(++this.#serial)}${via}`],
       [H.From, from],
       [H.To, to],
       [H.CallId, callId],
