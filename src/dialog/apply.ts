@@ -51,8 +51,9 @@ export function applyRequest(
 ): Applied {
   const { method } = request;
   if (method === 'CANCEL') return NOTHING;
-  if (record.state !== 'early') noteFirstContact(record.legs[from], request, context);
-  noteFlow(record.legs[from], request, context);
+  const leg = record.legs[from];
+  if (leg.target !== '' && record.state !== 'early') noteFirstContact(leg, request, context);
+  noteFlow(leg, request, context);
   if (method === 'ACK') return applyAck(record, from, request);
   noteRemoteCSeq(record.legs[from], request.cseq);
   if (method === 'INVITE' || method === 'UPDATE') {
@@ -282,7 +283,7 @@ function refreshTargets(record: DialogRecord, from: LegIndex, { response, reques
 }
 
 function noteFirstContact(leg: Leg, request: SipMessage, { peer }: RequestContext): void {
-  if (leg.target === '' || leg.firstContact !== '') return;
+  if (leg.firstContact !== '') return;
   const { remoteTarget } = leg;
   if (peer.address !== leg.peer.address || (request.contact?.uri ?? remoteTarget) !== remoteTarget)
     leg.firstContact = remoteTarget;

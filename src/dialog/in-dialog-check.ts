@@ -70,7 +70,5 @@ export function statusOfWait(request: SipMessage): number {
   return makesOffer(request) ? 491 : 500;
 }
 
-/** Whether an endpoint may take a request for a REFER. Methods are case-sensitive (RFC 3261 §7.1), but not to every parser. */
-export function isRefer({ method }: SipMessage): boolean {
-  return method.length === 'REFER'.length && method.toUpperCase() === 'REFER';
-}
+/** What an endpoint may take for a REFER. Methods are case-sensitive (RFC 3261 §7.1), but not to every parser. */
+export const ANY_REFER = /^REFER$/i;

@@ -12,6 +12,11 @@ export function noteCapabilities(leg: Leg, message: SipMessage): void {
   if (agent !== undefined && agent !== leg.userAgent) leg.userAgent = flat(agent);
 }
 
+/** Stores what else an endpoint has called itself. Only a call that may get another endpoint needs that. */
+export function noteAliases(leg: Leg, message: SipMessage): void {
+  leg.aliases = valueOf(message, H.PPreferredIdentity) ?? leg.aliases;
+}
+
 /** Whether the endpoint's Allow contains a method; false when it never sent an Allow. */
 export function allows(leg: Leg, method: string): boolean {
   return leg.allow.split(',').some((name) => name.trim() === method);
@@ -27,7 +32,6 @@ function noteIdentity(leg: Leg, message: SipMessage): void {
   const assertedIdentity = valueOf(message, H.PAssertedIdentity);
   const remotePartyId = valueOf(message, H.RemotePartyId);
   const privacy = valueOf(message, H.Privacy);
-  leg.aliases = valueOf(message, H.PPreferredIdentity) ?? leg.aliases;
   if (assertedIdentity === undefined && remotePartyId === undefined && privacy === undefined) return;
   leg.privacy = privacy ?? '';
   // The number that stays withheld is needed to find it in other headers.

@@ -1,7 +1,7 @@
 import { applyRequest } from '../../dialog/apply.ts';
 import { forwardRequest } from '../../dialog/forward-request.ts';
 import { withBranch } from '../../dialog/hop.ts';
-import { isRefer, legOfRequest } from '../../dialog/in-dialog-check.ts';
+import { ANY_REFER, legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
@@ -62,7 +62,7 @@ export class InDialogRequests {
   #take(received: ReceivedRequest): void {
     const { call, from, postpone, server } = received;
     const { request } = server;
-    if ((call.record.transfer || isRefer(request)) && this.takeForTransfer(received)) return;
+    if ((call.record.transfer || ANY_REFER.test(request.method)) && this.takeForTransfer(received)) return;
     if (from === undefined)
       this.#parts.responder.respond(server, this.#parts.formerLegs.answer(call, request));
     else this.passOn({ call, from, server, postpone });

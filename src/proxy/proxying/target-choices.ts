@@ -120,7 +120,7 @@ export class TargetChoices {
     let firstBlock: RouteAnswer | undefined;
     let isFull = false;
     for (let next: Route | undefined = chosen; next; next = next.next) {
-      const block = tracedBlockOf(next, request, decisions);
+      const block = next.origin.blocks && tracedBlockOf(next, request, decisions);
       firstBlock ??= block;
       if (block) continue;
       if (this.#enter(request, route, next)) {

@@ -1,4 +1,5 @@
 import { replacementOf } from '../../dialog/either-leg.ts';
+import { noteAliases } from '../../dialog/peer-capabilities.ts';
 import type { Consent, DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import { consentIn, hasLongKey, hasToWait, noteConsent, STATE_HEADER } from '../../replacement/consent.ts';
@@ -20,16 +21,22 @@ export class Consents {
   /** A server has answered the INVITE of a new call. The record gets no more than it had unless the call may be replaced. */
   answered(call: Call, invite: SipMessage, success: SipMessage): void {
     const [caller, callee] = call.servers;
-    const ofCaller = caller?.settings && consentIn(invite);
-    // A transfer has to know the versions of all offers.
-    if (handlesTransfers(call, 0)) replacementOf(call.record, 0);
-    if (ofCaller) this.#keep(call, 0, invite, ofCaller);
+    if (caller?.settings) this.#ofCaller(call, invite, success);
     const settings = callee?.settings;
     if (!settings) return;
     if (settings.transfers === 'Handle')
       replacementOf(call.record, 1).isOtherWithheld = withholdsIdentity(invite);
     const consent = consentIn(success);
     if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
+    if (call.record.replacement) noteAliases(call.record.legs[0], invite);
+  }
+
+  #ofCaller(call: Call, invite: SipMessage, success: SipMessage): void {
+    const consent = consentIn(invite);
+    // A transfer has to know the versions of all offers.
+    if (handlesTransfers(call, 0)) replacementOf(call.record, 0);
+    if (consent) this.#keep(call, 0, invite, consent);
+    if (call.record.callerReplacement) noteAliases(call.record.legs[1], success);
   }
 
   #keep(call: Call, leg: LegIndex, invite: SipMessage, consent: Consent | undefined): void {

@@ -19,6 +19,7 @@ import { withOwnNumber } from './called-endpoint.ts';
 import type { Balancing, Destination, NextHops } from './next-hop.ts';
 import { serversNamedBy } from './redirect-contacts.ts';
 import { uriAtEndpoint, uriAtPhone, uriAtServer } from './request-uris.ts';
+import type { RouteAnswer } from './route-answer.ts';
 import type { Route } from './routes.ts';
 import type { RoutedServer, Targets } from './targets.ts';
 
@@ -72,6 +73,10 @@ function hopTo(server: RoutedServer, { target, via }: Route, requestUri: string)
 
 function peerOf({ address, port }: PeerAddress): PeerAddress {
   return { address, port };
+}
+
+function blocked({ chosenBy, key, media, rewrites, target }: Route, block: RouteAnswer): Destination {
+  return { route: key, chosenBy, target, rewrites, hops: [], media, block, refusal: block.status };
 }
 
 /** RFC 3261 §26.2.2: a SIPS URI is reached only over TLS. */
@@ -161,13 +166,8 @@ export class Destinations {
 
   /** Every address that a route leads to comes from here. */
   #atServers(route: Route, request: SipMessage, reach: Reach): Destination {
-    const block = blockOf(route, reach.contact);
-    if (!block) return this.#atOpenServers(route, request, reach);
-    const destination = this.#atOpenServers(route, request, { ...reach, servers: [] });
-    return { ...destination, balancing: undefined, block, refusal: block.status };
-  }
-
-  #atOpenServers(route: Route, request: SipMessage, reach: Reach): Destination {
+    const block = route.origin.blocks && blockOf(route, reach.contact);
+    if (block) return blocked(route, block);
     const { chosenBy, key, mayRepeat, media, rewrites, stableContact, target } = route;
     const inOrder = this.#pausedLast(target, reach.servers);
     const usable = inOrder.filter((server) => mayCarry(server, request));

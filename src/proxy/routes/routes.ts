@@ -101,6 +101,8 @@ type Outcome = (request: RoutedRequest) => Route | RouteAnswer | undefined;
 
 interface CompiledRoute {
   readonly origin: RouteOrigin;
+  /** Its blocks or its hook have to know the request. */
+  readonly needsRequest: boolean;
   /** Built for the first request. */
   outcome?: Outcome;
 }
@@ -164,7 +166,7 @@ export class RouteTable {
         label: labelOf(config, index),
         meter: meterOf('route_call_limit', config, key),
       };
-      compiled.push({ origin });
+      compiled.push({ origin, needsRequest: (origin.blocks ?? config.hook) !== undefined });
       if (!byKey.has(key)) byKey.set(key, origin);
       yield;
     }
@@ -224,8 +226,7 @@ export class RouteTable {
       const config = asJudged(origin.config, routed, (called) =>
         [...this.#matcher.positionsFor(routed.calling(called), flow.listener)].includes(position),
       );
-      const isPlain =
-        config === origin.config && !this.#bindsRules && !routed.dialing && !needsRequest(origin);
+      const isPlain = config === origin.config && !this.#bindsRules && !routed.dialing && !route.needsRequest;
       const found = isPlain
         ? (route.outcome ??= this.#outcomeOf(origin))(routed)
         : this.#outcomeOf({ ...origin, config, request: routed })(routed);
@@ -323,10 +324,6 @@ export class RouteTable {
       origin,
     };
   }
-}
-
-function needsRequest({ blocks, config }: RouteOrigin): boolean {
-  return blocks !== undefined || config.hook !== undefined;
 }
 
 function labelOf({ from, match }: RouteConfig, index: number): string {

@@ -1,7 +1,7 @@
 import { flat } from '../../common/flat.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
-import { isInDialog, isRefer, legOfRequest, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { ANY_REFER, isInDialog, legOfRequest, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
@@ -40,7 +40,11 @@ export class Referrals implements Rescuer {
   take(received: ReceivedRequest): boolean {
     const { call, from, server } = received;
     const { transfer } = call.record;
-    if (isRefer(server.request) && from !== undefined && isOfHandledTarget(this.#parts, call, from)) {
+    if (
+      ANY_REFER.test(server.request.method) &&
+      from !== undefined &&
+      isOfHandledTarget(this.#parts, call, from)
+    ) {
       this.#refer(received, from);
       return true;
     }
