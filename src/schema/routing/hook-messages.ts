@@ -86,7 +86,7 @@ export const hookAnswerSchema = object({
   },
   headers: {
     schema: record(headerValue, MAX_HEADERS),
-    doc: 'Headers by name, set in this request only, or in the response of `reject`. Those that SIP itself needs, such as Via, are not allowed.',
+    doc: 'Headers by name, set in this request only, or in the response of `reject`. Privacy and the identities of the caller hold for the whole call. Those that SIP itself needs, such as Via, are not allowed.',
     optional: true,
   },
   hashKey: {
