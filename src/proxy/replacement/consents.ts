@@ -21,7 +21,7 @@ export class Consents {
   /** A server has answered the INVITE of a new call. The record gets no more than it had unless the call may be replaced. */
   answered(call: Call, invite: SipMessage, success: SipMessage): void {
     const [caller, callee] = call.servers;
-    if (caller?.settings) this.#ofCaller(call, invite, success);
+    if (caller?.settings) this.#placedByServer(call, invite, success);
     const settings = callee?.settings;
     if (!settings) return;
     if (settings.transfers === 'Handle')
@@ -31,11 +31,11 @@ export class Consents {
     if (call.record.replacement) noteAliases(call.record.legs[0], invite);
   }
 
-  #ofCaller(call: Call, invite: SipMessage, success: SipMessage): void {
-    const consent = consentIn(invite);
+  #placedByServer(call: Call, invite: SipMessage, success: SipMessage): void {
+    const ofCaller = consentIn(invite);
     // A transfer has to know the versions of all offers.
     if (handlesTransfers(call, 0)) replacementOf(call.record, 0);
-    if (consent) this.#keep(call, 0, invite, consent);
+    if (ofCaller) this.#keep(call, 0, invite, ofCaller);
     if (call.record.callerReplacement) noteAliases(call.record.legs[1], success);
   }
 
