@@ -269,9 +269,10 @@ export class Dispatcher {
    * A pod that has forwarded only a retransmission sees no response, and must not take the request for unanswered. Nor does one that was
    * passed over as stalled when the 2xx left.
    */
-  #receiveAgain(server: ServerEntry, request: SipMessage, { via }: Flow): void {
+  #receiveAgain(server: ServerEntry, request: SipMessage, flow: Flow): void {
     const { peers, transactions } = this.#parts;
-    transactions.receiveAgain(server, request);
+    const { via } = flow;
+    transactions.receiveAgain(server, request, flow);
     if (via !== undefined && (via !== server.flow.via || server.tx.state === 'accepted'))
       peers.send(via, { kind: 'copied', key: clientKey(request) ?? '' });
   }

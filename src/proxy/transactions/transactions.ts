@@ -19,7 +19,7 @@ import {
 } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
+import { isOtherWay, sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import type { ConfirmedSources } from './confirmed-sources.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import { FinishedTransactions, type Finished } from './finished.ts';
@@ -110,12 +110,14 @@ export class Transactions {
     return (this.#clients.get(key) ?? this.#finishedClients.get(key)) !== undefined;
   }
 
-  /** Gives a request to the transaction that {@link find} named. */
-  receiveAgain(server: ServerEntry, request: SipMessage): void {
+  /** Gives a request to the transaction that {@link find} named. If it has come another way, responses take that, too. */
+  receiveAgain(server: ServerEntry, request: SipMessage, flow: Flow = server.flow): void {
     const running = this.#runningOf(server);
+    const back = isOtherWay(flow, server.flow) ? flow : server.flow;
+    if (running && back !== server.flow) running.newFlow = back;
     if (request.method === 'ACK') this.#parts.confirmed.noteAck(server.flow, request, server.tx.response);
     if (running) this.#apply(running, { type: 'request', message: request });
-    else if (server.tx.response !== '') this.#parts.send(server.flow, server.tx.response);
+    else if (server.tx.response !== '') this.#parts.send(back, server.tx.response);
   }
 
   /** The INVITE that a CANCEL refers to (RFC 3261 §9.2). */

@@ -82,6 +82,16 @@ function networkOf(address: string): string {
   return subscriberOf(address).replace(/\.\d+$/, '');
 }
 
+/**
+ * Whether a repeated datagram has come from the same host, but through another pod or port. A load balancer has then dropped the first
+ * flow, which may lead nowhere. Another host does not count, since a sender could direct responses to anyone.
+ */
+export function isOtherWay(repeat: Flow, first: Flow): boolean {
+  if (repeat.transport !== 'UDP' || first.transport !== 'UDP') return false;
+  const isSameHost = repeat.address === first.address && repeat.listener === first.listener;
+  return isSameHost && (repeat.port !== first.port || repeat.via !== first.via);
+}
+
 /** The flow to one side of a call. */
 export function flowTo(leg: LegStart): Flow {
   const { connectedTo = '', listener, peer, serverName = '', site = '', target = '', transport } = leg;
