@@ -33,6 +33,7 @@ export type DiskFilter = (file: Uint8Array | undefined) => Uint8Array | undefine
 export interface Program {
   /** Decides when the process gets to each input. */
   readonly loop: EventLoop;
+  readonly random: () => number;
   read(shard: string, key: string): Uint8Array | undefined;
   effect(effect: MeshEffect): void;
 }
@@ -139,7 +140,7 @@ export class SimNode implements Endpoint {
     const source = program ?? { read };
     const self = { pod: this.pod, bootId: this.boot, role: this.role, site: this.site };
     const options: MeshOptions = { ...this.options, self, source };
-    this.mesh = new Mesh(options, this.#diskFilter(this.disk), this.clockMs, this.#network.random);
+    this.mesh = new Mesh(options, this.#diskFilter(this.disk), this.clockMs, (program ?? this.#network).random);
     this.peers.clear();
     this.#network.started(this.name);
     this.performAll();
@@ -148,7 +149,7 @@ export class SimNode implements Endpoint {
   /** Kills the process. `silent`: with its host, so that peers see no closed streams. */
   crash(silent = false): void {
     if (this.mesh === undefined) return;
-    this.#program?.loop.end();
+    this.#program?.loop.end(silent);
     this.mesh = undefined;
     this.process = 0;
     this.paused = false;

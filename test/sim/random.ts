@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 /** A seeded random number generator (Mulberry32) with results in [0, 1). */
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
@@ -7,4 +9,9 @@ export function seededRandom(seed: number): () => number {
     mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 0x1_0000_0000;
   };
+}
+
+/** The random numbers of one part of a run. What it draws changes those of no other part. */
+export function streamOf(seed: number, name: string): () => number {
+  return seededRandom(hash('sha256', `${seed} ${name}`, 'buffer').readUInt32BE());
 }

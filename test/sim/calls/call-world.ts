@@ -4,6 +4,7 @@ import type { MoveResult } from '../../../src/proxy/takeover/call-moves.ts';
 import type { ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { SimNode } from '../node.ts';
+import { streamOf } from '../random.ts';
 import { World, type WorldOptions } from '../world.ts';
 import { People, type CallEnds, type CallWishes } from './endpoints/people.ts';
 import type { Habits, PhoneDialog } from './endpoints/phone-dialog.ts';
@@ -31,6 +32,8 @@ export interface Layout extends Pick<
   readonly askRelay?: (pod: string, text: string, relay: string) => string | undefined;
   readonly hookClientOf?: (pod: string) => HookClient;
   readonly onPodMessage?: (to: string, payload: Uint8Array) => void;
+  /** Further settings of each listener, by its name. */
+  readonly listeners?: Readonly<Record<string, object>>;
   /** Adds to the config of a pod what no document has, such as number tables. */
   readonly completeConfig?: (config: ProxyConfig) => ProxyConfig;
   /** Those of the listeners; by default UDP. */
@@ -48,12 +51,14 @@ export class CallWorld {
   readonly #proxies = new Map<string, SimProxy>();
   readonly #errors: string[] = [];
   readonly #layout: Layout;
+  readonly #seed: number;
   #settings: Record<string, unknown>;
 
   /** Pods are named by the letters from A. Each gets two shards at first. `settings` replace those of their configs. */
   constructor(seed: number, count = 3, settings: Record<string, unknown> = {}, layout: Layout = {}) {
     this.#settings = settings;
     this.#layout = layout;
+    this.#seed = seed;
     this.pods = Array.from({ length: count }, (_, index) => String.fromCharCode(65 + index));
     const shards = this.pods.flatMap((pod) => [`${pod}1`, `${pod}2`]);
     this.world = new World(seed, {
@@ -65,7 +70,7 @@ export class CallWorld {
       replicationFactor: (settings['replication'] as { factor?: number } | undefined)?.factor,
       newProgram: (node) => (node.role === 'witness' ? undefined : this.#start(node)),
     });
-    this.sip = new SipNetwork(this.world.network, (pod) => this.#proxies.get(pod));
+    this.sip = new SipNetwork(this.world.network, seed, (pod) => this.#proxies.get(pod));
     this.people = new People(
       this.sip.surroundings(PHONES),
       this.sip.surroundings(PBX),
@@ -177,6 +182,7 @@ export class CallWorld {
   #start(node: SimNode): SimProxy {
     const proxy = new SimProxy(node, {
       network: this.world.network,
+      streamOf: (part) => streamOf(this.#seed, `${node.boot} ${part}`),
       config: this.#configOf(node.name),
       send: this.sip.sendFromPod.bind(this.sip, node.name),
       askRelay: this.#layout.askRelay?.bind(undefined, node.name),
@@ -195,6 +201,7 @@ export class CallWorld {
       bind: addressOf(pod, endpoint).split(':')[0],
       transports: this.#layout.transports ?? ['UDP'],
       sources: ['any'],
+      ...this.#layout.listeners?.[name],
     });
     const { sites, witnesses = [] } = this.#layout;
     const members = [...this.pods, ...witnesses].map((each) => ({

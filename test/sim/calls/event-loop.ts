@@ -23,7 +23,10 @@ export class EventLoop {
   capacity = Infinity;
   /** Is called once after the next SIP message has been handled, before anything is sent for it. */
   onMessage: (() => void) | undefined;
+  /** The process has ended with its host, so no kernel answers for it. */
+  isHostDown = false;
   readonly #network: Network;
+  readonly #random: () => number;
   readonly #timers: Task[] = [];
   readonly #sockets = new Map<string, Task[]>();
   readonly #immediates: Task[] = [];
@@ -34,7 +37,8 @@ export class EventLoop {
   #state: 'idle' | 'running' | 'waiting' | 'ended' = 'idle';
   #stoppedUntilMs = 0;
 
-  constructor(network: Network) {
+  constructor(network: Network, random: () => number) {
+    this.#random = random;
     this.#network = network;
   }
 
@@ -87,7 +91,8 @@ export class EventLoop {
   }
 
   /** The process has ended, with all that it has not read or sent. */
-  end(): void {
+  end(withHost = false): void {
+    this.isHostDown = withHost;
     this.#state = 'ended';
   }
 
@@ -99,7 +104,7 @@ export class EventLoop {
 
   #add(queue: Task[], task: Task): void {
     if (this.#state === 'idle') {
-      if (queue === this.#timers) this.#drawTimersFirst();
+      
       this.#run(task);
       return;
     }
@@ -113,13 +118,18 @@ export class EventLoop {
       this.#perform(task);
       if (task.weight === 1) this.#notify();
       if (this.hasEnded) return;
-      if (this.messageMs > 0 || this.#network.nowMs < this.#stoppedUntilMs) {
+      if (this.messageMs === 0 && !this.#isStopped) this.#flush();
+      if (this.hasEnded) return;
+      if (this.messageMs > 0 || this.#isStopped) {
         this.#wait(task.weight * this.messageMs);
         return;
       }
-      this.#flush();
     }
     this.#state = 'idle';
+  }
+
+  get #isStopped(): boolean {
+    return this.#network.nowMs < this.#stoppedUntilMs;
   }
 
   /** Node would run what a task gives to `process.nextTick` only after the whole simulation. */
@@ -153,7 +163,9 @@ export class EventLoop {
       }
       this.#stoppedUntilMs = 0;
       this.#flush();
-      this.#run();
+      if (this.hasEnded) return;
+      if (this.#isStopped) this.#wait(0);
+      else this.#run();
     });
   }
 
@@ -161,13 +173,14 @@ export class EventLoop {
     if (this.#output.length === 0) return;
     const output = this.#output;
     this.#output = [];
-    for (const send of output) send();
+    for (const send of output) if (!this.hasEnded) send();
   }
 
   #next(): Task | undefined {
     if (this.#turn.length > 0) return this.#turn.shift();
     if (this.#queued === 0) return undefined;
-    const isTimersFirst = this.#timers.length > 0 && this.#drawTimersFirst();
+    // After a pause, the sockets may come before the overdue timers, or after them.
+    const isTimersFirst = this.#timers.length > 0 && this.#random() < 0.5;
     this.#turn = isTimersFirst ? this.#timers.splice(0) : [];
     for (const queue of this.#sockets.values())
       if (queue.length > 0) this.#turn.push(...queue.splice(0, READS_PER_TURN));
@@ -176,8 +189,5 @@ export class EventLoop {
     return this.#turn.shift();
   }
 
-  /** After a pause, the sockets may come before the overdue timers, or after them. Each turn with a timer draws, so seeds keep their runs. */
-  #drawTimersFirst(): boolean {
-    return this.#network.random() < 0.5;
-  }
+  
 }

@@ -18,6 +18,8 @@ import { EventLoop } from './event-loop.ts';
 /** What all processes of a pod have. */
 export interface SimProxyParts {
   readonly network: Network;
+  /** Returns the random numbers of a part of the process. */
+  readonly streamOf: (part: string) => () => number;
   readonly config: ReturnType<typeof proxyConfig>;
   /** Sends a message to an endpoint. `refused` is called if nobody accepts its connection. */
   readonly send: (flow: Flow, text: string, refused: () => void) => void;
@@ -35,6 +37,8 @@ export interface SimProxyParts {
 export class SimProxy implements Program {
   readonly loop: EventLoop;
   readonly pod: Pod;
+  /** For its mesh. */
+  readonly random: () => number;
   readonly #node: SimNode;
   readonly #network: Network;
   /** The TCP connections, by the address of the endpoint. */
@@ -44,7 +48,8 @@ export class SimProxy implements Program {
   constructor(node: SimNode, parts: SimProxyParts) {
     this.#node = node;
     this.#network = parts.network;
-    this.loop = new EventLoop(parts.network);
+    this.random = parts.streamOf('mesh');
+    this.loop = new EventLoop(parts.network, parts.streamOf('event loop'));
     const runtime = this.#newRuntime(parts);
     this.pod = newPod({
       config: parts.config,
@@ -92,7 +97,7 @@ export class SimProxy implements Program {
       this.#node.mesh?.streamClosed(pod, 'error', this.#node.clockMs);
       this.#node.performAll();
     };
-    const afterMs = this.#network.random() < 0.3 ? 0 : STALL_LIMIT_MS;
+    const afterMs = this.random() < 0.3 ? 0 : STALL_LIMIT_MS;
     this.#network.after(afterMs, this.loop.timer.bind(this.loop, close));
   }
 
@@ -142,7 +147,8 @@ export class SimProxy implements Program {
     };
   }
 
-  #newRuntime({ logError, network, writeCdr }: SimProxyParts): Runtime {
+  #newRuntime({ logError, network, streamOf, writeCdr }: SimProxyParts): Runtime {
+    const next = streamOf('proxy');
     const clock = {
       nowMs: () => network.nowMs,
       after: (delayMs: number, callback: () => void): void => {
@@ -158,10 +164,10 @@ export class SimProxy implements Program {
       random: {
         hex: (digits) => {
           let hex = '';
-          while (hex.length < digits) hex += '0123456789abcdef'[Math.floor(network.random() * 16)];
+          while (hex.length < digits) hex += '0123456789abcdef'[Math.floor(next() * 16)];
           return hex;
         },
-        next: network.random,
+        next,
       },
       writeLine: (line) => {
         this.loop.output(writeCdr.bind(undefined, line));

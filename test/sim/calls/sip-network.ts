@@ -1,16 +1,26 @@
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
 import { RELIABLE, type Conditions, type Network } from '../network.ts';
+import { streamOf } from '../random.ts';
 import type { PhoneSurroundings } from './endpoints/phone-transactions.ts';
-import { SipText } from './endpoints/sip-text.ts';
+import { SipText, writeResponse } from './endpoints/sip-text.ts';
 import type { WireEntry } from './judge.ts';
 import type { SimProxy } from './sim-proxy.ts';
+import { TcpConnections } from './tcp-connections.ts';
 
 export const PHONES = '192.0.2.1:5060';
 export const PBX = '10.0.9.9:5060';
 export const SERVICE = '203.0.0.1:5060';
+/** The same Service in the network of the servers. */
+export const INNER_SERVICE = '10.0.0.1:5060';
+
+/** Marks the 503 that a user agent makes of a refused or reset connection (RFC 3261 §8.1.3.1). */
+export const TRANSPORT_ERROR = 'X-Transport-Error';
 
 /** How often TCP tries again to get through a cut. */
 const TCP_RETRY_MS = 400;
+
+/** After this time without an acknowledgement, an endpoint closes its connection. */
+const TCP_PATIENCE_MS = 32_000;
 
 /** Whatever takes the messages for an address. */
 export interface Endpoint {
@@ -44,6 +54,10 @@ export class SipNetwork {
   readonly tap: WireEntry[] = [];
   /** Messages that the network, a full socket or a dead pod has dropped. */
   readonly lost: WireEntry[] = [];
+  /** Of these, the datagrams that the network has dropped by chance. */
+  readonly unlucky: Set<WireEntry> = new Set();
+  /** Are called for each message that reaches the address of a pod, before it is read, and for each that has left one. */
+  readonly watchers: Set<(entry: WireEntry) => void> = new Set();
   /** Datagrams that were sent to a private address of another site, and so have reached a stranger. */
   readonly strays: WireEntry[] = [];
   /** The sites that nobody outside reaches. */
@@ -53,13 +67,18 @@ export class SipNetwork {
   readonly #sites = new Map<string, string>();
   /** What is on its way over TCP, by connection and direction. */
   readonly #streams = new Map<string, (() => void)[]>();
-  /** The process at which the connection to the Service ends. */
-  #connected: { pod: string; proxy: SimProxy | undefined } | undefined;
+  /** The pod at which the connection of each endpoint to the Service ends. */
+  readonly #connected = new Map<string, { pod: string; proxy: SimProxy | undefined }>();
+  readonly #connections = new TcpConnections();
+  readonly #seed: number;
+  readonly #random: () => number;
   readonly #network: Network;
   readonly #proxyOf: (pod: string) => SimProxy | undefined;
   readonly #endpoints = new Map<string, Endpoint>();
 
-  constructor(network: Network, proxyOf: (pod: string) => SimProxy | undefined) {
+  constructor(network: Network, seed: number, proxyOf: (pod: string) => SimProxy | undefined) {
+    this.#seed = seed;
+    this.#random = streamOf(seed, 'SIP network');
     this.#network = network;
     this.#proxyOf = proxyOf;
   }
@@ -73,7 +92,7 @@ export class SipNetwork {
     return {
       address,
       after: this.#network.after.bind(this.#network),
-      random: this.#network.random,
+      random: streamOf(this.#seed, address),
       send: this.#sendToPod.bind(this, address),
     };
   }
@@ -84,24 +103,32 @@ export class SipNetwork {
     const message = new SipText(text);
     const entry = { atMs: this.#network.nowMs, isSent: false, endpoint, pod, message };
     this.tap.push(entry);
+    if (message.isOverTcp) this.#connections.note(`${endpoint} ${pod}`, this.#proxyOf(name));
     this.#carry(entry, () => {
       if (message.isOverTcp && this.#endpoints.get(endpoint)?.isRunning === false) refused?.();
-      this.wire.push({ ...entry, atMs: this.#network.nowMs });
-      this.#endpoints.get(endpoint)?.receive(message, pod);
+      this.#deliver(entry);
     });
+    for (const watcher of this.watchers) watcher(entry);
   }
 
-  /** A connection stays with its pod as long as that runs and can be reached. */
-  #behindService({ isOverTcp }: SipText): string {
+  #deliver(entry: WireEntry): void {
+    this.wire.push({ ...entry, atMs: this.#network.nowMs });
+    this.#endpoints.get(entry.endpoint)?.receive(entry.message, entry.pod);
+  }
+
+  /** A connection stays with its pod until the endpoint notices that it has ended. */
+  #behindService(endpoint: string, { isOverTcp }: SipText): string {
     if (!isOverTcp) return this.servicePod;
-    const { pod = '', proxy } = this.#connected ?? {};
-    if (proxy?.loop.hasEnded === false && !this.offline.has(this.#network.sites.get(pod) ?? '')) return pod;
-    this.#connected = { pod: this.servicePod, proxy: this.#proxyOf(this.servicePod) };
+    const { pod = '', proxy } = this.#connected.get(endpoint) ?? {};
+    const isOpen = proxy !== undefined && (!proxy.loop.hasEnded || proxy.loop.isHostDown);
+    if (isOpen && !this.offline.has(this.#network.sites.get(pod) ?? '')) return pod;
+    this.#connected.set(endpoint, { pod: this.servicePod, proxy: this.#proxyOf(this.servicePod) });
     return this.servicePod;
   }
 
   #sendToPod(endpoint: string, message: SipText, to: string): void {
-    const pod = to === SERVICE ? addressOf(this.#behindService(message), endpoint) : to;
+    const isToService = to === SERVICE || to === INNER_SERVICE;
+    const pod = isToService ? addressOf(this.#behindService(endpoint, message), endpoint) : to;
     const [address = ''] = endpoint.split(':');
     const flow: Flow = {
       listener: isInside(endpoint) ? 'trunk' : 'public',
@@ -111,13 +138,36 @@ export class SipNetwork {
     };
     const entry = { atMs: this.#network.nowMs, isSent: true, endpoint, pod, message };
     this.wire.push(entry);
-    this.#carry(entry, () => {
+    const read = (): void => {
       // The pod may respond before `receive` returns.
       this.tap.push({ ...entry, atMs: this.#network.nowMs });
+      const place = this.tap.length - 1;
+      for (const watcher of this.watchers) watcher(entry);
       if (this.#proxyOf(podAt(pod))?.receive(message.text, flow)) return;
-      this.tap.pop();
+      this.tap.splice(place, 1);
       this.lost.push(entry);
-    });
+    };
+    const meant = message.isOverTcp ? this.#connections.endOf(`${endpoint} ${pod}`) : undefined;
+    this.#carry(entry, message.isOverTcp ? this.#offer.bind(this, entry, meant, read) : read);
+  }
+
+  /** Data of a connection reaches the host of a pod. */
+  #offer(entry: WireEntry, meant: SimProxy | undefined, read: () => void): void {
+    const { atMs, endpoint, message, pod } = entry;
+    const fate = this.#connections.arrive(`${endpoint} ${pod}`, meant, this.#proxyOf(podAt(pod)));
+    const waitedMs = this.#network.nowMs - atMs;
+    if (fate === 'read') {
+      read();
+    } else if (fate === 'waits' && waitedMs < TCP_PATIENCE_MS) {
+      const pauseMs = Math.min(Math.max(TCP_RETRY_MS, waitedMs), TCP_PATIENCE_MS - waitedMs + 1);
+      this.#network.after(pauseMs, this.#offer.bind(this, entry, meant, read));
+    } else {
+      this.lost.push(entry);
+      if (this.#connected.get(endpoint)?.proxy?.loop.hasEnded) this.#connected.delete(endpoint);
+      if (fate === 'waits' || !message.isRequest || message.method === 'ACK') return;
+      const error = writeResponse(message, 503, { toTag: 'none', fields: [[TRANSPORT_ERROR, 'reset']] });
+      this.#deliver({ ...entry, isSent: false, message: error });
+    }
   }
 
   /** The delay between the sites of pod and endpoint; undefined if the datagram does not arrive. */
@@ -137,7 +187,7 @@ export class SipNetwork {
     else this.#carryDatagram(entry, arrive);
   }
 
-  /** TCP loses only what waits for a cut to heal while its pod dies. */
+  /** What a pod has sent is lost only if it dies while that waits for a cut to heal. */
   #carryInOrder(entry: WireEntry, arrive: () => void): void {
     const key = `${entry.endpoint} ${entry.pod} ${String(entry.isSent)}`;
     const queue = this.#streams.get(key) ?? [];
@@ -145,7 +195,7 @@ export class SipNetwork {
     let hasWaited = false;
     this.#streams.set(key, queue);
     queue.push(() => {
-      if (hasWaited && proxy?.loop.hasEnded) this.lost.push(entry);
+      if (hasWaited && !entry.isSent && proxy?.loop.hasEnded) this.lost.push(entry);
       else arrive();
     });
     const attempt = (): void => {
@@ -165,11 +215,15 @@ export class SipNetwork {
       return;
     }
     const { delayMs, duplicate, loss, reorder } = this.conditions;
-    for (let copies = network.random() < duplicate ? 2 : 1; copies > 0; copies--) {
-      const lateMs = network.random() < reorder ? network.between([5, 80]) : 0;
-      // One delay for all, so that datagrams change places only if they are late.
-      if (network.random() >= loss) network.after(delayMs[1] + wanMs + lateMs, arrive);
-      else this.lost.push(entry);
+    for (let copies = this.#random() < duplicate ? 2 : 1; copies > 0; copies--) {
+      const lateMs = this.#random() < reorder ? 5 + 75 * this.#random() : 0;
+      if (this.#random() < loss) {
+        this.lost.push(entry);
+        this.unlucky.add(entry);
+      } else {
+        // One delay for all, so that datagrams change places only if they are late.
+        network.after(delayMs[1] + wanMs + lateMs, arrive);
+      }
     }
   }
 }

@@ -25,12 +25,13 @@ export class CallMemory {
     });
   }
 
-  async kept(): Promise<Remark[]> {
+  async kept(running: readonly string[]): Promise<Remark[]> {
     for (let round = 1; ; round++) {
       // A WeakRef keeps its object for the turn of the event loop in which it was made or read.
       await setTimeout(PAUSE_MS * (round - 1) ** 2);
       collectGarbage();
-      const kept = [...this.#calls].flatMap(([pod, seen]) => {
+      const kept = running.flatMap((pod) => {
+        const seen = this.#calls.get(pod) ?? [];
         const calls = new Set(seen.filter(({ reference }) => reference.deref()).map(({ call }) => call));
         return [...calls].map((call) => ({ call, text: `is still in the memory of ${pod}` }));
       });

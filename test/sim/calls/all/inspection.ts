@@ -1,5 +1,5 @@
 import type { CallWorld } from '../call-world.ts';
-import type { Remark } from '../rules/history.ts';
+import type { Remark, WireEntry } from '../rules/history.ts';
 import type { Stage } from './stage.ts';
 import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
 
@@ -10,6 +10,7 @@ export function awayFromOwner(stage: Stage): Remark[] {
     if (ends.caller?.isOver !== false || ends.callee?.isOver !== false) return [];
     const [owner = 'no pod'] = run.actors(ends);
     return [ends.caller, ends.callee].flatMap((end) => {
+      if (Object.values(stage.contacts).some(({ contact }) => end.state.target.includes(contact))) return [];
       const pod = run.podOf(end) ?? '';
       const isPrivate = scenario.servers === 'private' && !run.people.phones.liveDialogs.includes(end);
       const isHome = pod === owner || (isPrivate && stage.siteOf(pod) !== stage.siteOf(owner));
@@ -19,14 +20,28 @@ export function awayFromOwner(stage: Stage): Remark[] {
 }
 
 /** What the pods still have of calls. Counts name no call, so they are looked at only when no call is left. */
-export function leftovers({ run }: Stage): Remark[] {
-  const kept = run.pods.flatMap((pod) => [...callsAt(run, pod), ...copiesAt(run, pod)]);
-  return kept.length > 0 ? kept : run.pods.flatMap((pod) => countsAt(run, pod));
+export function leftovers({ run, running }: Stage): Remark[] {
+  const kept = running.flatMap((pod) => [...callsAt(run, pod), ...copiesAt(run, pod)]);
+  return kept.length > 0 ? kept : running.flatMap((pod) => countsAt(run, pod));
+}
+
+/** Collects the 481s that leave a pod while a living one has the answered call, or a copy of it. */
+export function watchDenials(stage: Stage): WireEntry[] {
+  const { run } = stage;
+  const denials: WireEntry[] = [];
+  run.sip.watchers.add((entry) => {
+    const { call, method, status } = entry.message;
+    if (entry.isSent || status !== 481 || method === 'CANCEL' || method === 'PRACK') return;
+    const isCarried = (each: Remark): boolean => each.call === call && /\b(?:up|answered)\b/.test(each.text);
+    if (stage.running.some((pod) => [...callsAt(run, pod), ...copiesAt(run, pod)].some(isCarried)))
+      denials.push(entry);
+  });
+  return denials;
 }
 
 /** Transactions outlive their calls by half a minute. */
-export function transactions({ run }: Stage): Remark[] {
-  return run.pods.flatMap((pod) => {
+export function transactions({ run, running }: Stage): Remark[] {
+  return running.flatMap((pod) => {
     const { bytes, count } = run.proxy(pod).pod.transactions;
     return count === 0 && bytes === 0
       ? []
@@ -61,7 +76,7 @@ function copiesAt(run: CallWorld, pod: string): Remark[] {
     .filter(({ key }) => !key.startsWith('phone:'))
     .map(({ bytes, key }) => ({
       call: /(call\d+)@/.exec(Buffer.from(bytes).toString('latin1'))?.[1] ?? '',
-      text: `still has ${key.startsWith('ringing:') ? 'a ringing' : 'an answered'} copy at ${pod}`,
+      text: `still has ${/^(\w+):/.exec(key)?.[1].replace(/^/, 'a ') ?? 'an answered'} copy at ${pod}`,
     }));
 }
 

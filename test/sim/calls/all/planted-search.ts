@@ -26,7 +26,8 @@ export async function findPlanted(
   const names = Object.keys(PLANTED_FAULTS).filter((name) => name.includes(only));
   let found = 0;
   for (const name of names) {
-    const proof = await find(name, seedsWith(PLANTED_FAULTS[name].needs ?? [], seeds));
+    const { faults = 'storm', needs = [] } = PLANTED_FAULTS[name];
+    const proof = await find(name, seedsWith(needs, seeds, faults));
     print(`${name}: ${proof ?? 'NOT FOUND'}`);
     if (proof !== undefined) found++;
   }
@@ -52,8 +53,9 @@ async function find(name: string, seeds: readonly number[]): Promise<string | un
 /** The failure of a seed by which this fault shows. */
 async function signOf(name: string, seed: number): Promise<string | undefined> {
   const { playSeed } = await import('./seeds.ts');
-  const { failures } = await playSeed(seed);
-  return failures.find(({ text }) => text.includes(PLANTED_FAULTS[name].shows))?.text;
+  const { faults = 'storm', shows } = PLANTED_FAULTS[name];
+  const { failures, harms } = await playSeed(seed, faults);
+  return [...failures, ...harms].find(({ exception, text }) => !exception && text.includes(shows))?.text;
 }
 
 if (workerData?.planted !== undefined) {

@@ -3,11 +3,12 @@ import { withTables } from '../../../../src/proxy/numbers/numbered-routing.ts';
 import { useCallFile, type SimCallFile } from '../../call-file.ts';
 import { conditionsOf } from '../../chaos.ts';
 import type { Network } from '../../network.ts';
+import { streamOf } from '../../random.ts';
 import { CallWorld, type Layout } from '../call-world.ts';
 import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
 import { pick } from '../endpoints/pick.ts';
 import { SimReceiver } from '../sim-receiver.ts';
-import { PHONES } from '../sip-network.ts';
+import { INNER_SERVICE, PHONES, SERVICE } from '../sip-network.ts';
 import { SimRelay } from '../sites/sim-relay.ts';
 import { SteeredWorld } from '../steered-world.ts';
 import { CallMemory } from './call-memory.ts';
@@ -28,7 +29,7 @@ const BERLIN = { country: 'DE', areaCode: '30' };
 
 /** What has happened to a pod. A fault of several pods is noted for each. */
 export interface Fault {
-  readonly kind: Trouble | Outage | 'exit' | 'noTable';
+  readonly kind: Trouble | Outage | 'join' | 'exit' | 'noTable';
   /** For a server or a relay, its address. */
   readonly pod: string;
   readonly atMs: number;
@@ -51,11 +52,19 @@ export class Stage {
   readonly forwards = new Map<string, Set<string>>();
   readonly draining = new Set<string>();
   readonly memory = new CallMemory();
+  /** The `contact` of each listener that has one. With sites, the servers have no Service that leads to all pods. */
+  readonly contacts: Record<string, { contact: string }> = {};
+  readonly #random: () => number;
   readonly #withoutTable = new Set<string>();
   readonly #files = new Map<string, SimCallFile>();
 
   constructor(scenario: Scenario) {
     this.scenario = scenario;
+    this.#random = streamOf(scenario.seed, 'stage');
+    if (scenario.traits.has('lastingContact')) {
+      this.contacts['public'] = { contact: SERVICE };
+      if (!scenario.traits.has('sites')) this.contacts['trunk'] = { contact: INNER_SERVICE };
+    }
     for (const site of sitesOf(scenario))
       for (const host of RELAYS)
         this.relays.set(site + host, new SimRelay(`203.0.113.${this.relays.size + 1}`));
@@ -65,6 +74,11 @@ export class Stage {
     this.steered = new SteeredWorld(this.run);
     this.network.conditions = this.run.sip.conditions = conditionsOf(scenario.network);
     for (const pod of this.run.pods) this.#equip(pod);
+  }
+
+  /** The pods whose process runs. */
+  get running(): string[] {
+    return this.run.pods.filter((pod) => this.isUp(pod));
   }
 
   isUp(pod: string): boolean {
@@ -119,15 +133,15 @@ export class Stage {
   }
 
   pick<T>(from: readonly T[]): T {
-    return pick(from, this.network.random());
+    return pick(from, this.#random());
   }
 
   between(low: number, high: number): number {
-    return this.network.between([low, high]);
+    return low + (high - low) * this.#random();
   }
 
   chance(probability: number): boolean {
-    return this.network.random() < probability;
+    return this.#random() < probability;
   }
 
   #equip(pod: string): void {
@@ -156,6 +170,7 @@ export class Stage {
       witnesses: pods % 2 === 0 ? ['W'] : [],
       isRouted: servers === 'routed',
       transports: ['UDP', 'TCP'],
+      listeners: this.contacts,
       habits: { ...habitsOf(this.scenario, PHONES), fieldsFor: () => [] },
       askRelay: (pod, text, host) => this.relays.get(this.siteOf(pod) + host)?.answer(text),
       hookClientOf: this.#hookClientOf.bind(this),

@@ -1,91 +1,92 @@
-import { EXCUSES } from './excuses.ts';
-import { KNOWN_FAULTS } from './known-faults.ts';
+import { EXCEPTION_NAMES } from './exceptions.ts';
+import { HARM_KINDS, kindOf } from './harms.ts';
 import type { Verdict } from './verdict.ts';
 
-/** How many calls in 1,000 runs are excused, harmed by a known fault, or refused. */
-const CALL_RATES = {
-  'calls met a stated limit': 760,
-  'calls met a known fault': 105,
-  'calls got a 503': 830,
-};
-/** One outage harms several calls, so their number varies more than that of runs. */
-const CALLS_AT_ONCE = 5;
-/** A known fault counts as gone if so many runs should have had it, and none did. */
-const SURELY_SEEN = 6;
-/** So many seeds are named for each stated limit and known fault. */
+/** So many seeds are named for each rule. */
 const EXAMPLES = 6;
 
-/** Counts what does not fail a single run, and compares it with the recorded rates. */
+/** A count is clearly too high if chance gives it less often than this. */
+const FALSE_ALARMS = 1 / 5_000;
+
+/** The figures of a series of runs. */
+export interface Rates {
+  readonly runs: number;
+  readonly calls: number;
+  /** The calls with each kind of harm, and with each exception. */
+  readonly harmedCalls: Readonly<Record<string, number>>;
+  /** The runs with each of these, and with a breach of each rule. One fault harms several calls, so only runs are independent. */
+  readonly harmedRuns: Readonly<Record<string, number>>;
+}
+
+/** Counts the harm in a series of runs. */
 export class Tally {
   #runs = 0;
   #calls = 0;
-  readonly #counts = new Map<string, number>();
+  readonly #harmedCalls = new Map<string, number>();
   readonly #seeds = new Map<string, number[]>();
 
-  add({ calls, excused, known, refused }: Verdict, seed: number): void {
+  add({ calls, harms }: Verdict, seed: number): void {
     this.#runs++;
     this.#calls += calls;
-    this.#count('calls met a stated limit', new Set(excused.map(({ call }) => call)).size);
-    this.#count('calls met a known fault', new Set(known.map(({ call }) => call)).size);
-    this.#count('calls got a 503', refused);
-    for (const name of new Set([...excused, ...known].map((each) => each.name))) {
-      this.#count(name, 1);
-      this.#seeds.set(name, [...(this.#seeds.get(name) ?? []), seed].slice(0, EXAMPLES));
+    const named = harms.flatMap(({ call, exception, rule }) =>
+      (exception ? [exception] : [kindOf(rule), rule]).map((name) => ({ call, name })),
+    );
+    for (const [name, same] of Map.groupBy(named, (each) => each.name)) {
+      this.#harmedCalls.set(name, this.#callsWith(name) + new Set(same.map(({ call }) => call)).size);
+      this.#seeds.set(name, [...(this.#seeds.get(name) ?? []), seed]);
     }
   }
 
+  get rates(): Rates {
+    const names = [...this.#seeds.keys()].sort();
+    return {
+      runs: this.#runs,
+      calls: this.#calls,
+      harmedCalls: Object.fromEntries([...HARM_KINDS, ...EXCEPTION_NAMES].map((name) => [name, this.#callsWith(name)])),
+      harmedRuns: Object.fromEntries(names.map((name) => [name, this.#seeds.get(name).length])),
+    };
+  }
+
   get lines(): string[] {
-    const linesOf = (table: object): string[] =>
-      Object.keys(table).map(
-        (name) => `${String(this.#countOf(name)).padStart(6)} ${name}${this.#examplesOf(name)}`,
-      );
+    const rules = [...this.#seeds.keys()].filter((name) => ![...HARM_KINDS, ...EXCEPTION_NAMES].includes(name));
+    const exceptions = EXCEPTION_NAMES.filter((name) => this.#seeds.has(name));
     return [
-      `Of ${this.#calls} calls:`,
-      ...linesOf(CALL_RATES),
-      'Runs with a stated limit:',
-      ...linesOf(EXCUSES),
-      'Runs with a known fault:',
-      ...linesOf(KNOWN_FAULTS),
+      `${this.#runs} runs had ${this.#calls} calls.`,
+      ' calls  per 10,000  harm',
+      ...HARM_KINDS.flatMap((kind) => [
+        this.#line(kind),
+        ...rules.filter((rule) => kindOf(rule) === kind).sort().map((rule) => this.#line(rule, '  against: ', true)),
+      ]),
+      ...exceptions.map((name) => this.#line(name, 'exception: ', true)),
     ];
   }
 
-  /** What has become too frequent, and the known faults that no longer occur. */
-  get problems(): string[] {
-    const gone = Object.entries(KNOWN_FAULTS).filter(
-      ([name, { rate }]) => this.#countOf(name) === 0 && this.#expected(rate) >= SURELY_SEEN,
-    );
-    return [
-      ...Object.entries(CALL_RATES).flatMap(([name, rate]) => this.#excess(name, rate, CALLS_AT_ONCE)),
-      ...Object.entries({ ...EXCUSES, ...KNOWN_FAULTS }).flatMap(([name, { rate }]) =>
-        this.#excess(name, rate, 1),
-      ),
-      ...gone.map(([name]) => `no longer occurs; remove it from the known faults: ${name}`),
-    ];
+  /** What is clearly more frequent than in the recorded runs. */
+  excessOver(recorded: Rates): string[] {
+    return [...this.#seeds].flatMap(([name, { length }]) => {
+      const seen = recorded.harmedRuns[name] ?? 0;
+      // The recorded count is a sample, too.
+      const bound = boundFor(((seen + Math.sqrt(seen) + 0.5) * this.#runs) / recorded.runs);
+      return length > bound ? `${length} runs, but at most ${bound} are allowed: ${name}` : [];
+    });
   }
 
-  /** The bound allows for the error of the rate, and for three standard deviations. */
-  #excess(name: string, rate: number, atOnce: number): string[] {
-    const mean = this.#expected(1.25 * rate + 3);
-    const bound = Math.ceil(mean + 3 * Math.sqrt(atOnce * mean) + atOnce);
-    return this.#countOf(name) > bound
-      ? [`${this.#countOf(name)} times, but at most ${bound} are allowed: ${name}`]
-      : [];
+  #line(name: string, prefix = '', withSeeds = false): string {
+    const calls = this.#callsWith(name);
+    const rate = ((10_000 * calls) / Math.max(1, this.#calls)).toFixed(1);
+    const seeds = withSeeds ? ` (${this.#seeds.get(name).toSorted((a, b) => a - b).slice(0, EXAMPLES).join()})` : '';
+    return `${String(calls).padStart(6)}  ${rate.padStart(10)}  ${prefix}${name}${seeds}`;
   }
 
-  #examplesOf(name: string): string {
-    const seeds = this.#seeds.get(name);
-    return seeds ? ` (${seeds.join()})` : '';
+  #callsWith(name: string): number {
+    return this.#harmedCalls.get(name) ?? 0;
   }
+}
 
-  #expected(rate: number): number {
-    return (rate * this.#runs) / 1_000;
-  }
-
-  #countOf(name: string): number {
-    return this.#counts.get(name) ?? 0;
-  }
-
-  #count(name: string, more: number): void {
-    this.#counts.set(name, this.#countOf(name) + more);
-  }
+/** The highest count that chance explains, by the Poisson distribution with this mean. */
+function boundFor(mean: number): number {
+  let [count, logOfChance] = [0, -mean];
+  for (let rest = 1 - Math.exp(logOfChance); rest > FALSE_ALARMS; rest -= Math.exp(logOfChance))
+    logOfChance += Math.log(mean / ++count);
+  return count;
 }

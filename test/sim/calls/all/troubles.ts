@@ -1,3 +1,4 @@
+import { atAnyPoint } from './moments.ts';
 import type { Trouble } from './scenario.ts';
 import type { Servers } from './servers.ts';
 import type { Stage } from './stage.ts';
@@ -15,18 +16,7 @@ export const TROUBLES: Record<Trouble, (stage: Stage, pod: string, servers: Serv
   relayDeath: killRelay,
 };
 
-/** Now, or when the pod has read its next message and has sent nothing for it yet; within a second in any case. */
-export function atAnyPoint(stage: Stage, pod: string, strike: () => void): void {
-  const { loop } = stage.run.proxy(pod);
-  let isDue = true;
-  const strikeOnce = (): void => {
-    if (!isDue || loop.hasEnded) return;
-    isDue = false;
-    strike();
-  };
-  loop.onMessage = strikeOnce;
-  stage.network.after(stage.pick([0, 1_000]), strikeOnce);
-}
+
 
 /** A readiness probe, or the operator, may notice the trouble of a pod. */
 export function leaveServiceSoon(stage: Stage, pod: string, chance = 0.6): void {

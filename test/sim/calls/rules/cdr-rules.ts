@@ -12,19 +12,22 @@ import {
 /** How far the clocks of pods and endpoints may differ. */
 const SLACK_MS = 100;
 
+/** An end that is no guess may be late by this much: the longest pause between two copies of a BYE (RFC 3261 §17.1.2.2). */
+const LATE_END_MS = 4_000;
+
 /** The rules of a billing system. */
 export const CDR_RULES = {
   'a call has one CDR': missingCdrs,
+  'no call has two bills that do not say so': doubleBills,
+  'a CDR has the true status': wrongStatuses,
   'a CDR has the true cause': wrongCauses,
   'a CDR has the true times': wrongTimes,
   'a CDR lists servers that have answered': wrongServers,
 } as const;
 
-/** An INVITE that was challenged is not the call, and a higher revision replaces a CDR. */
+/** An INVITE that was challenged is not the call. */
 function cdrsOf({ cdrs }: History): CdrSummary[] {
-  const isReplaced = ({ cdr, revision }: CdrSummary): boolean =>
-    cdrs.some((other) => other.cdr === cdr && other.revision > revision);
-  return cdrs.filter((cdr) => cdr.status !== 401 && !isReplaced(cdr));
+  return cdrs.filter(({ status }) => status !== 401);
 }
 
 function onlyCdrOf(history: History): CdrSummary | undefined {
@@ -44,10 +47,25 @@ function* missingCdrs(history: History): Generator<Finding> {
     yield [invite, `has ${cdrs.length} CDRs: ${cdrs.map(({ cause }) => cause).join(', ')}`];
 }
 
+function* doubleBills({ cdrs, invite }: History): Generator<Finding> {
+  const bills = cdrs.filter(({ answer, endGuessed }) => answer !== '' && !endGuessed);
+  if (invite && bills.length > 1)
+    yield [invite, `is billed for ${bills.map(({ durationMs }) => durationMs).join(' and ')} ms`];
+}
+
+/** A caller that has had no final response must not pay. */
+function* wrongStatuses(history: History): Generator<Finding> {
+  const { invite, outcome } = history;
+  const cdr = onlyCdrOf(history);
+  if (!invite || !cdr || cdr.endGuessed || history.deathOf(invite) < (outcome?.atMs ?? Infinity)) return;
+  if (outcome ? cdr.status !== outcome.message.status : cdr.answer !== '')
+    yield [outcome ?? invite, `has a CDR with the status ${cdr.status}`];
+}
+
 function* wrongCauses(history: History): Generator<Finding> {
   const { answer, outcome } = history;
   const cdr = onlyCdrOf(history);
-  if (cdr?.cause === 'hangup' && history.isOrderedAt(Infinity)) return;
+  if (cdr?.endGuessed || (cdr?.cause === 'hangup' && history.isOrderedAt(Infinity))) return;
   if (outcome && cdr && !(answer ? isTrueEnd(history, cdr) : causesOf(history, outcome).includes(cdr.cause)))
     yield [outcome, `has the cause ${cdr.cause}, ended by ${cdr.endedBy}`];
 }
@@ -83,9 +101,8 @@ function causesOf({ rings, sent }: History, { atMs, message: { status } }: WireE
 function* wrongTimes(history: History): Generator<Finding> {
   const { outcome, seen } = history;
   const cdr = onlyCdrOf(history);
-  if (!cdr || !outcome) return;
-
-  for (const [field, [fromMs, toMs]] of Object.entries(boundsOf(history))) {
+  if (!cdr || !outcome || (cdr.endGuessed && cdr.answer === '')) return;
+  for (const [field, [fromMs, toMs]] of Object.entries(boundsOf(history, cdr))) {
     const atMs = Date.parse(cdr[field]) - seen.epochMs;
     if (!(fromMs - SLACK_MS <= atMs && atMs <= toMs + SLACK_MS))
       yield [outcome, `has its ${field} at ${atMs.toFixed(0)} ms`];
@@ -94,17 +111,27 @@ function* wrongTimes(history: History): Generator<Finding> {
   if (Math.abs(cdr.durationMs - talkMs) > SLACK_MS) yield [outcome, `has the duration ${cdr.durationMs} ms`];
 }
 
-function boundsOf(history: History): Record<string, [number, number]> {
+function boundsOf(history: History, { endGuessed }: CdrSummary): Record<string, [number, number]> {
   const { answer, entries, invite, outcome, partners, rings } = history;
-  // A call that another pod resumes starts anew, and may be cancelled before it rings again.
-  const isResumed =
-    outcome.message.status === 487 &&
-    history.tap.some((each) => !each.isSent && isRequest(each, 'CANCEL') && each.pod !== rings.at(-1)?.pod);
+  const start: [number, number] = [invite.atMs, (rings.at(-1) ?? outcome).atMs];
+  if (!answer) return { start, end: [invite.atMs, entries.at(-1).atMs] };
+  const [earliestMs, latestMs] = endBounds(history);
+  // A callee may hang up before its answer has reached the caller.
+  const trueMs = Math.max(answer.atMs, hangUpMs(history));
   return {
-    start: [invite.atMs, (isResumed ? outcome : (rings.at(-1) ?? outcome)).atMs],
-    ...(answer && { answer: [partners[0]?.atMs, answer.atMs] }),
-    end: answer ? endBounds(history) : [invite.atMs, entries.at(-1).atMs],
+    start,
+    answer: [partners[0]?.atMs, answer.atMs],
+    end: [earliestMs, endGuessed ? Infinity : Math.min(latestMs, trueMs + LATE_END_MS)],
+    lastAlive: [endGuessed ? partners[0]?.atMs : earliestMs, Math.min(latestMs, trueMs + LATE_END_MS)],
   };
+}
+
+/** When the first BYE left that the network did not drop by chance; Infinity if nobody has hung up. */
+function hangUpMs(history: History): number {
+  const { hangUps, seen, sent } = history;
+  const byes = hangUps.filter((bye) => !history.isBetweenServers(bye.atMs, bye.atMs));
+  const first = sent.find((each) => !seen.unlucky?.has(each) && byes.some((bye) => isSameTransaction(each, bye)));
+  return first?.atMs ?? Infinity;
 }
 
 function endBounds(history: History): [number, number] {

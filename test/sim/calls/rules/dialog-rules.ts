@@ -1,3 +1,4 @@
+import { GAVE_UP } from '../endpoints/phone-dialog.ts';
 import { EXPIRED } from '../endpoints/session-timer.ts';
 import { STATE } from '../servers/agent.ts';
 import {
@@ -20,6 +21,8 @@ export const DIALOG_RULES = {
   'no CSeq is used twice': reusedCSeqs,
   'every 2xx to an INVITE is acknowledged': unacknowledged,
   'no live call gets a BYE or 481': endsOfLiveCalls,
+  'no pod denies a call that a living pod carries': denials,
+  'no endpoint has to give a call up': surrenders,
   'a request is answered': unanswered,
   'a request reaches the other end once': misdelivered,
   'the messages of an endpoint keep their order': overtakers,
@@ -61,6 +64,24 @@ function* endsOfLiveCalls(history: History): Generator<Finding> {
     if (!hasRival(history, entry))
       yield [entry, `came though nobody had hung up ${message.get('Reason')}`.trim()];
   }
+}
+
+/** A pod may pass on the 481 of an endpoint, and may forget a dialog that anybody has begun to end. */
+function* denials(history: History): Generator<Finding> {
+  const { call, seen, sent, tap } = history;
+  for (const entry of once(seen.denials?.filter(({ message }) => message.call === call) ?? [])) {
+    const isEnding = (each: WireEntry): boolean =>
+      each.atMs <= entry.atMs && (isRequest(each, 'BYE') || (each.isSent && each.message.status === 481));
+    const isGone = [...sent, ...tap].some(isEnding) || history.hasLostServerAt(entry.atMs);
+    if (history.isInCall(entry) && !isGone && !hasRival(history, entry)) yield [entry, 'denied a live call'];
+  }
+}
+
+function* surrenders(history: History): Generator<Finding> {
+  const [bye] = history.hangUps;
+  const why = bye?.message.get(GAVE_UP);
+  if (why && !history.isOrderedAt(bye.atMs) && !history.hasLostServerAt(bye.atMs) && !hasRival(history, bye))
+    yield [bye, `gave up: ${why}`];
 }
 
 /** Whether this is a message of a server whose call another one has answered, too. */

@@ -1,4 +1,5 @@
-import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
+import { GAVE_UP, REQUEST_ID } from '../endpoints/phone-dialog.ts';
+import { EXPIRED } from '../endpoints/session-timer.ts';
 import type { SipText } from '../endpoints/sip-text.ts';
 import { TRANSFER } from '../servers/referral.ts';
 
@@ -32,6 +33,7 @@ export interface CdrSummary {
   readonly start: string;
   readonly answer: string;
   readonly end: string;
+  readonly lastAlive: string;
   readonly durationMs: number;
   readonly pods: readonly string[];
   readonly servers: readonly string[];
@@ -49,6 +51,10 @@ export interface Observations {
   readonly cdrs: readonly CdrSummary[];
   /** The messages in the order in which they reached and left the sockets of the pods. */
   readonly tap: readonly WireEntry[];
+  /** The datagrams that the network has dropped by chance. No pod can know of them. */
+  readonly unlucky?: ReadonlySet<WireEntry>;
+  /** The 481s that left a pod while a living one had the call, or a copy of it. */
+  readonly denials?: readonly WireEntry[];
   /** Messages to a private address of another site. */
   readonly strays: readonly WireEntry[];
   /** The time of day at which the clock of the wire showed 0. */
@@ -81,6 +87,7 @@ export class History {
   readonly sent: readonly WireEntry[];
   readonly received: readonly WireEntry[];
   readonly tap: readonly WireEntry[];
+  /** As a receiver keeps them. */
   readonly cdrs: readonly CdrSummary[];
   /** The caller's INVITEs, of which all but the last were challenged. */
   readonly invites: readonly WireEntry[];
@@ -106,7 +113,7 @@ export class History {
     this.sent = this.entries.filter(({ isSent }) => isSent);
     this.received = this.entries.filter(({ isSent }) => !isSent);
     this.tap = seen.tap.filter(isOwn);
-    this.cdrs = seen.cdrs.filter(({ callId, transferOf }) => callId === call && !transferOf);
+    this.cdrs = latestOf(seen.cdrs.filter(({ callId, transferOf }) => callId === call && !transferOf));
     this.invites = once(this.sent.filter(isNewCall));
     this.invite = this.invites.at(-1);
     this.outcome = this.invite && this.#outcomeOf(this.invite);
@@ -252,6 +259,18 @@ export class History {
       return [...Map.groupBy(answers, ({ message }) => message.toTag).values()].map(([first]) => first);
     });
   }
+}
+
+/** Of the CDRs with one id, the first with the highest revision. */
+export function latestOf(cdrs: readonly CdrSummary[]): CdrSummary[] {
+  return [...Map.groupBy(cdrs, ({ cdr }) => cdr).values()].map((same) =>
+    same.reduce((kept, next) => (next.revision > kept.revision ? next : kept)),
+  );
+}
+
+/** Whether a user agent has sent a BYE that no person has wanted. */
+export function isGivenUp({ message }: WireEntry): boolean {
+  return message.get(GAVE_UP) !== '' || message.get('Reason') === EXPIRED;
 }
 
 export function isRequest({ message }: WireEntry, method: string): boolean {

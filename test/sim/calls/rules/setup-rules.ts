@@ -18,22 +18,31 @@ const CROSSING_MS = 100;
 
 /** The rules for a call until it is answered. */
 export const SETUP_RULES = {
+  'an INVITE that has got a response gets a final one': openInvites,
   'a new call gets its true outcome': wrongOutcomes,
   'a new call rings or is refused within seconds': slowStarts,
   'an INVITE has one final response': secondFinals,
   'a refused call reaches no callee': ringsAfterRefusal,
   'a callee has one live dialog': secondDialogs,
   'an answered call is not rung again': lateRings,
+  'a callee who has picked up is not rung again': ringsAfterPickUp,
+  'a callee who has picked up is not left in silence': silences,
   'a CANCEL finds its ringing call': refusedCancels,
   'a password finds the server that asked for it': endlessChallenges,
   "a server gets the caller's number in one form": otherForms,
 } as const;
 
+function* openInvites(history: History): Generator<Finding> {
+  const { invite, outcome, received } = history;
+  if (!invite || outcome || history.deathOf(invite) < Infinity) return;
+  if (received.some((entry) => isSameTransaction(entry, invite))) yield [invite, 'got no final response'];
+}
+
 function* wrongOutcomes(history: History): Generator<Finding> {
-  const { invite, outcome } = history;
+  const { invite, outcome, received } = history;
   if (!invite || history.hasLostServerAt(outcome?.atMs ?? Infinity)) return;
-  if (!outcome) yield [invite, 'got no final response'];
-  else if (!isRightOutcome(history, outcome)) yield [invite, `got ${outcome.message.status}`];
+  if (!received.some((entry) => isSameTransaction(entry, invite))) yield [invite, 'got no response'];
+  else if (outcome && !isRightOutcome(history, outcome)) yield [invite, `got ${outcome.message.status}`];
 }
 
 /** A pod may refuse a call that no living callee has taken: with 503, or with the 603 of a hook. */
@@ -123,6 +132,27 @@ function* secondDialogs(history: History): Generator<Finding> {
 
 function* lateRings({ answer, rings }: History): Generator<Finding> {
   for (const ring of rings) if (answer && ring.atMs > answer.atMs) yield [ring, 'came after the answer'];
+}
+
+/** An answer may cross the pod's turn to the next server, after a timeout or for want of any response. */
+function* ringsAfterPickUp(history: History): Generator<Finding> {
+  const { rings, sent } = history;
+  const hasPickedUp = (earlier: WireEntry, ring: WireEntry): boolean => {
+    const final = finalTo(earlier, sent);
+    if (!final?.message.isSuccess || final.atMs >= ring.atMs || history.deathOf(final) < ring.atMs) return false;
+    return ring.endpoint === earlier.endpoint || ring.pod !== earlier.pod;
+  };
+  for (const ring of rings)
+    if (rings.some((earlier) => hasPickedUp(earlier, ring))) yield [ring, 'came after the callee had picked up'];
+}
+
+/** Within seconds, the caller has that answer, or the dialog is over. */
+function* silences(history: History): Generator<Finding> {
+  const { answer, legs, partners, rings } = history;
+  for (const leg of legs.filter((each) => rings.some((ring) => isSameTransaction(ring, each)))) {
+    const untilMs = Math.min(history.endOf(leg), leg === partners[0] ? (answer?.atMs ?? Infinity) : Infinity);
+    if (untilMs - leg.atMs > PROMPT_MS) yield [leg, `was followed by ${(untilMs - leg.atMs).toFixed(0)} ms of silence`];
+  }
 }
 
 function* refusedCancels({ received, rings, sent }: History): Generator<Finding> {
