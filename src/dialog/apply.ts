@@ -5,6 +5,7 @@ import { noteFinalResponse } from './final-response.ts';
 import type { Exchange } from './forward-response.ts';
 import { legOfRequest } from './in-dialog-check.ts';
 import { acknowledge, closeRequest, findOpen, openRequest, type ForwardingDetails } from './open-request.ts';
+import { noteInCall, provesAlive } from './last-alive.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 import {
   otherLeg,
@@ -87,6 +88,10 @@ export function applyResponse(
   const { response, request } = exchange;
   // Another phone has answered since the request was sent to this one.
   if (request.toTag !== '' && legOfRequest(record, request) === undefined) return NOTHING;
+  if (request.toTag !== '' && provesAlive(response.status)) {
+    noteInCall(record.legs[from], sent.nowMs);
+    if (request.method !== 'BYE') noteInCall(record.legs[otherLeg(from)], sent.nowMs);
+  }
   switch (request.method) {
     case 'INVITE':
       return applyInviteResponse(record, from, exchange, sent);

@@ -99,6 +99,8 @@ export function emptyLeg(): Leg {
     connectedTo: '',
     account: '',
     secret: '',
+    aliveMs: 0,
+    isUnconfirmed: false,
   };
 }
 

@@ -112,6 +112,10 @@ export interface Leg {
   session: SessionTimer | undefined;
   home: Home;
   rehomeResult: RehomeResult;
+  /** When the endpoint was last known to be in the call; 0 for not since the answer. */
+  aliveMs: number;
+  /** Since then, its BYE may have reached no pod. */
+  isUnconfirmed: boolean;
   /** What `peer` was at the start of the call, if it has changed since. */
   firstPeer: PeerAddress | undefined;
   /** What `remoteTarget` of a target's endpoint was before a request came with another source or Contact; '' until then. */

@@ -9,7 +9,9 @@ export function shiftTimes(record: DialogRecord, ms: number): void {
   if (record.hangUp) record.hangUp.atMs = shifted(record.hangUp.atMs);
   if (record.subscription) record.subscription.untilMs = shifted(record.subscription.untilMs);
   const former = (record.replacement?.switched ?? record.callerReplacement?.switched)?.former;
-  for (const { rehomeResult, session } of former ? [...record.legs, former.leg] : record.legs) {
+  for (const leg of former ? [...record.legs, former.leg] : record.legs) {
+    const { rehomeResult, session } = leg;
+    leg.aliveMs = shifted(leg.aliveMs);
     rehomeResult.sinceMs = shifted(rehomeResult.sinceMs);
     if (session) session.refreshedAtMs = shifted(session.refreshedAtMs);
   }

@@ -167,6 +167,8 @@ const legFields: Fields<Leg> = {
   listenerContact: [48, sharedText],
   aliases: [52, text],
   firstContact: [53, text],
+  aliveMs: [56, uint],
+  isUnconfirmed: [57, flag],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

@@ -1,3 +1,4 @@
+import { noteInCall, provesAlive } from '../dialog/last-alive.ts';
 import { isBusy } from '../dialog/open-request.ts';
 import type { LegIndex } from '../dialog/record.ts';
 import { sessionDueAtMs } from '../dialog/session-timer.ts';
@@ -129,6 +130,7 @@ function onResponse(
   const { method, status, cseq } = message;
   const success = status >= 200 && status < 300;
   const own = job.state === 'active' && progress.cseq === cseq && progress.method === method;
+  if (own && provesAlive(status)) noteInCall(job.record.legs[event.leg], context.nowMs);
   // Even a late 2xx proves that the endpoint has this pod as its target.
   if (own && success && progress.phase !== 'home') return succeed(job, progress, message, context);
   if (!own || progress.phase !== 'inFlight') {

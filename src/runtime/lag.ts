@@ -11,6 +11,12 @@ const QUIET_STEPS = 2;
 /** More messages than the sockets hold. A process that never finds them empty has read by then what was in them before. */
 const SOCKET_CAPACITY = 10_000;
 
+/** A time in which the process did not run. */
+interface Stall {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 interface Waiter {
   readonly run: () => void;
   readonly untilMessages: number;
@@ -27,8 +33,7 @@ export class Lag {
   /** Since when the process is behind; Infinity if it is not. */
   #sinceMs = Infinity;
   #stalledMs = 0;
-  /** When the last stall ended. */
-  #wokeMs = -Infinity;
+  #lastStall: Stall | undefined;
 
   /** `idleMs`: how long the event loop has waited for input so far. It waits only when all sockets are empty. */
   constructor(wheel: TimingWheel, nowMs: () => number, idleMs: () => number = () => 0) {
@@ -42,6 +47,11 @@ export class Lag {
   get behindMs(): number {
     this.#noteDelay(this.#wheel.overdueMs);
     return Math.max(0, this.#nowMs() - this.#sinceMs);
+  }
+
+  get lastStall(): Stall | undefined {
+    this.#noteDelay(this.#wheel.overdueMs);
+    return this.#lastStall;
   }
 
   /** The sum of all stalls so far. */
@@ -65,8 +75,10 @@ export class Lag {
     const nowMs = this.#nowMs();
     if (lateMs >= STALL_MS) {
       // Several timers may report the same stall.
-      this.#stalledMs += Math.min(lateMs, nowMs - this.#wokeMs);
-      this.#wokeMs = nowMs;
+      const { fromMs = nowMs, untilMs = -Infinity } = this.#lastStall ?? {};
+      const isSame = nowMs - lateMs <= untilMs;
+      this.#stalledMs += Math.min(lateMs, nowMs - untilMs);
+      this.#lastStall = { fromMs: Math.min(nowMs - lateMs, isSame ? fromMs : Infinity), untilMs: nowMs };
     }
     if (this.#sinceMs < Infinity) return;
     this.#sinceMs = nowMs - lateMs;

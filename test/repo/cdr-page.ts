@@ -13,6 +13,7 @@ const EXAMPLE: Cdr = {
   end: '2026-03-02T09:31:40.871Z',
   durationMs: 1_048_837,
   endGuessed: false,
+
   status: 200,
   statusLine: '200 OK',
   calleeStatusLine: '200 OK',
@@ -49,6 +50,7 @@ const EXAMPLE: Cdr = {
   callerPackets: 52_391,
   calleePackets: 52_388,
   mos: 4.3,
+  lastAlive: '2026-03-02T09:31:40.871Z',
 };
 
 const INTRO = `# Call detail records

@@ -62,7 +62,7 @@ export class Network {
   #numbers = 0;
   /** Total bytes sent on streams. */
   streamBytes = 0;
-  
+
   /** The most bytes that were in transit in one direction of a stream. */
   peakBytesInTransit = 0;
   /** "a>b": packets from a do not reach b. */
@@ -191,7 +191,7 @@ export class Network {
     if (stream?.open !== true) return;
     stream.open = false;
     stream.unnotified.delete(from);
-    
+
     if (!this.#hanging.has(pairOf(from, to))) this.#notifyClosed(stream, to, 'remote');
     this.reopen(from, to);
   }

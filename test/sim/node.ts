@@ -140,7 +140,12 @@ export class SimNode implements Endpoint {
     const source = program ?? { read };
     const self = { pod: this.pod, bootId: this.boot, role: this.role, site: this.site };
     const options: MeshOptions = { ...this.options, self, source };
-    this.mesh = new Mesh(options, this.#diskFilter(this.disk), this.clockMs, (program ?? this.#network).random);
+    this.mesh = new Mesh(
+      options,
+      this.#diskFilter(this.disk),
+      this.clockMs,
+      (program ?? this.#network).random,
+    );
     this.peers.clear();
     this.#network.started(this.name);
     this.performAll();

@@ -28,6 +28,9 @@ interface Copy {
 /** Result of a merge; `older` left the store unchanged. */
 export type MergeResult = 'older' | 'newer' | 'ended';
 
+/** Records that do not change still cause a write this often, in ms. */
+const SIGN_OF_LIFE_MS = 10_000;
+
 /** A pod's copies of one shard's records. An owner's program holds the bytes itself; a standby keeps them here. */
 export class CopyStore {
   readonly ended: EndedKeys = new EndedKeys();
@@ -38,6 +41,18 @@ export class CopyStore {
   readonly #digest = new SetDigest();
   /** When this copy was last known to be complete, in ms. */
   currentAtMs: number = Number.NEGATIVE_INFINITY;
+
+  #notedPeriod = -1;
+
+  /** The copy is complete now. Its disk learns that, too, so that a restart shows until when the records were alive. */
+  noteCurrent(nowMs: number): void {
+    this.currentAtMs = nowMs;
+    // All shards have the same periods, and so share one write.
+    const period = Math.floor(nowMs / SIGN_OF_LIFE_MS);
+    if (this.#copies.size === 0 || period === this.#notedPeriod) return;
+    this.#notedPeriod = period;
+    this.unsaved?.touch();
+  }
 
   get size(): number {
     return this.#copies.size;

@@ -24,6 +24,8 @@ export interface TakenOver {
   previous: Owner | undefined;
   /** Whether this pod's copy was in sync when it claimed the shard; if not, CSeqs skip another 1,000,000 (protocol §8). Never after the death of an owner in another site. */
   inSync: boolean;
+  /** For how long no owner is known to have acted for the shard, in ms; Infinity if this pod had no copy. */
+  unattendedMs: number;
   /** Whether the records were on disk while no pod had them in memory, even if there are none. */
   restored?: boolean;
   /** The records that the program does not hold yet; for `renew`, those that other pods had in a newer version. */

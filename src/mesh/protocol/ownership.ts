@@ -124,7 +124,7 @@ export class Ownership {
     // After a reset of the roster, each owner needs a new epoch.
     if (resetsOf(tenure.epoch) < this.#parts.roster.resets) tenure.renewAtMs = this.#core.nowMs;
     const held = this.#advance(state, tenure);
-    if (held) state.store.currentAtMs = this.#core.nowMs;
+    if (held) state.store.noteCurrent(this.#core.nowMs);
     if (tenure.phase !== 'gathering' && held !== tenure.leaseReported) {
       tenure.leaseReported = held;
       this.#core.emit({ kind: 'lease', shard: state.shard, epoch: tenure.epoch, held });
@@ -336,7 +336,7 @@ export class Ownership {
     tenure.repairs.clear();
     const records = state.store.records();
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
-    const { previousSite, ...takeover } = tenure.takeover;
+    const { attendedAtMs, previousSite, ...takeover } = tenure.takeover;
     // No message has waited for a copy in another site, so only a handover makes it complete.
     const inSync = takeover.inSync && (takeover.reason !== 'dead' || previousSite === this.#core.site);
     const { history, isEmpty } = state.store;
@@ -348,6 +348,7 @@ export class Ownership {
       epoch: tenure.epoch,
       ...takeover,
       inSync,
+      unattendedMs: this.#core.nowMs - attendedAtMs,
       restored,
       records,
     });

@@ -78,6 +78,8 @@ export class Repair {
 interface Takeover extends Pick<TakenOver, 'firstEpoch' | 'inSync' | 'previous' | 'reason' | 'why'> {
   /** The site of `previous`; '' if unknown. */
   previousSite: string;
+  /** When an owner was last known to act for the shard. */
+  attendedAtMs: number;
 }
 
 /** This pod's state as the owner of a shard in one epoch. */
@@ -128,7 +130,15 @@ export class Tenure {
     this.takeover =
       former?.phase === 'gathering'
         ? former.takeover
-        : { firstEpoch: epoch, reason, previous, previousSite, inSync, why };
+        : {
+            firstEpoch: epoch,
+            reason,
+            previous,
+            previousSite,
+            inSync,
+            why,
+            attendedAtMs: state.store.currentAtMs,
+          };
     this.electedAtMs = nowMs;
     this.gather = gather;
     this.expiredHandovers = former?.expiredHandovers ?? 0;

@@ -147,7 +147,7 @@ export class Standby {
       const { copy } = state;
       // The owner sends no changes to a pod that it does not list.
       if (!beat.standbys.includes(this.#core.pod)) copy.synced = false;
-      else if (copy.synced && copy.epoch === beat.epoch) state.store.currentAtMs = this.#core.nowMs;
+      else if (copy.synced && copy.epoch === beat.epoch) state.store.noteCurrent(this.#core.nowMs);
     }
   }
 

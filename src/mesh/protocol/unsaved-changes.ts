@@ -37,6 +37,11 @@ export class UnsavedChanges {
     else this.put(key, false);
   }
 
+  /** Has the state of the copy saved, even if nothing has changed. */
+  touch(): void {
+    this.#changed();
+  }
+
   end(hash: number): void {
     this.ends.push(hash);
     this.#changed();

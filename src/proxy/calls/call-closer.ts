@@ -1,3 +1,4 @@
+import { lastAliveOf } from '../../dialog/last-alive.ts';
 import { otherLeg, type DialogRecord, type HangUp, type LegIndex } from '../../dialog/record.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -16,6 +17,9 @@ import type { Transfers } from './transfers.ts';
 const LEASE_CHECK_MS = 1_000;
 /** A call that outlasts `calls.maxDuration` by more than this, in ms, had no pod to end it. */
 const OVERDUE_MS = 5_000;
+/** An end that is at most this long after the last sign of life is no guess, in ms. */
+const CERTAIN_MS = 1_000;
+
 /** With these causes, the pod only finds out that a call is over. */
 const FOUND_ENDED: readonly EndCause[] = [
   'left',
@@ -144,10 +148,12 @@ export class CallCloser {
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
     const known = knownCause(record, cause);
-    const isGuess = this.#isGuess(call, known);
+    const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
+    const aliveMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(known));
+    const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, known);
     if (known === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(known);
-    const end = { cause: known, status: 200, reason, isGuess };
+    const end = { cause: known, status: 200, reason, isGuess, aliveMs };
     for (const listener of this.#listeners) listener(record, end);
     cdrs.answered(record, end);
   }

@@ -21,6 +21,7 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
+import { ServiceGaps } from './service-gaps.ts';
 import { Transfers } from './transfers.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
@@ -32,6 +33,7 @@ export interface CallsLayer extends MediaLayer {
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
   readonly formerCalls: FormerCalls;
+  readonly gaps: ServiceGaps;
   readonly historyHandover: HistoryHandover;
   readonly lastCdrs: LastCdrs;
   readonly lateByes: LateByes;
@@ -77,6 +79,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     ...parts,
     cdrs,
     closer,
+    gaps: new ServiceGaps(below),
     historyHandover: new HistoryHandover(below, parts.recentCdrs),
     lastCdrs: new LastCdrs(below, parts.cdrQueue),
     lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),

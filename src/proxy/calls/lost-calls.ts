@@ -1,3 +1,4 @@
+import { noteUnattended } from '../../dialog/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
 import type { MediaLayer } from '../media/layer.ts';
@@ -101,11 +102,13 @@ export class LostCalls {
   }
 
   /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only cut off. */
-  hangUp(call: Call, { cause, leg }: Loss, detail = ''): Turn {
+  hangUp(call: Call, { cause, leg, server }: Loss, detail = ''): Turn {
     const { closer } = this.#parts;
     const legs = cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)];
     const ending: Ending = { cause: 'server_lost', legs, reason: reasonOf(cause, detail) };
     if (!closer.mayHangUp(call, ending)) return 'later';
+    // The call was up for as long as its server answered probes.
+    if (cause === 'silent') for (const each of call.record.legs) noteUnattended(each, server.answeredMs);
     closer.hangUp(call, ending);
     return 'sent';
   }

@@ -120,7 +120,10 @@ export class InDialogExchange implements WaitingRequest {
     const forwarded = forwardRequest(call.record, from, request, hop);
     this.#cseqOut = forwarded.cseqOut;
     this.#sendings++;
-    if (request.method === 'BYE') noteHangUp(call.record, from, request, this.#runtime.wallMs());
+    if (request.method === 'BYE') {
+      noteHangUp(call.record, from, request, this.#runtime.wallMs());
+      this.#parts.gaps.noteBye(call.record.legs[from], server.flow);
+    }
     this.#parts.gateways.noteRequest(call.record.legs[from], server.flow);
     const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh);
     const vias = request.vias;

@@ -111,6 +111,7 @@ export class ServerProbes {
   #settled(server: Server, result: ProbeResult): void {
     if (result === 'answered') {
       server.hasAnswered = true;
+      server.answeredMs = this.#runtime.wallMs();
       server.mayHaveEnded = false;
       this.noteAlive(server);
       return;

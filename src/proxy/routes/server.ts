@@ -58,6 +58,8 @@ export class Server implements PeerAddress {
   whyDown = '';
   /** Whether it has ever answered a probe, of any pod. The silence of a server that ignores OPTIONS proves nothing. */
   hasAnswered = false;
+  /** When it last answered one of this pod, by the clock of records. */
+  answeredMs = 0;
   /** Probes in a row that it has not answered, and that this pod has no reason to blame itself for. */
   silences = 0;
   /** It has left its Service. Its pod has ended or has only lost a label, and one probe tells which. */

@@ -1,5 +1,6 @@
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import { noteFormerPods } from '../../dialog/former-pods.ts';
+import { noteUnattended } from '../../dialog/last-alive.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord, Leg, OpenRequest } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
@@ -205,6 +206,10 @@ export class CallTakeover {
     if (call.phase.name === 'relayed' || call.phase.name === 'finishing') call.enter({ name: 'up' });
     writer.reset(call);
     noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
+    // A call that comes later, by itself, has had an owner all the time.
+    const sinceMs =
+      owned.progress.hasBegun && record.formerShards.length > 0 ? undefined : owned.unattendedSinceMs;
+    if (sinceMs !== undefined) for (const leg of record.legs) noteUnattended(leg, sinceMs);
     this.#runtime.decisions.aboutCall(record, 'takeover', takeoverText(record, owned));
     takeOverRecord(record, this.#epochOf(record), owned.inSync && !this.#wasLeftAlone(record, owned));
     addresses.redirect(record);

@@ -6,6 +6,8 @@ export interface OwnedShard {
   /** First epoch of this pod's uninterrupted ownership. */
   readonly homeSince: number;
   readonly inSync: boolean;
+  /** Since when requests may have reached no owner, by the clock of records; undefined after a handover. */
+  readonly unattendedSinceMs: number | undefined;
   readonly progress: TakeoverProgress;
   /** The former owner, '' for none. */
   readonly previous: string;

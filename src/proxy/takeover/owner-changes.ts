@@ -46,6 +46,10 @@ export class OwnerChanges {
     const owned: OwnedShard = {
       homeSince: before?.homeSince ?? event.firstEpoch,
       inSync: event.inSync,
+      unattendedSinceMs:
+        reason === 'handover'
+          ? undefined
+          : Math.max(0, Math.floor(this.#runtime.wallMs() - event.unattendedMs)),
       progress,
       previous: from,
       // A pod without a copy claims the shard of a dead owner as vacant, and may fetch its calls from others.

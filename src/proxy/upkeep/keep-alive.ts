@@ -1,3 +1,4 @@
+import { noteInCall, provesAlive } from '../../dialog/last-alive.ts';
 import { giveUpAcks } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
@@ -89,6 +90,7 @@ export class KeepAlive {
       this.#gone(call, leg, 'restarted');
     } else if (status !== 408) {
       state.answers = true;
+      if (provesAlive(status)) noteInCall(call.record.legs[leg], this.#runtime.wallMs());
       noteAlive(state, state.atMs);
     } else if (mesh.mayAct(call.record.shard)) {
       // Silence towards a pod without the lease proves nothing about the endpoint.

@@ -100,6 +100,7 @@ export class SimulatedPod {
       reason: 'dead',
       previous,
       inSync: true,
+      unattendedMs: 0,
       records,
       why: '',
     });

@@ -53,6 +53,7 @@ export const cdrSchema = object({
     schema: flag,
     doc: 'Whether the call may have ended earlier than `end`, unseen by this pod. `durationMs` is then at most `calls.maxDuration`.',
   },
+
   status: { schema: count, doc: 'Status code of the final response to the INVITE.' },
   statusLine: {
     schema: anyText,
@@ -154,6 +155,11 @@ export const cdrSchema = object({
   mos: {
     schema: count,
     doc: 'Mean opinion score of the worse direction, from 1 to 5, as the relay computes it from RTCP; 0 if it could not.',
+  },
+  // New fields go last: the CSV of `rehome calls` has its columns in this order.
+  lastAlive: {
+    schema: anyText,
+    doc: 'When an answered call was last known to be up: `end`, unless that is a guess. The time from `answer` until then is safe to bill.',
   },
 });
 

@@ -104,7 +104,6 @@ export class EventLoop {
 
   #add(queue: Task[], task: Task): void {
     if (this.#state === 'idle') {
-      
       this.#run(task);
       return;
     }
@@ -188,6 +187,4 @@ export class EventLoop {
     this.#queued -= this.#turn.length;
     return this.#turn.shift();
   }
-
-  
 }

@@ -1,6 +1,7 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { CDR_PREFIX } from '../../../src/proxy/calls/cdr/cdr-record.ts';
 import { cdrsIn } from '../../../src/proxy/calls/cdr/recent-cdrs.ts';
+import { useCallFile } from '../call-file.ts';
 import { CallWorld } from './call-world.ts';
 import { SimReceiver } from './sim-receiver.ts';
 
@@ -104,4 +105,79 @@ test('the ended calls of a pod that stops go to one that stays, past one that st
   expect(run.pods.map((pod) => run.proxy(pod).pod.recentCdrs.blocks.flatMap(cdrsIn).length)).toEqual([
     0, 0, 2,
   ]);
+});
+
+describe('the CDR of a call whose caller hangs up at 10 s', () => {
+  async function cdrAfter(disturb: (run: CallWorld) => void, pods = 3) {
+    const run = new CallWorld(1, pods);
+    const file = useCallFile(run.world.node('A'), run.world.network);
+    await run.run(4_000);
+    const call = run.call('A');
+    await run.run(5_900);
+    disturb(run);
+    await run.run(100);
+    call.caller.hangUp();
+    if (pods === 1) {
+      await run.run(9_000);
+      run.world.node('A').start();
+      useCallFile(run.world.node('A'), run.world.network, file.pieces);
+    }
+    await run.settle(() => run.people.areDone);
+    const [{ answer, end, endGuessed, lastAlive }] = run.cdrs;
+    return {
+      endGuessed,
+      answerMs: Date.parse(answer),
+      endMs: Date.parse(end),
+      aliveMs: Date.parse(lastAlive),
+    };
+  }
+
+  test('is certain without a fault, and alive until its end', async () => {
+    const { aliveMs, endGuessed, endMs } = await cdrAfter(() => undefined);
+    expect([endGuessed, aliveMs]).toEqual([false, endMs]);
+  });
+
+  test('is certain if the call was re-homed before', async () => {
+    const { endGuessed } = await cdrAfter((run) => {
+      run.world.node('A').crash();
+      run.world.run(2_000);
+    });
+    expect(endGuessed).toBe(false);
+  });
+
+  test.each([
+    ['its node is lost', (run: CallWorld) => run.world.node('A').crash(true)],
+    ['its pod stalls', (run: CallWorld) => run.proxy('A').loop.stop(4_000)],
+  ])('is a guess, with its last sign of life, if %s just before', async (_how, disturb) => {
+    const { aliveMs, endGuessed } = await cdrAfter(disturb);
+    expect(endGuessed).toBe(true);
+    expect(aliveMs).toBeGreaterThan(9_000);
+    expect(aliveMs).toBeLessThanOrEqual(10_000);
+  });
+
+  test('does not bill the time in which the only pod was down', async () => {
+    const { aliveMs, answerMs, endGuessed, endMs } = await cdrAfter((run) => run.world.node('A').crash(), 1);
+    expect([endGuessed, endMs > 19_000, answerMs <= aliveMs && aliveMs <= 10_000]).toEqual([
+      true,
+      true,
+      true,
+    ]);
+  });
+});
+
+test('after a restart, a long call without any message is known to have been up until shortly before the crash', async () => {
+  const run = new CallWorld(1, 1);
+  const file = useCallFile(run.world.node('A'), run.world.network);
+  await run.run(4_000);
+  const call = run.call('A');
+  await run.run(96_000);
+  run.world.node('A').crash();
+  call.caller.hangUp();
+  await run.run(40_000);
+  run.world.node('A').start();
+  useCallFile(run.world.node('A'), run.world.network, file.pieces);
+  await run.settle(() => run.people.areDone);
+  expect(run.cdrs).toMatchObject([{ cause: 'left', endGuessed: true }]);
+  expect(Date.parse(run.cdrs[0].lastAlive)).toBeGreaterThan(89_000);
+  expect(Date.parse(run.cdrs[0].lastAlive)).toBeLessThanOrEqual(100_000);
 });

@@ -2,6 +2,7 @@ import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
 import { DAY_MS } from '../../../common/time-units.ts';
 import { firstCallerOf } from '../../../dialog/either-leg.ts';
+
 import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/reports/cdr.ts';
@@ -41,6 +42,8 @@ export interface CallEnd {
   readonly offer?: string;
   /** The call may have ended earlier, unseen by this pod. */
   readonly isGuess?: boolean;
+  /** Then, when it was last known to be up; by default, at its answer. */
+  readonly aliveMs?: number;
   /** The id in the CDR of the call whose transfer has dialled this one. */
   readonly transferOf?: string;
   readonly media?: RelayedMedia | undefined;
@@ -77,6 +80,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const endMs = endOf(record, end, context);
   const endGuessed = end.isGuess === true;
   const { start, ring, answer, end: endTime, durationMs } = timesOf(record, endMs, offsetMs);
+  const lastAlive = endGuessed && answer !== '' ? timeText(aliveOf(record, end, endMs) + offsetMs) : endTime;
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
   const { callerMedia, calleeMedia, codec } = audioOf(record, end);
   const { calledNumber, callingNumber } = numbersOf(record.numbers);
@@ -128,6 +132,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     callerPackets,
     calleePackets,
     mos,
+    lastAlive,
   };
 }
 
@@ -182,6 +187,7 @@ export function cdrOfRefusal(
     calleeMedia: '',
     codec: '',
     ...mediaOf(undefined),
+    lastAlive: now,
   };
 }
 
@@ -194,6 +200,10 @@ function endOf(
   return isGuess === true && answeredMs > 0 && maxDurationMs > 0
     ? Math.min(atMs, answeredMs + maxDurationMs)
     : atMs;
+}
+
+function aliveOf({ answeredMs }: DialogRecord, { aliveMs = 0 }: CallEnd, endMs: number): number {
+  return Math.min(endMs, Math.max(answeredMs, aliveMs));
 }
 
 function numbersOf(numbers: CallNumbers | undefined): Pick<Cdr, 'calledNumber' | 'callingNumber'> {

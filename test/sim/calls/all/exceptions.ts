@@ -1,5 +1,12 @@
 import { GAVE_UP } from '../endpoints/phone-dialog.ts';
-import { finalTo, idOf, isRequest, isSameTransaction, type History, type WireEntry } from '../rules/history.ts';
+import {
+  finalTo,
+  idOf,
+  isRequest,
+  isSameTransaction,
+  type History,
+  type WireEntry,
+} from '../rules/history.ts';
 import { podAt } from '../sip-network.ts';
 import { kindOf, type Harm } from './harms.ts';
 import type { Recording } from './play.ts';
@@ -22,7 +29,8 @@ interface Case {
 const EXCEPTIONS: Readonly<Record<string, (each: Case) => boolean>> = {
   'a request was on its way at a death': isOfRequestAtDeath,
   'the sender of such a request hung up': followsRequestAtDeath,
-  'a call died with a server that cannot be replaced': ({ harm }) => harm.rule === 'a call outlives its server',
+  'a call died with a server that cannot be replaced': ({ harm }) =>
+    harm.rule === 'a call outlives its server',
   'a call died with a site that alone knew or reached it': diedWithSite,
 };
 
@@ -38,7 +46,8 @@ export function exceptionFor(harm: Harm, history: History, run: Recording): stri
 function isOfRequestAtDeath(each: Case): boolean {
   const { harm, history } = each;
   const isNewCall = kindOf(harm.rule) === 'new call failed';
-  if (!isNewCall && !['a request is answered', 'a request reaches the other end once'].includes(harm.rule)) return false;
+  if (!isNewCall && !['a request is answered', 'a request reaches the other end once'].includes(harm.rule))
+    return false;
   const request = isNewCall ? history.invite : harm.entry;
   const hasFinal = finalTo(request, history.received) !== undefined;
   return hasFinal ? wasOnItsWay(request, each) : wasOutOfReach(request, each);
@@ -48,7 +57,8 @@ function isOfRequestAtDeath(each: Case): boolean {
 function wasOnItsWay(request: WireEntry, { deaths, history, run }: Case): boolean {
   const { call, received, sent, tap } = history;
   const untilMs = finalTo(request, received)?.atMs ?? Infinity;
-  const isAt = (pod: string) => (entry: WireEntry) => idOf(entry) === idOf(request) && podAt(entry.pod) === pod;
+  const isAt = (pod: string) => (entry: WireEntry) =>
+    idOf(entry) === idOf(request) && podAt(entry.pod) === pod;
   return deaths.some(
     (death) =>
       death.atMs <= untilMs &&
@@ -76,7 +86,9 @@ function followsRequestAtDeath(each: Case): boolean {
   const id = harm.entry.message.get(GAVE_UP).split(' ')[1];
   const request = id && history.sent.find((entry) => idOf(entry) === id);
   if (harm.rule !== 'no endpoint has to give a call up' || !request) return false;
-  const hasLastingContact = run.lastingContacts.some((contact) => request.message.requestUri.includes(contact));
+  const hasLastingContact = run.lastingContacts.some((contact) =>
+    request.message.requestUri.includes(contact),
+  );
   return (request.message.isOverTcp || !hasLastingContact) && wasOutOfReach(request, each);
 }
 
@@ -93,6 +105,8 @@ function diedWithSite({ deaths, harm, history, run }: Case): boolean {
   const servers = serversOf(run.scenario).filter((server) => server.site === site);
   const isConfined =
     run.scenario.servers === 'private' &&
-    entries.some(({ atMs, endpoint }) => atMs <= death.untilMs && servers.some(({ address }) => address === endpoint));
+    entries.some(
+      ({ atMs, endpoint }) => atMs <= death.untilMs && servers.some(({ address }) => address === endpoint),
+    );
   return isConfined && kindOf(harm.rule) !== 'wrong, missing or second CDR';
 }

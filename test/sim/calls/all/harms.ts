@@ -42,7 +42,11 @@ const KINDS = {
     'nobody who has picked up is rung again',
     'nobody is called again without consent',
   ],
-  'new call failed': ['a new call gets its true outcome', 'a new call rings or is refused within seconds', REFUSED],
+  'new call failed': [
+    'a new call gets its true outcome',
+    'a new call rings or is refused within seconds',
+    REFUSED,
+  ],
   'request lost, doubled or overtaken': [
     'a request is answered',
     'a request reaches the other end once',

@@ -34,11 +34,15 @@ export async function playSeries(series: Series, print: (line: string) => void):
     tally.add(verdict, seed);
     if (verdict.failures.length > 0) failed.push(seed);
     if (ladders.length > 0) print(ladders.join('\n'));
-    const shown = faults === 'storm' || ladders.length > 0 ? [] : verdict.harms.filter(({ exception }) => !exception);
+    const shown =
+      faults === 'storm' || ladders.length > 0 ? [] : verdict.harms.filter(({ exception }) => !exception);
     for (const { text } of [...verdict.failures, ...shown]) print(`seed ${seed}: ${text}`);
   });
   if (areRecorded)
-    writeFileSync(RATES_FILE, `${JSON.stringify({ ...recordedRates(), [faults]: tally.rates }, undefined, 2)}\n`);
+    writeFileSync(
+      RATES_FILE,
+      `${JSON.stringify({ ...recordedRates(), [faults]: tally.rates }, undefined, 2)}\n`,
+    );
   const recorded = areChosen ? undefined : recordedRates()[faults];
   const excess = recorded ? tally.excessOver(recorded) : [];
   print([...tally.lines, ...excess].join('\n'));
@@ -47,7 +51,10 @@ export async function playSeries(series: Series, print: (line: string) => void):
   return failed.length === 0 && excess.length === 0;
 }
 
-async function playAll({ faults, seeds, threads = 1, withLadders }: Series, take: (played: Played) => void): Promise<void> {
+async function playAll(
+  { faults, seeds, threads = 1, withLadders }: Series,
+  take: (played: Played) => void,
+): Promise<void> {
   const left = [...seeds];
   const playInWorker = async (): Promise<void> => {
     const worker = new Worker(new URL(import.meta.url), { workerData: { faults } });
@@ -65,4 +72,6 @@ async function playAll({ faults, seeds, threads = 1, withLadders }: Series, take
 }
 
 if (workerData?.faults !== undefined)
-  parentPort?.on('message', async (seed: number) => parentPort?.postMessage(await playSeed(seed, workerData.faults)));
+  parentPort?.on('message', async (seed: number) =>
+    parentPort?.postMessage(await playSeed(seed, workerData.faults)),
+  );

@@ -42,20 +42,27 @@ export class Tally {
     return {
       runs: this.#runs,
       calls: this.#calls,
-      harmedCalls: Object.fromEntries([...HARM_KINDS, ...EXCEPTION_NAMES].map((name) => [name, this.#callsWith(name)])),
+      harmedCalls: Object.fromEntries(
+        [...HARM_KINDS, ...EXCEPTION_NAMES].map((name) => [name, this.#callsWith(name)]),
+      ),
       harmedRuns: Object.fromEntries(names.map((name) => [name, this.#seeds.get(name).length])),
     };
   }
 
   get lines(): string[] {
-    const rules = [...this.#seeds.keys()].filter((name) => ![...HARM_KINDS, ...EXCEPTION_NAMES].includes(name));
+    const rules = [...this.#seeds.keys()].filter(
+      (name) => ![...HARM_KINDS, ...EXCEPTION_NAMES].includes(name),
+    );
     const exceptions = EXCEPTION_NAMES.filter((name) => this.#seeds.has(name));
     return [
       `${this.#runs} runs had ${this.#calls} calls.`,
       ' calls  per 10,000  harm',
       ...HARM_KINDS.flatMap((kind) => [
         this.#line(kind),
-        ...rules.filter((rule) => kindOf(rule) === kind).sort().map((rule) => this.#line(rule, '  against: ', true)),
+        ...rules
+          .filter((rule) => kindOf(rule) === kind)
+          .sort()
+          .map((rule) => this.#line(rule, '  against: ', true)),
       ]),
       ...exceptions.map((name) => this.#line(name, 'exception: ', true)),
     ];
@@ -74,7 +81,13 @@ export class Tally {
   #line(name: string, prefix = '', withSeeds = false): string {
     const calls = this.#callsWith(name);
     const rate = ((10_000 * calls) / Math.max(1, this.#calls)).toFixed(1);
-    const seeds = withSeeds ? ` (${this.#seeds.get(name).toSorted((a, b) => a - b).slice(0, EXAMPLES).join()})` : '';
+    const seeds = withSeeds
+      ? ` (${this.#seeds
+          .get(name)
+          .toSorted((a, b) => a - b)
+          .slice(0, EXAMPLES)
+          .join()})`
+      : '';
     return `${String(calls).padStart(6)}  ${rate.padStart(10)}  ${prefix}${name}${seeds}`;
   }
 

@@ -16,8 +16,6 @@ export const TROUBLES: Record<Trouble, (stage: Stage, pod: string, servers: Serv
   relayDeath: killRelay,
 };
 
-
-
 /** A readiness probe, or the operator, may notice the trouble of a pod. */
 export function leaveServiceSoon(stage: Stage, pod: string, chance = 0.6): void {
   if (stage.chance(chance)) stage.network.after(stage.between(100, 2_000), () => leaveService(stage, pod));

@@ -130,7 +130,9 @@ function boundsOf(history: History, { endGuessed }: CdrSummary): Record<string, 
 function hangUpMs(history: History): number {
   const { hangUps, seen, sent } = history;
   const byes = hangUps.filter((bye) => !history.isBetweenServers(bye.atMs, bye.atMs));
-  const first = sent.find((each) => !seen.unlucky?.has(each) && byes.some((bye) => isSameTransaction(each, bye)));
+  const first = sent.find(
+    (each) => !seen.unlucky?.has(each) && byes.some((bye) => isSameTransaction(each, bye)),
+  );
   return first?.atMs ?? Infinity;
 }
 

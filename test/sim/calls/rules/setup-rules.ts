@@ -139,11 +139,13 @@ function* ringsAfterPickUp(history: History): Generator<Finding> {
   const { rings, sent } = history;
   const hasPickedUp = (earlier: WireEntry, ring: WireEntry): boolean => {
     const final = finalTo(earlier, sent);
-    if (!final?.message.isSuccess || final.atMs >= ring.atMs || history.deathOf(final) < ring.atMs) return false;
+    if (!final?.message.isSuccess || final.atMs >= ring.atMs || history.deathOf(final) < ring.atMs)
+      return false;
     return ring.endpoint === earlier.endpoint || ring.pod !== earlier.pod;
   };
   for (const ring of rings)
-    if (rings.some((earlier) => hasPickedUp(earlier, ring))) yield [ring, 'came after the callee had picked up'];
+    if (rings.some((earlier) => hasPickedUp(earlier, ring)))
+      yield [ring, 'came after the callee had picked up'];
 }
 
 /** Within seconds, the caller has that answer, or the dialog is over. */
@@ -151,7 +153,8 @@ function* silences(history: History): Generator<Finding> {
   const { answer, legs, partners, rings } = history;
   for (const leg of legs.filter((each) => rings.some((ring) => isSameTransaction(ring, each)))) {
     const untilMs = Math.min(history.endOf(leg), leg === partners[0] ? (answer?.atMs ?? Infinity) : Infinity);
-    if (untilMs - leg.atMs > PROMPT_MS) yield [leg, `was followed by ${(untilMs - leg.atMs).toFixed(0)} ms of silence`];
+    if (untilMs - leg.atMs > PROMPT_MS)
+      yield [leg, `was followed by ${(untilMs - leg.atMs).toFixed(0)} ms of silence`];
   }
 }
 

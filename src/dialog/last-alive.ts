@@ -1,0 +1,37 @@
+import type { DialogRecord, Leg } from './record.ts';
+
+/** An endpoint repeats its BYE for this long, in ms (RFC 3261 §17.1.2.2). */
+const BYE_REPEATS_MS = 32_000;
+
+/** The endpoint of a leg has shown that it is in the call. */
+export function noteInCall(leg: Leg, atMs: number): void {
+  leg.aliveMs = atMs;
+  leg.isUnconfirmed = false;
+}
+
+/** Whether a response shows that its sender is in the call. One that has hung up says 481, and some say 5xx. */
+export function provesAlive(status: number): boolean {
+  return status >= 200 && status < 500 && status !== 481 && status !== 408;
+}
+
+/** Until `sinceMs`, a pod would have seen a BYE of this endpoint. A later one may have reached none. */
+export function noteUnattended(leg: Leg, sinceMs: number): void {
+  if (leg.isUnconfirmed) return;
+  leg.aliveMs = Math.max(leg.aliveMs, sinceMs);
+  leg.isUnconfirmed = true;
+}
+
+/** When both endpoints were last known to be in a call that ends at `endMs`. `isFound`: no message has ended it. */
+export function lastAliveOf(
+  { answeredMs, hangUp, legs }: DialogRecord,
+  endMs: number,
+  isFound: boolean,
+): number {
+  let aliveMs = endMs;
+  for (const leg of legs) {
+    if (!leg.isUnconfirmed && !isFound) continue;
+    const hasHungUp = !isFound && hangUp !== undefined && leg === legs[hangUp.by];
+    aliveMs = Math.min(aliveMs, Math.max(leg.aliveMs, hasHungUp ? endMs - BYE_REPEATS_MS : 0));
+  }
+  return Math.max(answeredMs, aliveMs);
+}

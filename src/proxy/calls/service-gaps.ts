@@ -1,0 +1,77 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
+import { noteUnattended } from '../../dialog/last-alive.ts';
+import type { Leg } from '../../dialog/record.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { Flow } from '../transport/flow.ts';
+
+/** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
+const NEXT_COPY_MS = 4_500;
+
+/** A Service or load balancer may lead to a dead pod for this long, in ms. */
+const DEAD_ENDPOINT_MS = 4_000;
+
+/** Pods get new names, so most that have died never return. */
+const MAX_DEATHS = 256;
+
+/** A time in which a pod could not be reached, by the monotonic clock. */
+interface Gap {
+  readonly fromMs: number;
+  /** Until then, a BYE that arrives may have been sent in it. */
+  readonly untilMs: number;
+}
+
+/** Knows when a BYE may be older than it seems, although its call has not changed its owner. */
+export class ServiceGaps {
+  readonly #parts: MediaLayer;
+  readonly #deathsMs = new BoundedMap<string, number>({ count: MAX_DEATHS });
+  /** The last silence of each pod that is back. */
+  readonly #returned = new Map<string, Gap>();
+  #lastDeath: Gap | undefined;
+  #isolation: Gap | undefined;
+  #isolations = 0;
+
+  constructor(parts: MediaLayer) {
+    this.#parts = parts;
+    parts.mesh.onDeath(this.#died.bind(this));
+    parts.mesh.onAlive(this.#heard.bind(this));
+  }
+
+  /** The endpoint of a leg hangs up. Notes on the leg if the first copy of its BYE may have reached no pod, or has waited at one. */
+  noteBye(leg: Leg, { via }: Flow): void {
+    const { lag, monotonicMs, wallMs } = this.#parts.runtime;
+    const nowMs = monotonicMs();
+    const stall = lag.lastStall;
+    const gaps = [
+      stall && { fromMs: stall.fromMs, untilMs: stall.untilMs + NEXT_COPY_MS },
+      this.#isolation,
+      via === undefined ? undefined : this.#returned.get(via),
+      leg.stableContact === '' ? undefined : this.#lastDeath,
+    ];
+    let fromMs = Infinity;
+    for (const gap of gaps) if (gap && nowMs < gap.untilMs) fromMs = Math.min(fromMs, gap.fromMs);
+    if (fromMs < Infinity) noteUnattended(leg, Math.floor(wallMs() - (nowMs - fromMs)));
+  }
+
+  #died(pod: string): void {
+    const { config, leaving, monotonicMs } = this.#parts;
+    if (leaving.has(pod)) return;
+    const fromMs = monotonicMs() - config.failover.suspectAfterMs;
+    this.#deathsMs.set(pod, fromMs);
+    this.#lastDeath = { fromMs, untilMs: monotonicMs() + DEAD_ENDPOINT_MS + NEXT_COPY_MS };
+  }
+
+  #heard(): void {
+    const { mesh, monotonicMs } = this.#parts;
+    const nowMs = monotonicMs();
+    for (const [pod, { untilMs }] of this.#returned) if (untilMs < nowMs) this.#returned.delete(pod);
+    for (const pod of mesh.alivePods()) {
+      const fromMs = this.#deathsMs.get(pod);
+      if (fromMs === undefined) continue;
+      const gap = { fromMs, untilMs: nowMs + NEXT_COPY_MS };
+      this.#deathsMs.delete(pod);
+      this.#returned.set(pod, gap);
+      if (mesh.isolations > this.#isolations) this.#isolation = gap;
+    }
+    this.#isolations = mesh.isolations;
+  }
+}
