@@ -97,7 +97,11 @@ function checkHooks(routes: ProxyConfig['routes'], root: DocumentPosition): void
 function checkReceiver({ http, postgres }: ProxyConfig['cdr'] = {}, at: DocumentPosition): void {
   checkFile(readToken, http?.tokenFile, at.key('http').key('tokenFile'));
   checkFile(readAuthorities, http?.caFile, at.key('http').key('caFile'));
-  checkFile(readConnectionUri, postgres?.uriFile, at.key('postgres').key('uriFile'));
+  checkFile(
+    (path) => readConnectionUri(path, postgres?.caFile),
+    postgres?.uriFile,
+    at.key('postgres').key('uriFile'),
+  );
   checkFile(readAuthorities, postgres?.caFile, at.key('postgres').key('caFile'));
 }
 
