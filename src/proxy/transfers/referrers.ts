@@ -23,10 +23,8 @@ export function isOfHandledTarget(parts: TransferParts, { record, servers }: Cal
  * Whether a request comes from where the server of a leg was when its dialog began: its address, or behind a Service or a proxy, the one that it
  * has named itself. Whoever has the token of a call can move the leg elsewhere, so later addresses prove nothing.
  */
-export function isFromServer(leg: Leg, { flow, request }: Pick<ServerHandle, 'flow' | 'request'>): boolean {
+export function isFromServer(leg: Leg, { flow }: Pick<ServerHandle, 'flow'>): boolean {
   const source = canonicalHost(flow.address);
-  // The flow then leads to `maddr`, and the real source is not known.
-  if (flow.transport === 'UDP' && canonicalHost(request.via?.maddr ?? '') === source) return false;
   const [route = ''] = leg.routeSet;
   const named = [uriOf(route), leg.firstContact || leg.remoteTarget].map((uri) => parseUri(uri)?.host);
   return [leg.server?.address, (leg.firstPeer ?? leg.peer).address, ...named].some(

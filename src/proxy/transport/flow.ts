@@ -40,12 +40,13 @@ export interface Flow {
 export type Send = (flow: Flow, text: string, failed?: () => void) => void;
 
 /**
- * Where responses to a request go: over UDP to its maddr, or to the port of its sent-by (RFC 3261 §18.2.2). They go to its source port
- * if it has rport (RFC 3581), or its sender is behind a NAT. `reach` is that of the listener.
+ * Where responses to a request go: over UDP to the port of its sent-by (RFC 3261 §18.2.2). They go to its source port if it has rport
+ * (RFC 3581), or its sender is behind a NAT. `reach` is that of the listener.
  */
-export function responseFlow({ via }: SipMessage, flow: Flow, reach: Reach): Flow {
+export function responseFlow({ method, via }: SipMessage, flow: Flow, reach: Reach): Flow {
   if (flow.transport !== 'UDP' || !via) return flow;
-  const address = hasUsableMaddr(via, flow) ? via.maddr : flow.address;
+  // The address of a flow gives rights, so only a probe may choose another one.
+  const address = method === 'OPTIONS' && hasUsableMaddr(via, flow) ? via.maddr : flow.address;
   const port = via.port ?? SIP_PORT;
   if (address !== flow.address) return { ...flow, address, port };
   if (via.rport !== undefined || port === flow.port) return flow;

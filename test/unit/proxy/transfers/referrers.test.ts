@@ -49,7 +49,7 @@ test('a stranger cannot name the server in maddr', () => {
   const pod = new TransferringPod();
   pod.talk();
   pod.refer('030123456', { source: { address: STRANGER }, via: `;maddr=${ONE}` });
-  expect([pod.sentTo(ONE, 'SIP/2.0 403').length, pod.callsAt(CARRIER)]).toEqual([1, []]);
+  expect([pod.sentTo(STRANGER, 'SIP/2.0 403').length, pod.callsAt(CARRIER)]).toEqual([1, []]);
 });
 
 test('the REFER of a stranger is not passed on either', () => {

@@ -19,6 +19,14 @@ describe('the response to a request (RFC 3261 §18.2.2)', () => {
     expect(responseFlow(message(request), FLOW, 'Auto')).toEqual(flow);
   });
 
+  test.each(['INVITE', 'REGISTER', 'REFER', 'MESSAGE'])(
+    '%s cannot take the address of a neighbour by maddr',
+    (method) => {
+      const request = requestText(method, 'sip:a@b').replace('UDP 192.0.2.1', '$&;maddr=192.0.2.7;rport');
+      expect(responseFlow(message(request), FLOW, 'Auto')).toEqual(FLOW);
+    },
+  );
+
   test.each([
     ['Auto', '192.168.6.103:5060', FLOW.port],
     ['Auto', '198.51.100.7', FLOW.port],
