@@ -530,7 +530,7 @@ spec:
                           - rule: (has(self.from) && self.from.upperAscii() in ['ANNOTATION']) == has(self.annotation)
                             message: "annotation is required for from: Annotation, and only for that"
                       contact:
-                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. All endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod over each transport of the listener, as a load balancer does. The `contact` of a target wins."
+                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. The UDP endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports."
                         maxLength: 270
                         type: string
                       reservedAddresses:

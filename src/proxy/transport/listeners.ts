@@ -94,7 +94,7 @@ export class Listeners {
 
   /** The Contact that outlives pods, for the endpoints of a listener over this transport; '' for none. */
   contactOf(listener: string, transport: Transport): string {
-    return this.has(listener, transport) ? (this.#byName.get(listener)?.contact ?? '') : '';
+    return transport === 'UDP' ? (this.#byName.get(listener)?.contact ?? '') : '';
   }
 
   /** Notes in the record of a new call which of those its endpoints get. */
@@ -159,12 +159,16 @@ export class Listeners {
   }
 }
 
-/** A listener that takes no TLS still opens such connections. Its `contact` would not lead back over them. */
+/**
+ * A listener that takes no TLS still opens such connections. Only UDP gets the `contact`: a connection through a load balancer stays with
+ * its pod when that falls silent, and only another address makes the endpoint open a new one.
+ */
 function hopsOf({ contact, transports, trusted }: ListenerConfig, sentBy: string): Map<Transport, LegHop> {
   const hops = new Map<Transport, LegHop>();
-  hops.set('TLS', { transport: 'TLS', sentBy, contact: sentBy, isUntrusted: !trusted });
-  for (const transport of transports)
-    hops.set(transport, { transport, sentBy, contact: contact ?? sentBy, isUntrusted: !trusted });
+  for (const transport of ['TLS', ...transports] as const) {
+    const shown = transport === 'UDP' ? (contact ?? sentBy) : sentBy;
+    hops.set(transport, { transport, sentBy, contact: shown, isUntrusted: !trusted });
+  }
   return hops;
 }
 

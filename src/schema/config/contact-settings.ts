@@ -11,7 +11,7 @@ export const OWN_SERVICE = 'Service';
 const MAX_LENGTH = 270;
 
 const LISTENER_PURPOSE =
-  'All endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod over each transport of the listener, as a load balancer does. The `contact` of a target wins.';
+  'The UDP endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports.';
 
 const TARGET_PURPOSE =
   'For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls.';

@@ -66,6 +66,15 @@ function listenerCases(): LiveCase[] {
   return [
     { setting: 'listeners.sources', change: listener({ sources: ['192.0.2.2'] }), observe: calling(1) },
     {
+      setting: 'listeners.contact',
+      change: listener({ contact: '203.0.113.9:5060' }),
+      observe: (pod) => {
+        invite(pod);
+        pod.answer(pod.sentTo('10.0.0.9', 'INVITE')[0], 200);
+        return pod.sentTo('192.0.2.1', 'SIP/2.0 200')[0].contact.uri.includes('203.0.113.9');
+      },
+    },
+    {
       setting: 'listeners.trusted',
       change: listener({ trusted: false }),
       observe: relayedHeader('P-Asserted-Identity', asserted),

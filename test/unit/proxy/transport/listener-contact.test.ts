@@ -64,14 +64,16 @@ describe('the contact of a listener', () => {
     expect(pod.sentTo(PBX)[0]?.via?.host).toBe('10.0.0.1');
   });
 
-  test.each([
-    [180, 'UDP', ''],
-    [200, 'UDP', ''],
-    [200, 'TCP', ';transport=tcp'],
-  ] as const)('is in the %d to a caller over %s that is no target', (status, transport, parameter) => {
-    pod.receive(requestText('INVITE', 'sip:bob@example.com'), { ...CALLER, transport });
+  test.each([180, 200])('is in the %d to a caller that is no target', (status) => {
+    pod.receive(requestText('INVITE', 'sip:bob@example.com'));
     pod.answer(pod.sentTo(PBX)[0], status);
-    expect(contactAt(CALLER.address)).toBe(`sip:bob@${OUTSIDE}${parameter}`);
+    expect(contactAt(CALLER.address)).toBe(`sip:bob@${OUTSIDE}`);
+  });
+
+  test('is not used over TCP, where it would keep an endpoint at a connection to a lost node', () => {
+    pod.receive(requestText('INVITE', 'sip:bob@example.com'), { ...CALLER, transport: 'TCP' });
+    pod.answer(pod.sentTo(PBX)[0], 200);
+    expect(contactAt(CALLER.address)).toBe('sip:bob@203.0.113.1:5060;transport=tcp');
   });
 
   test('is in requests outside dialogs', () => {
