@@ -27,7 +27,7 @@ data:
     listeners: [{ name: public, bind: $(POD_IP), port: 5060, transports: [UDP], sources: [any] }]
     routes: [{ from: public, to: callees, via: public }]
     targets: [{ name: callees, addresses: ['127.0.0.9:5060'] }]
-    http: { bind: '$(POD_IP):9090' }
+    http: { bind: '$(POD_IP):9090', token: '$(POD_UID)' }
 ---
 apiVersion: v1
 kind: Secret
@@ -43,7 +43,9 @@ spec:
     - name: proxy
       image: rehome
       command: [rehome, proxy, --config, /etc/rehome/config.yaml]
-      env: [{ name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }]
+      env:
+        - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+        - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
       ports: [{ name: http, containerPort: 9090 }]
       readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 1 }
       volumeMounts:
