@@ -154,6 +154,7 @@ function applyInviteResponse(
   takeDescription(record, open, sdpOf(response));
   if (open.settled) open.offer = '';
   open.answer = flat(sent.text);
+  record.legs[from].lastInvite = { cseq: open.cseqOut, atMs: sent.nowMs };
   refreshTargets(record, from, exchange);
   noteRelayedRefresh(record, open.from, exchange, sent.nowMs);
   return changed({ completesOfferAnswer: true });

@@ -8,6 +8,8 @@ export interface EarlyDialog {
   /** The To tag that the caller sees. */
   shownTag: string;
   remoteTarget: string;
+  /** The last CSeq number of the callee in this dialog. */
+  remoteCSeq: number;
   routeSet: string[];
   contactUser: string;
   /** Session descriptions sent to, and received from, the caller and the callee. */
@@ -89,15 +91,25 @@ export function forkOf(record: DialogRecord, response: SipMessage): DialogRecord
   return { ...record, legs: [record.legs[0], callee], open: [] };
 }
 
-function newEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, remoteTag: string): EarlyDialog {
-  const [caller, callee] = record.legs;
+/** The tag under which the caller knows the callee's dialog with this number, counted from 1. */
+export function shownTagOf(
+  { legs: [caller, callee] }: DialogRecord,
+  remoteTag: string,
+  number: number,
+): string {
   // A callee of RFC 2543 sends no tag (RFC 3261 §12.1.2), but the caller needs one.
   const isOwnTag = caller.callId !== callee.callId || remoteTag === '';
+  return isOwnTag ? `${callee.localTag}.${String(number)}` : remoteTag;
+}
+
+function newEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, remoteTag: string): EarlyDialog {
+  const [caller, callee] = record.legs;
   const invite = openInvite(record);
   const dialog: EarlyDialog = {
     remoteTag,
-    shownTag: isOwnTag ? `${callee.localTag}.${String(dialogs.length + 1)}` : remoteTag,
+    shownTag: shownTagOf(record, remoteTag, dialogs.length + 1),
     remoteTarget: callee.remoteTarget,
+    remoteCSeq: 0,
     routeSet: [],
     contactUser: '',
     sdpSent: ['', ''],
@@ -120,6 +132,7 @@ function saveDescriptions(dialogs: EarlyDialogs, record: DialogRecord): void {
   current.sdpOriginal = [caller.sdpOriginal, callee.sdpOriginal];
   current.contactUser = caller.contactUser;
   current.remoteTarget = callee.remoteTarget;
+  current.remoteCSeq = callee.remoteCSeq;
   const { offer, settled } = openInvite(record) ?? current.exchange;
   current.exchange = { offer, settled };
 }
@@ -133,7 +146,9 @@ function switchTo(record: DialogRecord, dialog: EarlyDialog): void {
   const [caller, callee] = record.legs;
   caller.localTag = dialog.shownTag;
   caller.contactUser = dialog.contactUser;
+  if (callee.remoteTag !== dialog.remoteTag) callee.skippedCSeqs = 0;
   callee.remoteTag = dialog.remoteTag;
+  callee.remoteCSeq = dialog.remoteCSeq;
   callee.remoteTarget = dialog.remoteTarget;
   callee.routeSet = dialog.routeSet;
   for (const leg of [0, 1] as const) {

@@ -12,6 +12,11 @@ export function replacementOf(record: DialogRecord, leg: LegIndex): Replacement 
   return (record[leg === 1 ? 'replacement' : 'callerReplacement'] ??= emptyReplacement());
 }
 
+/** Whether the endpoint of a leg has asked for a transfer and hung up. It no longer knows the call, which goes on. */
+export function hasReferrerLeft({ legs, transfer }: DialogRecord, leg: LegIndex): boolean {
+  return transfer?.hasLeft === true && transfer.leg === leg && transfer.callId === legs[leg].callId;
+}
+
 /** How many endpoints a leg has had before its present one. */
 export function changesOf(record: DialogRecord, leg: LegIndex): number {
   return replacementAt(record, leg)?.formerServers.length ?? 0;

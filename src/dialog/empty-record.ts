@@ -99,6 +99,7 @@ export function emptyLeg(): Leg {
     connectedTo: '',
     account: '',
     secret: '',
+    lastInvite: undefined,
     aliveMs: 0,
     isUnconfirmed: false,
   };

@@ -67,6 +67,9 @@ export function openRequest(
   const method = request.method === 'UPDATE' ? 'UPDATE' : 'INVITE';
   const offer = flat(sdpOf(request));
   const areMany = record.open.length >= MAX_OPEN;
+  // A former owner may have passed on the same request.
+  const former = findOpen(record, from, method, request.cseq);
+  if (former) closeRequest(record, former);
   const last = record.open.findLast((open) => open.from === from && open.acked);
   record.open = record.open.filter(
     (open) => open.from !== from || open === last || !(open.acked || (areMany && open.answer !== '')),

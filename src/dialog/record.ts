@@ -40,6 +40,12 @@ export interface RehomeResult {
   attempts: number;
 }
 
+/** An INVITE, and when its 2xx came. */
+export interface AcceptedInvite {
+  readonly cseq: number;
+  readonly atMs: number;
+}
+
 /** One side of a call from the pod's point of view: `local*` is what the pod uses towards that endpoint. */
 export interface Leg {
   callId: string;
@@ -112,6 +118,8 @@ export interface Leg {
   session: SessionTimer | undefined;
   home: Home;
   rehomeResult: RehomeResult;
+  /** The last INVITE of a pod that this endpoint has accepted. */
+  lastInvite: AcceptedInvite | undefined;
   /** When the endpoint was last known to be in the call; 0 for not since the answer. */
   aliveMs: number;
   /** Since then, its BYE may have reached no pod. */

@@ -12,6 +12,7 @@ export function shiftTimes(record: DialogRecord, ms: number): void {
   for (const leg of former ? [...record.legs, former.leg] : record.legs) {
     const { rehomeResult, session } = leg;
     leg.aliveMs = shifted(leg.aliveMs);
+    leg.lastInvite &&= { cseq: leg.lastInvite.cseq, atMs: shifted(leg.lastInvite.atMs) };
     rehomeResult.sinceMs = shifted(rehomeResult.sinceMs);
     if (session) session.refreshedAtMs = shifted(session.refreshedAtMs);
   }

@@ -28,6 +28,7 @@ import {
 } from './empty-record.ts';
 import { withoutLongPrefixes } from './long-prefixes.ts';
 import type {
+  AcceptedInvite,
   AddedCredentials,
   Attachments,
   Calling,
@@ -169,6 +170,7 @@ const legFields: Fields<Leg> = {
   firstContact: [53, text],
   aliveMs: [56, uint],
   isUnconfirmed: [57, flag],
+  lastInvite: [58, optional(struct<AcceptedInvite>({ cseq: [1, uint], atMs: [2, uint] }))],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

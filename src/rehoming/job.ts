@@ -1,7 +1,14 @@
 import { nextCSeq, takeOverRecord } from '../dialog/epoch-cseq.ts';
 import type { LegHop } from '../dialog/hop.ts';
 import { allows } from '../dialog/peer-capabilities.ts';
-import type { DialogRecord, Leg, LegIndex, OpenRequest, PeerAddress } from '../dialog/record.ts';
+import type {
+  AcceptedInvite,
+  DialogRecord,
+  Leg,
+  LegIndex,
+  OpenRequest,
+  PeerAddress,
+} from '../dialog/record.ts';
 import type { HeaderLine } from '../sip/index.ts';
 import { inheritedOf, type Inherited } from './inherited.ts';
 import type { RehomePolicy } from './policy.ts';
@@ -16,6 +23,8 @@ export interface NewOwner {
   inSync: boolean;
   /** The record comes from a standby that was disconnected for long: both legs are re-homed in any case (protocol §6). */
   doubtful: boolean;
+  /** The former owner has failed, and acknowledges no repeated 2xx. */
+  hasFailed?: boolean;
   /** A leg that gets a request although it is home, because the pod has to refresh its session (RFC 4028 §10). */
   refresh?: LegIndex;
   /** Whether the call gets another media relay, or may need one: then one re-INVITE can tell an endpoint both. */
@@ -94,7 +103,9 @@ export interface RehomeJob {
   postponed: OpenRequest[];
   /** Whether there were any at the start; the job answers them at once. */
   readonly hasInherited: boolean;
-  /** For each leg, the last CSeq number in the copy and the one that the former owner would have used next; undefined once they do not matter. */
+  /** For each leg, the INVITE whose ACK may have been lost with the former owner. */
+  readonly lastInvites: (AcceptedInvite | undefined)[];
+  /** For each leg, the CSeq numbers of INVITEs that the copy may lack; undefined once they do not matter. */
   formerCSeqs: readonly (readonly number[])[] | undefined;
   /** How often a changed answer was offered to the other leg. */
   rounds: number;
@@ -120,7 +131,7 @@ export function createJob(
   nowMs: number,
 ): RehomeJob {
   const formerCSeqs = record.legs.map((leg) =>
-    owner.homeSince > 0 && leg.localCSeqEpoch < owner.epoch
+    owner.homeSince > 0 && leg.localCSeqEpoch < owner.epoch && mayLackInvite(record, leg, owner)
       ? [leg.localCSeq, nextCSeq(leg, owner.epoch - 1)]
       : [],
   );
@@ -137,11 +148,18 @@ export function createJob(
     inherited,
     postponed: [],
     hasInherited: inherited.length > 0,
+    lastInvites: owner.hasFailed === true ? record.legs.map(({ lastInvite }) => lastInvite) : [],
     formerCSeqs,
     rounds: 0,
     state: record.state === 'confirmed' ? 'active' : 'over',
     wakeAtMs: Infinity,
   };
+}
+
+/** The re-INVITE of an endpoint is copied before it leaves, but not a re-home or refresh of the pod's own. */
+function mayLackInvite({ legs }: DialogRecord, leg: Leg, { epoch, inSync }: NewOwner): boolean {
+  const wasRehoming = legs.some(({ home }) => home.epoch < epoch - 1);
+  return !inSync || wasRehoming || leg.session?.refresher === 'pod';
 }
 
 /** Whether the endpoint of a leg is known to send to this owner. */

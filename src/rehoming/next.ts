@@ -22,6 +22,7 @@ import {
   type LegProgress,
   type RehomeJob,
 } from './job.ts';
+import { repeatLastAcks } from './lost-acks.ts';
 import { failAttempt, loseDialog, refuse, silence } from './outcome.ts';
 import { transactionLifeMs } from './policy.ts';
 import { acknowledgeSuccess, markHome, succeed } from './success.ts';
@@ -109,7 +110,7 @@ function onGo(job: RehomeJob, progress: LegProgress, context: JobContext): Rehom
   if (progress.reoffer || progress.tookUpdate) progress.method = 'INVITE';
   else if (!progress.triedOtherMethod) progress.method = methodFor(job.record, progress.leg, job.policy);
   const request = sendAttempt(job, progress, context.nowMs, context.random);
-  if (request !== undefined) return [request];
+  if (request !== undefined) return [...repeatLastAcks(job, progress.leg, context), request];
   return [release(progress), ...refuse(job, progress, 0, context)];
 }
 
@@ -127,9 +128,9 @@ function onResponse(
 ): RehomeEffect[] {
   const { message, othersReached, credentials } = event;
   const progress = job.legs[event.leg];
-  const { method, status, cseq } = message;
+  const { method, status } = message;
   const success = status >= 200 && status < 300;
-  const own = job.state === 'active' && progress.cseq === cseq && progress.method === method;
+  const own = isToOwnRequest(job, progress, message);
   if (own && provesAlive(status)) noteInCall(job.record.legs[event.leg], context.nowMs);
   // Even a late 2xx proves that the endpoint has this pod as its target.
   if (own && success && progress.phase !== 'home') return succeed(job, progress, message, context);
@@ -139,6 +140,10 @@ function onResponse(
   }
   if (status < 200) return onProvisional(job, progress, message, context);
   return failAttempt(job, progress, message, { ...context, othersReached, credentials });
+}
+
+function isToOwnRequest(job: RehomeJob, progress: LegProgress, { cseq, method }: SipMessage): boolean {
+  return job.state === 'active' && progress.cseq === cseq && progress.method === method;
 }
 
 function onProvisional(

@@ -12,12 +12,16 @@ import type { RehomeEffect } from './effect.ts';
 import { ackOpen, dropAcknowledged, unansweredOffer, stopRetransmitting } from './finish-inherited.ts';
 import { ackNeedsAnswer } from './inherited.ts';
 import type { JobContext, LegProgress, RehomeJob } from './job.ts';
+import { repeatLastAcks } from './lost-acks.ts';
 
 /** How often a changed answer is offered to the other leg. The limit stops endpoints that change it every time. */
 const ROUNDS = 2;
 
 /** How long after a 2xx to an UPDATE the endpoint gets a re-INVITE, unless it has sent something to this pod, in ms. */
 const PROOF_MS = 5_000;
+
+/** A 2xx is recent for this share of the time in which it is repeated. */
+const RECENT_SHARE = 1 / 8;
 
 /** Handles a 2xx to a leg's request. */
 export function succeed(
@@ -30,8 +34,11 @@ export function succeed(
   leg.remoteTarget = contactUri(success, leg.remoteTarget);
   noteCapabilities(leg, success);
   noteOwnRefresh(leg, success, nowMs);
-  const effects: RehomeEffect[] = [];
+  // After a recent 2xx, the former owner may have seen no repeat at all, so one lost ACK must not end the call.
+  const effects = repeatLastAcks(job, progress.leg, { nowMs, random }, RECENT_SHARE);
+  job.lastInvites[progress.leg] = undefined;
   if (progress.method === 'INVITE') {
+    leg.lastInvite = { cseq: success.cseq, atMs: nowMs };
     effects.push(...acknowledgeSuccess(job, progress, success, random));
     effects.push(...takeAnswer(job, progress, sdpOf(success) || progress.earlyAnswer, random));
     progress.offered ||= leg.sdpSent;

@@ -1,10 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
-import { pause, until } from '../../workbench/until.ts';
+import { until } from '../../workbench/until.ts';
 import { Fleet, hangUp, holdAndResume } from './fleet.ts';
 
 const TIMEOUT_MS = 300_000;
-const COPIED_AFTER_MS = 1_000;
 
 describe('a call that rings when its pod is killed', () => {
   let fleet: Fleet;
@@ -21,7 +20,6 @@ describe('a call that rings when its pod is killed', () => {
         : undefined;
     const caller = fleet.ring(fleet.pod(0));
     await until(() => caller.ledger.entries.some(({ status }) => status === 180), TIMEOUT_MS, 'the 180');
-    await pause(COPIED_AFTER_MS);
     const callee = fleet.callees.named(caller.name);
     if (callee === undefined) throw new Error('nobody rings');
     await fleet.pod(0).kill();
@@ -35,7 +33,7 @@ describe('a call that rings when its pod is killed', () => {
       const [caller, first] = await killWhileRinging();
       const call = await fleet.answered(caller, fleet.pod(0));
       expect(call.callee).not.toBe(first);
-      expect(first.state).toBe('ended');
+      expect(first.state).toBe('failed');
       await holdAndResume(call, 'caller');
       await holdAndResume(call, 'callee');
       await hangUp(call, 'callee');
@@ -65,7 +63,7 @@ describe('a call that rings when its pod is killed', () => {
       fleet = await Fleet.start({ caller: { transport: 'TCP' } });
       const [caller, first] = await killWhileRinging();
       expect(await caller.established).toBe(503);
-      expect(first.state).toBe('ended');
+      expect(first.state).toBe('failed');
       expect(fleet.callees.named(caller.name)).toBe(first);
     },
     TIMEOUT_MS,

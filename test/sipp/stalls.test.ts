@@ -43,10 +43,7 @@ describe('pods that are short of CPU and stall while calls begin, talk and end',
       }
       await fleet.endCalls();
 
-      // It is a known fault that a request which waits for a stalled pod may be overtaken.
-      const violations = judge(wire, fleet.cdrs(), { epochMs }).filter(
-        ({ rule }) => rule !== 'the messages of an endpoint keep their order',
-      );
+      const violations = judge(wire, fleet.cdrs(), { epochMs });
       const ladders = violations.slice(0, SHOWN_VIOLATIONS).map((each) => fleet.describe(each));
       expect(ladders.join('\n\n')).toBe('');
       expect(people.calls.filter(({ callee, caller }) => caller && callee).length).toBeGreaterThan(30);

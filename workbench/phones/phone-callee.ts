@@ -62,7 +62,7 @@ export class PhoneCallee {
   /** The rejection that SIP requires regardless of any rule (RFC 3261 §12.2.2, §14.2; RFC 3311 §5.2). */
   #refusal(request: SipMessage): PhoneAnswer | undefined {
     const call = this.#call;
-    if (call.state === 'ended' && request.method !== 'BYE') return { status: 481 };
+    if (['ended', 'failed'].includes(call.state) && request.method !== 'BYE') return { status: 481 };
     const cseq = request.cseq;
     if (cseq <= call.remoteCSeq && call.checksCSeq) {
       call.ledger.error(`CSeq ${String(cseq)} ${request.method} after ${String(call.remoteCSeq)}`);

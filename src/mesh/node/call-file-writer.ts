@@ -103,7 +103,7 @@ export class CallFileWriter {
   async append(name: CallFileName, changes: readonly SavedPart[]): Promise<void> {
     const file = this.#files.get(name);
     if (file === undefined) return;
-    file.hasChanges ||= changes.length > 0;
+    file.hasChanges ||= changes.some(({ records, removed }) => records.length + removed.length > 0);
     const needed = file.heldBack.holdBack(changes);
     // The draft gets the others last, when it is known how much room is left.
     const others = name === 'file' ? await this.#takeHeldBack(file) : [];

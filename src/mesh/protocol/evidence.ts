@@ -80,12 +80,12 @@ export class Evidence {
     return !this.alive(pod) && this.#core.peers.get(pod)?.exitedAtMs === -Infinity;
   }
 
-  /** The silent proxies that are members or have been heard once. */
+  /** The silent proxies that are members or have been heard once. One that is back counts until the program has been told. */
   silentProxies(isMember: (pod: string) => boolean): string[] {
     return [...this.#core.peers.values()]
       .filter(({ boot, pod, role }) => role === 'proxy' && (boot !== '' || isMember(pod)))
-      .map(({ pod }) => pod)
-      .filter((pod) => this.isSilent(pod));
+      .filter(({ pod, reportedAlive }) => this.isSilent(pod) || (this.alive(pod) && !reportedAlive))
+      .map(({ pod }) => pod);
   }
 
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */

@@ -19,6 +19,12 @@ const LEASE_CHECK_MS = 1_000;
 const OVERDUE_MS = 5_000;
 /** An end that is at most this long after the last sign of life is no guess, in ms. */
 const CERTAIN_MS = 1_000;
+/** By then, a BYE that follows the answer at once has been sent four times, in ms. */
+const AT_ONCE_MS = 4_000;
+/** A BYE that leaves together with the ACK comes within this time, in ms. */
+const WITH_ACK_MS = 300;
+/** An answer that takes less leaves no time for a repeat of the INVITE, in ms. */
+const REPEATED_MS = 400;
 
 /** With these causes, the pod only finds out that a call is over. */
 const FOUND_ENDED: readonly EndCause[] = [
@@ -147,15 +153,33 @@ export class CallCloser {
 
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
-    const known = knownCause(record, cause);
-    const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
-    const aliveMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(known));
-    const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, known);
-    if (known === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
-    this.#runtime.metrics.countCallEnded(known);
-    const end = { cause: known, status: 200, reason, isGuess, aliveMs };
+    const end = this.#endOf(call, knownCause(record, cause), reason);
+    if (end.cause === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
+    this.#runtime.metrics.countCallEnded(end.cause);
     for (const listener of this.#listeners) listener(record, end);
     cdrs.answered(record, end);
+  }
+
+  #endOf(call: Call, cause: EndCause, reason: string): CallEnd & { cause: EndCause } {
+    const { record } = call;
+    const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
+    if (this.#mayBeSecondAnswer(record, endMs))
+      return { cause, status: 200, reason, isGuess: true, aliveMs: 0 };
+    const aliveMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
+    const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);
+    return { cause, status: 200, reason, isGuess, aliveMs };
+  }
+
+  /**
+   * Another pod may have answered the same INVITE: one that is silent, or one whose 100 was lost just as a load balancer turned away from
+   * it. The caller then ends the later dialog at once (RFC 3261 §13.2.2.4).
+   */
+  #mayBeSecondAnswer({ answeredMs, createdMs, hangUp, legs }: DialogRecord, endMs: number): boolean {
+    const talkMs = endMs - answeredMs;
+    if (hangUp?.by !== 0 || talkMs > AT_ONCE_MS) return false;
+    const mayBeRepeat = legs[0].transport === 'UDP' && answeredMs - createdMs >= REPEATED_MS;
+    if (mayBeRepeat && talkMs <= WITH_ACK_MS) return true;
+    return this.#parts.mesh.silentPods().length > 0 || this.#parts.ways.hasOutage;
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */

@@ -7,7 +7,7 @@ export interface Setup {
   readonly early: EarlyDialogs;
   /** Version of what `copy` returns; 0 while no copy is needed. */
   readonly version: number;
-  /** What another pod needs to continue the call; undefined before the INVITE is sent. */
+  /** What another pod needs to continue the call; undefined if it needs no copy of its own. */
   copy(): RingingCall | undefined;
   /**
    * Tries the next address, because the server was lost after it had responded and before it rang.

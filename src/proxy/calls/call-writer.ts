@@ -8,7 +8,7 @@ import type { RecordCopy } from '../cluster/pod-message.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { CallTable } from './call-table.ts';
 import type { Call, CopiedCSeqs } from './call.ts';
-import type { CopyWaits } from './copy-waits.ts';
+import { protectTimeoutMs, type CopyWaits } from './copy-waits.ts';
 import type { FormerCalls } from './former-calls.ts';
 
 /** Dependencies of `CallWriter`. */
@@ -42,10 +42,7 @@ type AfterChange = (isSafe: boolean) => void;
  * sync.
  */
 const COPY_TIMEOUT_MS = 4_000;
-/** What a standby in another site gets at least to acknowledge a change, besides the round trip (protocol §11). */
-const REMOTE_PROTECT_MS = 70;
-/** A longer round trip was measured during a stall, and would make the callee repeat its answer. */
-const MAX_ROUND_TRIP_MS = 400;
+
 /** Methods that never wait for a CSeq: an ACK has that of its INVITE, and no request follows a BYE. */
 const NEVER_HELD: ReadonlySet<string> = new Set(['ACK', 'BYE']);
 
@@ -143,10 +140,14 @@ export class CallWriter {
       unprotected?.inc({ reason: 'no_standby' });
       then(sequence === undefined);
     } else {
-      copies.hold(call, { sequence, timeoutMs: this.#protectTimeoutMs(call) }, (outcome) => {
-        if (outcome === 'timeout') unprotected?.inc({ reason: 'timeout' });
-        then(outcome === 'copied');
-      });
+      copies.hold(
+        call,
+        { sequence, timeoutMs: protectTimeoutMs(this.#parts, call.record.shard) },
+        (outcome) => {
+          if (outcome === 'timeout') unprotected?.inc({ reason: 'timeout' });
+          then(outcome === 'copied');
+        },
+      );
     }
   }
 
@@ -200,15 +201,6 @@ export class CallWriter {
     }
     if (!replication.acknowledged || this.#parts.mesh.inSyncStandbys(record.shard) === 0) return true;
     return mayUseCSeq(record.legs[leg].localCSeq + 1, record.epoch, replication.acknowledged[leg]);
-  }
-
-  /** Only if all standbys in sync are in other sites does a message wait for the WAN (protocol §11). */
-  #protectTimeoutMs({ record }: Call): number {
-    const { config, mesh } = this.#parts;
-    const { protectTimeoutMs } = config.replication;
-    const remote = mesh.remoteCopies(record.shard);
-    if (remote === undefined || remote.inSync < mesh.inSyncStandbys(record.shard)) return protectTimeoutMs;
-    return Math.max(protectTimeoutMs, REMOTE_PROTECT_MS) + Math.min(remote.rttMs, MAX_ROUND_TRIP_MS);
   }
 
   /** Gives an answered call to the pod that owns its shard by now. That pod re-homes it once no exchange is open here. */

@@ -1,9 +1,27 @@
 import type { RemoteCopies } from '../../mesh/protocol/index.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { MediaLayer } from '../media/layer.ts';
 import type { Call } from './call.ts';
 
 /** How long the messages of a call wait for the copy that decides a move or a replacement, in ms. */
 const DECISION_TIMEOUT_MS = 500;
+
+/** What a standby in another site gets at least to acknowledge a change, besides the round trip (protocol §11). */
+const REMOTE_PROTECT_MS = 70;
+
+/** A longer round trip was measured during a stall, and would make the callee repeat its answer. */
+const MAX_ROUND_TRIP_MS = 400;
+
+/** How long a message waits for its copy. Only if all standbys in sync are in other sites does it wait for the WAN (protocol §11). */
+export function protectTimeoutMs(
+  { config, mesh }: Pick<MediaLayer, 'config' | 'mesh'>,
+  shard: string,
+): number {
+  const limitMs = config.replication.protectTimeoutMs;
+  const remote = mesh.remoteCopies(shard);
+  if (remote === undefined || remote.inSync < mesh.inSyncStandbys(shard)) return limitMs;
+  return Math.max(limitMs, REMOTE_PROTECT_MS) + Math.min(remote.rttMs, MAX_ROUND_TRIP_MS);
+}
 
 /** The copy that a message needs. */
 interface NeededCopy {
@@ -42,17 +60,20 @@ export class CopyWaits {
 
   /** Adds a step to the outbox of a call that runs when the wait for a copy is over. */
   hold({ outbox, record: { shard } }: Call, copy: NeededCopy, run: (outcome: Outcome) => void): void {
+    outbox.after(this.wait.bind(this, shard, copy), run);
+  }
+
+  /** Calls `done` when the wait for a copy is over. */
+  wait(shard: string, copy: NeededCopy, done: (outcome: Outcome) => void): void {
     const { isRemote = false, sequence, timeoutMs = DECISION_TIMEOUT_MS } = copy;
     const byShard = isRemote ? this.#remoteWaits : this.#waits;
     const waits = byShard.get(shard) ?? [];
     byShard.set(shard, waits);
-    outbox.after((done) => {
-      const timer = this.#wheel.set(timeoutMs, () => {
-        this.#end(waits, wait, 'timeout');
-      });
-      const wait: Wait = { sequence, timer, done };
-      waits.push(wait);
-    }, run);
+    const timer = this.#wheel.set(timeoutMs, () => {
+      this.#end(waits, wait, 'timeout');
+    });
+    const wait: Wait = { sequence, timer, done };
+    waits.push(wait);
   }
 
   /** A standby has everything of this shard up to `sequence`. */

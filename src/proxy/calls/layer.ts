@@ -87,7 +87,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     refusedCalls: new RefusedCalls(runtime, parts),
     replaced: new ReplacedCalls(parts),
     requests,
-    ringing: new RingingCopies(runtime, parts),
+    ringing: new RingingCopies(parts),
     writer,
   };
   handlePodMessages(layer);

@@ -1,3 +1,4 @@
+import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
@@ -147,7 +148,7 @@ export class LostCalls {
   #lossOf(call: Call): Loss | undefined {
     for (const leg of BOTH_LEGS.toReversed()) {
       const server = call.servers[leg];
-      if (server?.isWatched !== true) continue;
+      if (server?.isWatched !== true || hasReferrerLeft(call.record, leg)) continue;
       if (this.#forgotten.has(call.record.legs[leg])) return { leg, server, cause: 'restarted' };
       if (server.isLost && isBoundTo(call, leg)) return { leg, server, cause: 'silent' };
     }

@@ -76,6 +76,20 @@ export class OutgoingInvite implements ClientUser {
     return isProceeding;
   }
 
+  /**
+   * Cancels it for good. Without a response so far, a repeat could make a callee ring whom nobody calls any more. But that one may also
+   * ring already, so a CANCEL follows as soon as it cannot overtake the INVITE.
+   */
+  withdraw(): void {
+    const { transactions, wheel } = this.#parts;
+    const client = this.#client;
+    if (this.cancel() || client?.flow.transport !== 'UDP' || client.tx.state !== 'calling') return;
+    transactions.stopRepeats(client);
+    wheel.set(transactions.timers.t1, () => {
+      if (client.tx.state === 'calling') this.#sendCancel(this.#cancelReasons ?? []);
+    });
+  }
+
   /** The CANCEL with these values of Reason; undefined before the INVITE is sent. */
   writeCancel(reasons: readonly string[] = []): string | undefined {
     const invite = this.#client && parseMessage(this.#client.tx.request);

@@ -13,6 +13,8 @@ import type { OwnRequests } from './own-requests.ts';
 const FIRST_ACK_MS = 16_000;
 /** The same at a pod that no longer owns the call, which the ACK may never reach. */
 const FORMER_OWNER_ACK_MS = 2_000;
+/** By then, a 2xx has been sent four times, in ms. */
+const LATE_ACK_MS = 4_000;
 
 /** Dependencies of `OwedAnswers`. */
 export interface OwedAnswerParts extends MediaLayer {
@@ -43,14 +45,20 @@ export class OwedAnswers {
     if (mesh.hasOverslept(record.shard)) return true;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
-    const isDeserted = call.slot.current?.kind === 'replacement' && from === call.slot.current.leg;
-    const isKnown = open !== undefined && !isDeserted && mesh.mayAct(record.shard);
+    const isKnown = open !== undefined && !isBeingReplaced(call, from) && mesh.mayAct(record.shard);
     // A relay must not get its description a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);
-    if (isKnown) return !isAcked;
+    if (isKnown && (isAcked || !this.#mayMissAck(record, from, server))) return !isAcked;
     requests.acknowledgeInstead(record, otherLeg(from), success);
     this.repeat(call);
     return true;
+  }
+
+  /** The sender of a re-INVITE may be writing its ACK to a dead pod. The other endpoint must not hang up for that. */
+  #mayMissAck({ legs }: DialogRecord, from: LegIndex, { request }: ServerHandle): boolean {
+    const { mesh, runtime } = this.#parts;
+    const waitedMs = runtime.wallMs() - (legs[otherLeg(from)].lastInvite?.atMs ?? Infinity);
+    return request.toTag !== '' && waitedMs > LATE_ACK_MS && mesh.silentPods().length > 0;
   }
 
   /** Repeats each 2xx of a call that has no ACK. */
@@ -131,6 +139,10 @@ export class OwedAnswers {
       send({ ...flowTo(record.legs[from]), ...peer }, answer);
     }
   }
+}
+
+function isBeingReplaced({ slot: { current } }: Call, leg: LegIndex): boolean {
+  return current?.kind === 'replacement' && current.leg === leg;
 }
 
 function hasOwedAnswer({ open }: DialogRecord): boolean {

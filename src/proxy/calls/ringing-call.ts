@@ -1,6 +1,19 @@
-import { bytes, decode, encode, list, optional, record, text, type MessageType } from '../../common/codec.ts';
+import {
+  bytes,
+  decode,
+  encode,
+  list,
+  optional,
+  record,
+  struct,
+  text,
+  uint,
+  type FieldType,
+  type MessageType,
+} from '../../common/codec.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
+import type { CallEnd } from './cdr/cdr.ts';
 import { flowType } from '../cluster/pod-message.ts';
 import { triedServer, type TriedServer } from '../cluster/server-messages.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -13,21 +26,47 @@ export function ringingKey(id: string, epoch: number): string {
   return `${RINGING_KEY_PREFIX}${id}:${String(epoch)}`;
 }
 
+/** The key whose end says that the next owner has answered a call. */
+export function resumedKey(id: string): string {
+  return RINGING_KEY_PREFIX + id;
+}
+
+/** A final response that is no answer, until its ACK. */
+export interface CopiedRefusal {
+  readonly status: number;
+  readonly text: string;
+  /** What the CDR says; undefined if that has been written. */
+  readonly end?: Pick<CallEnd, 'calleeStatusLine' | 'cause' | 'reason' | 'rule'> | undefined;
+}
+
 /** What another pod needs to go on with a call that nobody has answered yet. */
 export interface RingingCall {
   /** The caller's INVITE, with its source in the top Via, and where the responses to it go. */
   invite: string;
   caller: Flow;
-  /** The CANCEL of the INVITE to the callee; '' while the call waits for the choice of its target. */
+  /** The CANCEL of the INVITE to the callee; '' while the call waits for its target or a relay. */
   cancel: string;
   record: DialogRecord;
   /** With `timeouts`, the servers that have got the INVITE. The limits of the last one count from the start of the call. */
   tried?: TriedServer[] | undefined;
+  refusal?: CopiedRefusal | undefined;
 }
 
 interface EncodedCall extends Omit<RingingCall, 'record'> {
   record: Uint8Array;
+  /** Has the INVITE of a refused call, which pods before 0.5 would begin again. */
+  refusedInvite?: string | undefined;
 }
+
+/** An end as text, so that a cause or rule of a later release passes. */
+type EndText = Record<keyof NonNullable<CopiedRefusal['end']>, string | undefined>;
+
+const end = struct<EndText>({
+  cause: [1, optional(text)],
+  rule: [2, optional(text)],
+  reason: [3, optional(text)],
+  calleeStatusLine: [4, optional(text)],
+}) as FieldType<unknown> as FieldType<NonNullable<CopiedRefusal['end']>>;
 
 const ringingCall: MessageType<EncodedCall> = record<EncodedCall>({
   invite: [1, text],
@@ -35,17 +74,32 @@ const ringingCall: MessageType<EncodedCall> = record<EncodedCall>({
   cancel: [3, text],
   record: [4, bytes],
   tried: [5, optional(list(triedServer))],
+  refusedInvite: [6, optional(text)],
+  refusal: [
+    7,
+    optional(struct<CopiedRefusal>({ status: [1, uint], text: [2, text], end: [3, optional(end)] })),
+  ],
 });
 
 /** Encodes a ringing call for standbys. */
 export function encodeRingingCall(call: RingingCall): Uint8Array {
-  // The offer is in the INVITE.
-  return encode(ringingCall, { ...call, record: encodeRecord({ ...call.record, open: [] }) });
+  const { invite, record: dialog, refusal } = call;
+  const [first] = dialog.open;
+  // The offer is in the INVITE, unless a relay has changed it.
+  const open = first ? [dialog.media || first.lateOffer ? first : { ...first, offer: '' }] : [];
+  return encode(ringingCall, {
+    ...call,
+    invite: refusal ? '' : invite,
+    refusedInvite: refusal && invite,
+    record: encodeRecord({ ...dialog, open }),
+  });
 }
 
 /** Decodes the copy of a ringing call; undefined if it is malformed. */
 export function decodeRingingCall(copy: Uint8Array): RingingCall | undefined {
   const value = decode(ringingCall, copy);
   const dialog = typeof value === 'string' ? undefined : decodeRecord(value.record);
-  return typeof value === 'string' || dialog === undefined ? undefined : { ...value, record: dialog };
+  if (typeof value === 'string' || dialog === undefined) return undefined;
+  const { refusedInvite, ...call } = value;
+  return { ...call, invite: refusedInvite ?? call.invite, record: dialog };
 }

@@ -1,79 +1,127 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { clientKey, parseMessage, SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import { clientKey } from '../../sip/index.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import type { Call } from './call.ts';
-import { encodeRingingCall, ringingKey, type RingingCall } from './ringing-call.ts';
+import { protectTimeoutMs, type CopyWaits } from './copy-waits.ts';
+import {
+  encodeRingingCall,
+  ringingKey,
+  resumedKey,
+  type CopiedRefusal,
+  type RingingCall,
+} from './ringing-call.ts';
 
-/** Time between two rounds over the ringing calls, in ms. A call that rings for less may never be copied. */
-const COPY_INTERVAL_MS = 500;
+/** Time between two rounds over the ringing calls, in ms. They copy early dialogs, and drop refusals that have their ACK. */
+const ROUND_MS = 100;
 
-/** What the standbys have of one call that nobody has answered. Only `RingingCopies` changes it. */
+/** Dependencies of `RingingCopies`. */
+export interface RingingCopyParts extends Pick<
+  MediaLayer,
+  'config' | 'mesh' | 'peers' | 'transactions' | 'wheel'
+> {
+  readonly copies: CopyWaits;
+}
+
+/** What the standbys have of one INVITE that is not answered. Only `RingingCopies` changes it. */
 export interface RingingCopy {
   readonly shard: string;
+  readonly server: ServerHandle;
   /** Undefined while the call waits for the choice of its target, and after the end. */
   call: Call | undefined;
   /** '' while the mesh has no copy from this pod. */
   key: string;
   version: number;
-  bytes: Uint8Array | undefined;
+  /** The version of the call's set-up that was copied last. */
+  setupVersion: number;
+  /** What was copied last. */
+  ringing: RingingCall | undefined;
   /** `shared`: a next owner may find it. `taken`: the shard was taken from this pod, with the copy. */
   reach: 'none' | 'shared' | 'taken';
 }
 
 /**
- * Replicates the calls that ring on this pod, or wait for their target. The copy has a key of its own, because it ends when the call is
- * answered or another pod gets the shard, and a record that has ended stays ended.
+ * Replicates each new INVITE before the pod stops its repeats or passes it on, and its refusal until the ACK (protocol §6). The copy has a
+ * key of its own, because it ends when the call is answered or another pod gets the shard, and a record that has ended stays ended.
  */
 export class RingingCopies {
+  /** The calls that rang at another pod, and that this one is about to resume: by the id of each, and by the key of its INVITE. */
+  readonly inherited: Map<string, 'waiting' | 'hungUp'> = new Map();
+  readonly #parts: RingingCopyParts;
   readonly #rounds: RepeatedTask;
-  readonly #mesh: MeshView;
-  readonly #peers: Peers;
-  readonly #watched = new Set<RingingCopy>();
+  readonly #byServer = new Map<ServerHandle, RingingCopy>();
   readonly #byKey = new Map<string, RingingCopy>();
 
-  constructor(runtime: Runtime, { mesh, peers }: MediaLayer) {
-    this.#rounds = new RepeatedTask(runtime.wheel, COPY_INTERVAL_MS, () => {
-      for (const copy of this.#watched) this.update(copy);
-      return this.#watched.size > 0;
+  constructor(parts: RingingCopyParts) {
+    this.#parts = parts;
+    this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => {
+      for (const copy of this.#byServer.values()) this.#review(copy);
+      return this.#byServer.size > 0;
     });
-    this.#mesh = mesh;
-    this.#peers = peers;
   }
 
-  /** A new call may ring soon. */
-  watch(call: Call): RingingCopy {
-    const copy = newCopy(call.record.shard, call);
-    this.#watched.add(copy);
-    this.#rounds.wake();
+  /** The copy of an INVITE, which is empty at first. `call` is left out while its target is chosen. */
+  watch(server: ServerHandle, shard: string, call?: Call): RingingCopy {
+    let copy = this.#byServer.get(server);
+    if (copy?.shard !== shard) {
+      if (copy) this.end(copy);
+      copy = { shard, server, call, key: '', version: 0, setupVersion: 0, ringing: undefined, reach: 'none' };
+      this.#byServer.set(server, copy);
+      this.#rounds.wake();
+    }
+    copy.call = call;
     return copy;
   }
 
-  /** Copies a call that has no callee yet: at once, because most such waits are shorter than a round. Its caller has got 100, and repeats nothing. */
-  addWaiting(waiting: Omit<RingingCall, 'cancel'>): RingingCopy {
-    const copy = newCopy(waiting.record.shard, undefined);
-    if (this.#mesh.isReady(copy.shard)) this.#put(copy, { ...waiting, cancel: '' }, 1, true);
-    return copy;
+  /** Copies a call at once. Calls `then` when a standby has it, or it is no use waiting (promise 2). */
+  save(copy: RingingCopy, ringing: RingingCall, then: () => void): void {
+    const { config, copies, mesh } = this.#parts;
+    const { shard } = copy;
+    const sequence = this.#put(copy, ringing, true);
+    if (
+      sequence === undefined ||
+      config.replication.durability === 'async' ||
+      mesh.inSyncStandbys(shard) === 0
+    )
+      then();
+    else copies.wait(shard, { sequence, timeoutMs: protectTimeoutMs(this.#parts, shard) }, then);
+  }
+
+  /** Sends the final response to an INVITE, once a standby can repeat it: a caller that has had a 100 does not ask again. */
+  refuse(server: ServerHandle, refusal: CopiedRefusal, then?: () => void): void {
+    const copy = this.#byServer.get(server);
+    const send = (): void => {
+      then?.();
+      this.#parts.transactions.respond(server, refusal.status, refusal.text);
+    };
+    if (copy?.ringing?.refusal) return;
+    if (copy?.ringing && copy.key !== '') {
+      copy.call = undefined;
+      this.save(copy, { ...copy.ringing, refusal }, send);
+      return;
+    }
+    if (copy) this.end(copy);
+    send();
   }
 
   /** The copy of a call that still rings here, for the mesh to send. */
   read(key: string): Uint8Array | undefined {
-    return this.#byKey.get(key)?.bytes;
+    const ringing = this.#byKey.get(key)?.ringing;
+    return ringing && encodeRingingCall(ringing);
   }
 
-  /** The call does not ring any more. */
+  /** No other pod has anything left to do for the INVITE. */
   end(copy: RingingCopy): void {
-    this.#watched.delete(copy);
-    if (this.#byKey.delete(copy.key)) this.#mesh.end(copy.shard, copy.key);
-    copy.bytes = undefined;
+    if (this.#byServer.get(copy.server) === copy) this.#byServer.delete(copy.server);
+    if (this.#byKey.delete(copy.key)) this.#parts.mesh.end(copy.shard, copy.key);
+    copy.key = '';
+    copy.ringing = undefined;
     copy.call = undefined;
   }
 
   /** Whether another pod may have gone on with the call, because this one was cut off or frozen and counted as dead. */
   mayBeTakenOver({ reach, shard }: RingingCopy): boolean {
-    return reach === 'taken' || (reach === 'shared' && !this.#mesh.mayAct(shard));
+    return reach === 'taken' || (reach === 'shared' && !this.#parts.mesh.mayAct(shard));
   }
 
   /** Ends the copies of a shard that is handed over, because this pod finishes the calls that ring here. */
@@ -90,54 +138,55 @@ export class RingingCopies {
   #letGo(shard: string, reach: 'none' | 'taken'): void {
     for (const [key, copy] of this.#byKey) {
       if (copy.shard !== shard) continue;
-      if (reach === 'none') this.#mesh.end(shard, key);
+      if (reach === 'none') this.#parts.mesh.end(shard, key);
       if (copy.reach !== 'taken') copy.reach = reach;
       this.#byKey.delete(key);
       copy.key = '';
-      copy.version = 0;
+      copy.setupVersion = 0;
     }
   }
 
-  /** Copies what has changed: with the next batch, unless it `isPrompt`. */
-  update(copy: RingingCopy, isPrompt = false): void {
-    const { call, key, shard } = copy;
-    // Endpoints can also end a ringing call by BYE.
-    if (call?.phase.name !== 'ringing') {
-      this.end(copy);
-      return;
-    }
+  #isOver({ call, server }: RingingCopy): boolean {
+    const isOpen = server.tx.state === 'proceeding' || server.tx.state === 'completed';
+    return !isOpen || !this.#parts.transactions.hasServer(server.key) || call?.phase.name === 'ended';
+  }
+
+  #review(copy: RingingCopy): void {
+    if (this.#isOver(copy)) this.end(copy);
+    const { mesh } = this.#parts;
+    const { call, shard } = copy;
+    if (call?.phase.name !== 'ringing') return;
     const { setup } = call.phase;
-    // A pod that goes on with the call ends its first record. The callee's 487 says the same, but may never come.
-    if (copy.reach === 'taken' && this.#mesh.hasEnded(shard, call.record.id)) {
+    const { id } = call.record;
+    // The callee's 487 says the same, but may never come.
+    if (copy.reach === 'taken' && (mesh.hasEnded(shard, id) || mesh.hasEnded(shard, resumedKey(id)))) {
       setup.withdraw();
-      return;
+    } else if (setup.version !== copy.setupVersion && mesh.isReady(shard)) {
+      const ringing = setup.copy();
+      if (ringing) this.#put(copy, ringing, false);
     }
-    if (setup.version === copy.version || !this.#mesh.isReady(shard)) return;
-    const ringing = key !== '' || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
-    if (!ringing) return;
-    this.#put(copy, ringing, setup.version, isPrompt);
-    if (key === '') this.#announce(ringing);
   }
 
-  #put(copy: RingingCopy, ringing: RingingCall, version: number, isPrompt: boolean): void {
-    const { shard } = copy;
-    copy.key ||= ringingKey(ringing.record.id, this.#mesh.ownerOf(shard)?.epoch ?? 0);
-    copy.version = version;
-    copy.bytes = encodeRingingCall(ringing);
-    // Without the lease, the copy might reach nobody, and its call would wait for the other pods in vain.
-    if (copy.reach === 'none' && this.#mesh.mayAct(shard)) copy.reach = 'shared';
+  /** Returns the sequence of the change; undefined if the shard takes none. */
+  #put(copy: RingingCopy, ringing: RingingCall, isPrompt: boolean): number | undefined {
+    const { mesh } = this.#parts;
+    const { call, key, shard } = copy;
+    // Without the lease, a new copy might reach nobody, and a callee that it names would wait for the other pods in vain.
+    const isInVain = key === '' && ringing.cancel !== '' && !mesh.mayAct(shard);
+    if (!mesh.isReady(shard) || isInVain) return undefined;
+    copy.ringing = ringing;
+    copy.setupVersion = call?.phase.name === 'ringing' ? call.phase.setup.version : 0;
+    if (key === '') this.#share(copy, ringing);
+    if (copy.reach === 'none' && mesh.mayAct(shard)) copy.reach = 'shared';
+    return mesh.put(shard, copy.key, ++copy.version, isPrompt);
+  }
+
+  /** A pod that has forwarded the INVITE learns of the copy. Without one, it would start the call again if this pod died. */
+  #share(copy: RingingCopy, { record }: RingingCall): void {
+    const { mesh, peers } = this.#parts;
+    const { flow, request } = copy.server;
+    copy.key = ringingKey(record.id, mesh.ownerOf(copy.shard)?.epoch ?? 0);
     this.#byKey.set(copy.key, copy);
-    this.#mesh.put(shard, copy.key, version, isPrompt);
+    if (flow.via !== undefined) peers.send(flow.via, { kind: 'copied', key: clientKey(request) ?? '' });
   }
-
-  /** Tells the pod that forwarded the INVITE about the copy. Without one, that pod would start the call again if this one died. */
-  #announce({ caller: { via }, invite }: RingingCall): void {
-    const request = via === undefined ? undefined : parseMessage(invite);
-    const key = request instanceof SipMessage ? clientKey(request) : undefined;
-    if (via !== undefined && key !== undefined) this.#peers.send(via, { kind: 'copied', key });
-  }
-}
-
-function newCopy(shard: string, call: Call | undefined): RingingCopy {
-  return { shard, call, key: '', version: 0, bytes: undefined, reach: 'none' };
 }

@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
+import { hasStableContact } from '../../dialog/hop.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
 import type { Leg } from '../../dialog/record.ts';
 import type { MediaLayer } from '../media/layer.ts';
@@ -45,7 +46,7 @@ export class ServiceGaps {
       stall && { fromMs: stall.fromMs, untilMs: stall.untilMs + NEXT_COPY_MS },
       this.#isolation,
       via === undefined ? undefined : this.#returned.get(via),
-      leg.stableContact === '' ? undefined : this.#lastDeath,
+      hasStableContact(leg) ? this.#lastDeath : undefined,
     ];
     let fromMs = Infinity;
     for (const gap of gaps) if (gap && nowMs < gap.untilMs) fromMs = Math.min(fromMs, gap.fromMs);

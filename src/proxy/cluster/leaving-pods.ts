@@ -25,6 +25,11 @@ export class LeavingPods {
     return this.#haveCalls.has(pod);
   }
 
+  get isAny(): boolean {
+    // Entries expire only when they are read.
+    return this.#haveCalls.size > 0 && [...this.#haveCalls].length > 0;
+  }
+
   /** Whether any of them still has calls. */
   haveCalls(): boolean {
     return [...this.#haveCalls].some(([, hasCalls]) => hasCalls);

@@ -225,7 +225,7 @@ export class NewCallPlacement {
     const unsettled = this.#shards.inGroup(group).find((shard) => {
       if (this.#mesh.owns(shard)) return !this.#mesh.isReady(shard);
       const owner = this.#mesh.ownerOf(shard);
-      return owner !== undefined && !this.#takesCalls(owner);
+      return owner === undefined || !this.#takesCalls(owner);
     });
     return unsettled === undefined ? { kind: 'nowhere' } : { kind: 'later', shard: unsettled };
   }

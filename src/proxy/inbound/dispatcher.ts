@@ -1,3 +1,4 @@
+import type { DialogRecord } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { H, identifyingPart, parseMessage, SipMessage, clientKey, serverKey } from '../../sip/index.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
@@ -15,7 +16,7 @@ import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
-import { canGoElsewhere, type PendingRequest } from './pending-request.ts';
+import { canGoElsewhere, isOverdue, type PendingRequest } from './pending-request.ts';
 import { mayBeInCall, overloaded, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
 import type { StunKeepAlives } from './stun-keep-alives.ts';
 
@@ -35,6 +36,9 @@ export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'i
 
 /** Requests are held under this name until every pod has said whether it knows them. */
 const UNKNOWN_SHARD = '';
+/** Without a Retry-After, which would keep the sender's other requests away, too. */
+const UNAVAILABLE_FOR_NOW: Answer = { status: 503, rule: 'unavailable' };
+
 /** How often held requests are located again, besides after each change of an owner, in ms. */
 const RETRY_HELD_MS = 100;
 
@@ -115,6 +119,11 @@ export class Dispatcher {
     const released: (() => void)[] = [];
     for (const held of this.#parts.held.take(shard, nowMs))
       if (held.request.toTag === '') this.#retryNew(held, nowMs);
+      else if (
+        held.isUnknown !== true &&
+        isOverdue(held.request, this.#parts.held.waitedMs(held.request, nowMs))
+      )
+        this.#answer(held.request, held.flow, UNAVAILABLE_FOR_NOW);
       else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
       else released.push(this.#dispatch.bind(this, held.request, held.flow));
     this.#parts.backlog.prepend(released);
@@ -128,19 +137,15 @@ export class Dispatcher {
     }
   }
 
-  /**
-   * Starts the call of an INVITE that rang at a pod that has died. False if it cannot go on:
-   * over TCP, phones have given the call up with their connection, unless they are connected to another pod.
-   */
-  resumeInvite(text: string, flow: Flow): boolean {
+  /** Starts the call of an INVITE again that rang at a pod that has died, with the record `former`. False if it cannot go on. */
+  resumeInvite(text: string, flow: Flow, former: DialogRecord): boolean {
     const request = this.#parse(text);
     if (request?.isRequest !== true) return false;
     const location = this.#parts.locator.locate(request, flow);
     if (location.kind === 'transaction') return true;
-    const hasConnection = this.#parts.mesh.isUp(flow.via) || this.#parts.stalled.has(flow.via ?? '');
-    if (RESUMABLE.has(location.kind) && (flow.transport === 'UDP' || hasConnection)) {
+    if (RESUMABLE.has(location.kind)) {
       this.#parts.marks.add(request, { isResumed: true });
-      this.#parts.marks.admitted.add(request);
+      this.#parts.marks.formerRecords.set(request, former);
       this.#act(location, request, flow);
       return true;
     }

@@ -5,6 +5,7 @@ import { copyOf } from '../calls/call-writer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { encodeBinding } from '../phones/binding.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';
+import { beginsCall } from '../proxying/responder.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
@@ -36,7 +37,7 @@ export class Forwarder {
 
   /** False if the pod cannot be reached now. */
   forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
-    const { addresses, claims, forwarded, mesh } = this.#parts;
+    const { addresses, claims, forwarded, mesh, remote } = this.#parts;
     const { pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
@@ -47,6 +48,7 @@ export class Forwarder {
     else this.#boots.set(request, mesh.bootOf(pod));
     // If the owner dies, only the pod that the request reached first handles it again.
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
+    else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
     return true;
   }
 
@@ -58,11 +60,18 @@ export class Forwarder {
     const { forwarded, mesh, ways } = this.#parts;
     if (isBack) return forwarded.unansweredAt(pod);
     const open = forwarded.take(pod, this.#runtime.monotonicMs());
-    if (open.length === 0 || !mesh.silentPods().includes(pod) || mesh.hearsMajority()) return open;
-    return open.filter(
-      ({ flow, hasProvisional }) =>
-        !hasProvisional || flow.transport !== 'UDP' || !ways.isSameHost(flow.address, mesh.pod, pod),
-    );
+    if (open.length === 0 || !mesh.silentPods().includes(pod)) return open;
+    const isCutOff = !mesh.hearsMajority();
+    const mayBeAlive = isCutOff || !ways.isNear(pod);
+    return open.filter(({ flow, hasProvisional, request }) => {
+      const isAnsweredThere =
+        hasProvisional && flow.transport === 'UDP' && ways.isSameHost(flow.address, mesh.pod, pod);
+      if (isCutOff && isAnsweredThere) return false;
+      if (!mayBeAlive || !beginsCall(request)) return true;
+      // Its callee may be ringing, and must not be called twice.
+      this.#parts.responder.answer(request, flow, overloaded('unavailable'), true);
+      return false;
+    });
   }
 
   #write({ binding, call, pod }: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): Handle {

@@ -7,6 +7,7 @@ import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
+import type { PendingRequest } from './pending-request.ts';
 import { beyond, UNAVAILABLE, UNTIL_TABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PodLocator`. */
@@ -20,6 +21,9 @@ const NEW_CALL_WAIT_MS = 2_000;
 
 /** How long a request waits for a call that a former owner may still give to this pod, in ms. */
 const LATE_CALL_WAIT_MS = 8_000;
+
+/** A pod that is heard again has brought its copies after this time, in ms. */
+const COMPARISON_MS = 4_000;
 
 /** How long a request waits for the number table of its route, in ms. */
 const TABLE_WAIT_MS = 8_000;
@@ -37,10 +41,13 @@ const POD_STALLED: RequestLocation = { kind: 'drop', reason: 'pod_stalled' };
 export class PodLocator {
   readonly #parts: PodLocatorParts;
   readonly #monotonicMs: Runtime['monotonicMs'];
+  /** When a pod last joined the living ones. */
+  #returnedMs = -Infinity;
 
   constructor(parts: PodLocatorParts, monotonicMs: Runtime['monotonicMs']) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
+    parts.mesh.onAlive(() => (this.#returnedMs = monotonicMs()));
   }
 
   /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
@@ -66,8 +73,10 @@ export class PodLocator {
    * or a pod that this one does not hear. If that lasts, the request gets 503, which unlike a 481 ends no call (RFC 5057 §5.1).
    */
   untilGiven(request: SipMessage, shard: string, id: string, longestMs: number): RequestLocation | undefined {
-    const { held, mesh, stalled, ways } = this.#parts;
-    const isApart = !mesh.mayAct(shard) || ways.hasOutage;
+    const { held, mesh, ringing, stalled } = this.#parts;
+    const isInherited = ringing.inherited.has(id);
+    if (isInherited && request.method === 'BYE') ringing.inherited.set(id, 'hungUp');
+    const isApart = isInherited || this.#mayLackCopy(shard);
     if (!(isApart || stalled.mayStillFinish(shard, longestMs)) || mesh.hasEnded(shard, id)) return undefined;
     if (held.waitedMs(request, this.#monotonicMs()) < LATE_CALL_WAIT_MS) return { kind: 'hold', shard };
     return isApart && request.method !== 'ACK' ? UNKNOWN_FOR_NOW : undefined;
@@ -86,6 +95,12 @@ export class PodLocator {
     return mayGo ? { kind: 'pod', pod, call: undefined, otherwise: hold } : hold;
   }
 
+  #mayLackCopy(shard: string): boolean {
+    const { mesh, ways } = this.#parts;
+    const isComparing = this.#monotonicMs() - this.#returnedMs < COMPARISON_MS;
+    return isComparing || mesh.silentPods().length > 0 || !mesh.mayAct(shard) || ways.hasOutage;
+  }
+
   /** A forwarded request is held before it is forwarded again. So pods that disagree on the owner do not exchange it without a pause. */
   #mayForward(request: SipMessage, flow: Flow): boolean {
     return flow.via === undefined || this.#parts.held.wasHeld(request);
@@ -96,9 +111,18 @@ export class PodLocator {
    * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further.
    */
   unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
-    const { mesh, stalled } = this.#parts;
     const pod = this.#podThatHad(request);
     if (pod === undefined || pod === flow.via) return location;
+    const { mesh, stalled, ways } = this.#parts;
+    // A silent site may only be cut off, and have called the callee.
+    const mayBeCutOff = !ways.isNear(pod) && mesh.silentPods().includes(pod) && !stalled.has(pod);
+    return location.kind === 'newCall' && mayBeCutOff
+      ? UNAVAILABLE
+      : this.#repeatedTo(pod, location, { request, flow });
+  }
+
+  #repeatedTo(pod: string, location: RequestLocation, { flow, request }: PendingRequest): RequestLocation {
+    const { mesh, stalled } = this.#parts;
     const later: RequestLocation = flow.transport === 'UDP' ? POD_STALLED : { kind: 'hold', shard: '' };
     if (stalled.has(pod)) return later;
     const isThere = location.kind === 'pod' && location.pod === pod;

@@ -3,7 +3,14 @@ import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
-import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
+import {
+  cancelKey,
+  H,
+  parseUri,
+  validateRequest,
+  type RequestRules,
+  type SipMessage,
+} from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
@@ -139,9 +146,10 @@ export class RequestLocator {
   }
 
   #cancel(request: SipMessage, flow: Flow): RequestLocation {
-    const { held, transactions } = this.#parts;
+    const { held, ringing, transactions } = this.#parts;
     const invite = transactions.findCancelled(request);
     if (invite) return { kind: 'cancel', invite };
+    if (ringing.inherited.has(cancelKey(request) ?? '')) return { kind: 'hold', shard: '' };
     return held.hasCall(UNTIL_TABLE.shard, request.callId) ? UNTIL_TABLE : this.#unknownHere(request, flow);
   }
 

@@ -38,7 +38,7 @@ export class RequestLimits {
    */
   enter(addressee: Addressee, request: SipMessage, flow: Flow): Entered | false {
     const { callLimits, limitReports, marks, responder, subscriptionLimits } = this.#parts;
-    if (marks.admitted.has(request)) return { addressee, left: () => undefined };
+    if (marks.formerRecords.has(request)) return { addressee, left: () => undefined };
     const route = addressee.kind === 'route' ? addressee.route : undefined;
     const limits = beginsSubscription(request) ? subscriptionLimits : callLimits;
     const left = limits.enter(request.method, flow, route?.meters ?? []);

@@ -36,15 +36,14 @@ import { SearchNotes } from './search-notes.ts';
 /** The caller's side of a new call, which is told how the search goes. */
 export interface SearchUser {
   /** Sends each INVITE, when and as it sees fit. */
-  beforeSending?(invite: ClientRequest, send: (invite: ClientRequest) => void): void;
+  beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void;
   /** A provisional response other than 100, or a 2xx. */
   progressed(response: SipMessage): void;
   /** A final response that is for the caller. */
   refused(response: SipMessage): void;
   /** An address has run out of time. */
   timedOut?(): void;
-  /** A call with `timeouts` has been sent again. */
-  movedOn?(): void;
+
   /** The search has ended without a response for the caller. */
   giveUp(end: CallEnd): void;
   /** Another pod goes on with the call. */
@@ -69,6 +68,8 @@ export class CalleeSearch {
   readonly #start: SearchStart;
   readonly #notes: SearchNotes;
   #current: InviteAttempt | undefined;
+  /** Those of an INVITE that is written, and not yet sent. */
+  #nextLimits: TimeLimits | undefined;
   #invitesSent = 0;
   #lastFailure = '';
 
@@ -96,7 +97,7 @@ export class CalleeSearch {
   /** What the copy of a call with `timeouts` has, so that another pod neither goes back to a server nor restarts its time. */
   get tried(): TriedServer[] | undefined {
     const { call, targets } = this.#start;
-    const limits = this.#current?.limits;
+    const limits = this.#nextLimits ?? this.#current?.limits;
     if (!targets.hasTimeouts) return undefined;
     const { monotonicMs, wallMs } = this.#runtime;
     const sinceStart = shiftedLimits(limits ?? {}, wallMs() - call.record.createdMs - monotonicMs());
@@ -185,8 +186,13 @@ export class CalleeSearch {
     }
     hop.credentials = logIn.credentials;
     const sent = this.#writeInvite(address, hop);
-    if (user.beforeSending) user.beforeSending(sent, this.#open.bind(this, address, logIn, limits));
-    else this.#open(address, logIn, limits, sent);
+    this.#nextLimits = limits;
+    const writtenMs = limits && this.#runtime.monotonicMs();
+    user.beforeSending(sent, (invite) => {
+      // The time of an address does not run while the INVITE waits.
+      const left = limits && shiftedLimits(limits, this.#runtime.monotonicMs() - (writtenMs ?? 0));
+      this.#open(address, logIn, left, invite);
+    });
   }
 
   #open(address: CalleeStart, logIn: LogIn, limits: TimeLimits | undefined, sent: ClientRequest): void {
@@ -197,6 +203,7 @@ export class CalleeSearch {
     };
     const attempt = new InviteAttempt(this.#runtime, this.#parts, { address, logIn, sent, silent });
     this.#current = attempt;
+    this.#nextLimits = undefined;
     this.#invitesSent++;
     attempt.watch(SILENCE_LIMIT_MS, () => targets.hasNext);
     if (limits) this.#limit(attempt, limits);
@@ -218,7 +225,6 @@ export class CalleeSearch {
         attempt.isAbandoned = true;
       },
     });
-    if (targets.hasTimeouts && this.#invitesSent > 1) this.#start.user.movedOn?.();
   }
 
   /** A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for earlier messages, and until no other pod has the call. */
@@ -278,7 +284,7 @@ export class CalleeSearch {
     const { call, forks, user } = this.#start;
     const { status } = response;
     if (attempt.isAbandoned) {
-      if (status < 300) forks.end(attempt.formerRecord ?? call.record, response);
+      if (status < 300 && !attempt.isLeft) forks.end(attempt.formerRecord ?? call.record, response);
     } else if (status < 300) {
       user.progressed(response);
     } else {

@@ -4,7 +4,7 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
 import type { RequestClaim } from '../calls/request-claims.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
+import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import { STALL_LIMIT_MS } from '../../mesh/protocol/index.ts';
 import type { ResponderParts } from './responder.ts';
 
@@ -24,6 +24,12 @@ export class ExclusiveInvite {
   readonly #runtime: Runtime;
   readonly #parts: ResponderParts;
   readonly #start: ExclusiveStart;
+  /** Pods that counted as dead before this time cannot have the INVITE. How long it has waited at another pod is not known here. */
+  readonly #rivalsSinceMs: number;
+  /** The INVITE has been claimed, so all pods send its repeats here. */
+  #hasAsked = false;
+  /** A callee has sent a 2xx. */
+  #isAnswered = false;
   #isClaiming = false;
   /** Each lets the outbox go on; undefined unless it waits for the claim. */
   #holds: (() => void)[] | undefined;
@@ -36,25 +42,28 @@ export class ExclusiveInvite {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;
+    const { request } = start.server;
+    this.#rivalsSinceMs = parts.marks.wasLate(request)
+      ? -Infinity
+      : runtime.monotonicMs() - runtime.lag.behindMs;
+    parts.marks.checkLate(request);
   }
 
   get mayBeTakenOver(): boolean {
     return this.#parts.ringing.mayBeTakenOver(this.#start.copy);
   }
 
-  /** Calls the callee. Until the caller has the 100 it repeats its INVITE, so the delay is judged after that has left. */
+  /** Goes on with a new call. A caller repeats its INVITE until it has the 100, so another pod may have a late one, too. */
   beforeCalling(run: () => void): void {
-    const { marks, wire } = this.#parts;
-    const { lag, monotonicMs } = this.#runtime;
-    const { request } = this.#start.server;
-    const readMs = monotonicMs();
-    wire.afterSending(() => {
-      // How long the INVITE has waited at another pod is not known here.
-      const sinceMs = marks.wasLate(request) ? -Infinity : readMs - lag.behindMs;
-      if (marks.checkLate(request, monotonicMs() - readMs))
-        this.#claim({ ringsIn: undefined, isNew: true, sinceMs }, false);
-      this.#afterClaim(run);
-    });
+    const { flow, request } = this.#start.server;
+    const { leaving, marks } = this.#parts;
+    // A Service turns away from a pod that stops, also from an INVITE whose 100 was lost.
+    const mayBeRepeat = marks.wasLate(request) || (leaving.isAny && flow.transport === 'UDP');
+    if (!this.#hasAsked && mayBeRepeat && marks.mayHaveRival(request, flow)) {
+      this.#hasAsked = true;
+      this.#claim({ ringsIn: undefined, isNew: true, sinceMs: this.#rivalsSinceMs });
+    }
+    this.#afterClaim(run);
   }
 
   /** Passes on a final response of the callee. Without the lease, another pod may have taken the call over. */
@@ -62,8 +71,9 @@ export class ExclusiveInvite {
     const { call, copy, server } = this.#start;
     const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
     if (this.#awaitsRepeat) this.#release();
+    this.#isAnswered ||= status < 300;
     if (call.phase.name === 'ringing' && isKnownElsewhere && !this.#parts.mesh.mayAct(copy.shard))
-      this.#claim({ ringsIn: copy.shard }, status < 300);
+      this.#claim({ ringsIn: copy.shard });
     this.#afterClaim(run);
   }
 
@@ -72,7 +82,7 @@ export class ExclusiveInvite {
     const { reach, shard } = this.#start.copy;
     // The answer may have been in the outbox before the claim began.
     if (this.#isClaiming) this.#hold();
-    else if (!isSafe && reach !== 'none') this.#claim({ ringsIn: shard }, true);
+    else if (!isSafe && reach !== 'none') this.#claim({ ringsIn: shard });
   }
 
   /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */
@@ -90,19 +100,19 @@ export class ExclusiveInvite {
     else run();
   }
 
-  #claim(claim: Pick<RequestClaim, 'isNew' | 'ringsIn' | 'sinceMs'>, isAnswered: boolean): void {
+  #claim(claim: Pick<RequestClaim, 'isNew' | 'ringsIn' | 'sinceMs'>): void {
     if (this.#isClaiming) return;
     const { flow, key } = this.#start.server;
     const isLocal = (): boolean => !this.#mayRingAbroad();
     const startMs = this.#runtime.monotonicMs();
     const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
-      if (isAnswered) this.#awaitsRepeat = true;
+      if (this.#isAnswered) this.#awaitsRepeat = true;
       else this.#release();
     });
     const done = (winner: string | undefined): void => {
       limit.stop();
       this.#isClaiming = false;
-      if (winner !== undefined || this.#wasAcknowledgedElsewhere(startMs)) this.#lose(winner);
+      if (winner !== undefined || this.#isAnswerOutdated(startMs)) this.#lose(winner);
       this.#release();
     };
     this.#isClaiming = true;
@@ -111,10 +121,14 @@ export class ExclusiveInvite {
     this.#hold();
   }
 
-  /** The pod that has taken the call over may have forgotten the INVITE, or still be cut off. But only an ACK stops a 2xx over UDP. */
-  #wasAcknowledgedElsewhere(sinceMs: number): boolean {
+  /**
+   * The pod that has taken the call over may have forgotten the INVITE, or still be cut off. But only an ACK stops a 2xx over UDP, and no
+   * callee waits longer than a transaction lasts.
+   */
+  #isAnswerOutdated(sinceMs: number): boolean {
     const isOverUdp = this.#start.call.record.legs[1].transport === 'UDP';
-    return this.#awaitsRepeat && isOverUdp && this.#runtime.monotonicMs() - sinceMs > 2 * UNDECIDED_LIMIT_MS;
+    const limitMs = isOverUdp ? 2 * UNDECIDED_LIMIT_MS : SENDER_TIMEOUT_MS;
+    return this.#awaitsRepeat && this.#runtime.monotonicMs() - sinceMs > limitMs;
   }
 
   #hold(): void {

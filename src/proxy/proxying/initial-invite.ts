@@ -1,5 +1,6 @@
 import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyResponse, type Applied } from '../../dialog/apply.ts';
+import { buildCancel } from '../../dialog/cancel.ts';
 import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
@@ -7,7 +8,7 @@ import type { LegHop } from '../../dialog/hop.ts';
 import { findOpen } from '../../dialog/open-request.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import { H, sdpOf, type SipMessage } from '../../sip/index.ts';
+import { H, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
@@ -16,14 +17,14 @@ import { relayOf } from '../calls/dialog-filter.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
+import type { ClientRequest, ServerHandle } from '../transactions/handles.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
 import type { CalleeChanges } from './callee-changes.ts';
 import { CalleeSearch, countWithTarget, isHungUp, type SearchUser } from './callee-search.ts';
 import { ExclusiveInvite } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
 import { LateAnswers } from './late-answers.ts';
-import { newRecord, type NewCall } from './new-call.ts';
+import { continueRecord, newRecord, type NewCall } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { RETRY_AFTER, type Responder, type ResponderParts } from './responder.ts';
@@ -36,7 +37,7 @@ export interface InitialInviteParts extends CalleeChanges, ResponderParts {
 
 /** Reason of the CANCEL by the next owner: phones then list no missed call (RFC 3326). */
 const GOES_ON = 'SIP;cause=200;text="Call completed elsewhere"';
-const TRYING = 100;
+
 /** After so many times T1, the pod itself acknowledges the repeats of a 2xx whose ACK it has passed on. */
 const RELAYS_REPEATS_FOR = 8;
 
@@ -56,6 +57,11 @@ export class InitialInvite implements SearchUser, Setup {
   /** The INVITE for the callee, without what differs between targets. */
   #invite: SipMessage;
   #search: CalleeSearch | undefined;
+  /** When this pod read the INVITE, by the monotonic clock. */
+  readonly #readMs: number;
+  /** The CANCEL of the last INVITE for a callee, and how many of these have been written. */
+  #cancelText = '';
+  #invites = 0;
   /** Runs while the answer may be repeated. */
   #needed: TimerEntry | undefined;
 
@@ -67,8 +73,11 @@ export class InitialInvite implements SearchUser, Setup {
     this.#callerHop = start.callerHop;
     this.#invite = server.request;
     this.#call = parts.calls.add(newRecord(runtime, parts, server, start), { name: 'ringing', setup: this });
-    this.#copy = parts.ringing.watch(this.#call);
+    this.#copy = parts.ringing.watch(server, start.shard, this.#call);
+    this.#readMs = runtime.monotonicMs();
     this.#left = start.left;
+    const former = parts.marks.formerRecords.get(server.request);
+    if (former) parts.writer.change(this.#call, continueRecord.bind(undefined, former));
     this.#forks = new Forks(parts.requests);
     this.#exclusive = new ExclusiveInvite(runtime, parts, {
       call: this.#call,
@@ -81,14 +90,11 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** Sends the INVITE to the first target. */
   start(): void {
-    this.#parts.responder.respond(this.#server, TRYING);
     this.#parts.reconnected.watch(this.#call, 0, this.#server);
     this.#server.cancel = (cancel) => {
       this.#exclusive.beforeCancelling(cancel, this.#cancel.bind(this, cancel));
     };
-    if (this.#parts.marks.mayHaveRival(this.#invite, this.#server.flow))
-      this.#exclusive.beforeCalling(this.#begin.bind(this));
-    else this.#begin();
+    this.#exclusive.beforeCalling(this.#begin.bind(this));
   }
 
   #begin(): void {
@@ -99,6 +105,12 @@ export class InitialInvite implements SearchUser, Setup {
     const { media } = this.#targets.current;
     if (media === '') this.#seekCallee(this.#invite);
     else this.#relayMedia(media);
+    this.#saveWhileWaiting();
+  }
+
+  /** A relay or the choice of a server may take its time. The caller gets its 100 meanwhile. */
+  #saveWhileWaiting(): void {
+    if (this.#invites === 0 && this.#call.phase.name === 'ringing') this.#save();
   }
 
   #relayMedia(target: string): void {
@@ -131,16 +143,40 @@ export class InitialInvite implements SearchUser, Setup {
     this.#search.start();
   }
 
-  get version(): number {
-    return (this.#search?.invitesSent ?? 0) + this.early.length;
+  /** The callee gets an INVITE when a standby could cancel it. */
+  beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void {
+    const parsed = parseMessage(invite.text);
+    this.#cancelText = parsed instanceof SipMessage ? buildCancel(parsed, [GOES_ON]) : '';
+    this.#invites++;
+    this.#save(() => {
+      this.#exclusive.beforeCalling(() => {
+        if (this.#call.phase.name === 'ringing') send(invite);
+      });
+    });
   }
 
-  copy(): RingingCall | undefined {
+  /** Copies the call, and only then stops the caller's repeats (protocol §6). */
+  #save(then?: () => void): void {
+    const { marks, ringing } = this.#parts;
+    ringing.save(this.#copy, this.copy(), marks.sayTrying.bind(marks, this.#server, this.#readMs, then));
+  }
+
+  get version(): number {
+    return this.#invites + this.early.length;
+  }
+
+  copy(): RingingCall {
     const { flow, request } = this.#server;
-    const cancel = this.#search?.current?.invite.writeCancel([GOES_ON]);
-    return cancel === undefined
-      ? undefined
-      : { invite: request.text, caller: flow, cancel, record: this.#call.record, tried: this.#search?.tried };
+    const { record } = this.#call;
+    // The Via of a large INVITE changes with its transport.
+    const moved = record.wasSentOverTcp ? this.#search?.current?.invite.writeCancel([GOES_ON]) : undefined;
+    return {
+      invite: request.text,
+      caller: flow,
+      cancel: moved ?? this.#cancelText,
+      record,
+      tried: this.#search?.tried,
+    };
   }
 
   leaveServer(end: CallEnd | undefined): void {
@@ -152,16 +188,11 @@ export class InitialInvite implements SearchUser, Setup {
     for (const dialog of this.early) dialog.isOver = true;
   }
 
-  /** The next owner has to know whom to cancel, and whose time runs. */
-  movedOn(): void {
-    this.#parts.ringing.update(this.#copy, true);
-  }
-
   giveUp(end: CallEnd): void {
-    this.#end(end);
     const isFull = end === SERVERS_FULL;
     if (isFull) this.#parts.limitReports.add('server_call_limit', this.#server.flow.address);
-    this.#parts.responder.respond(this.#server, end.status, isFull ? [RETRY_AFTER] : []);
+    const headers = isFull ? [RETRY_AFTER] : [];
+    this.#end(end, this.#parts.responder.write(this.#server, { status: end.status, headers }));
     this.#search?.current?.abandon();
   }
 
@@ -169,23 +200,31 @@ export class InitialInvite implements SearchUser, Setup {
   withdraw(): void {
     const { closer, mesh, media, ringing, transactions } = this.#parts;
     const { phase, record } = this.#call;
+    const attempt = this.#search?.current;
+    // The next owner goes on with the record, the relay and a callee that has picked up, or ends them.
+    const isInherited = attempt !== undefined && ringing.mayBeTakenOver(this.#copy);
     // Standbys may have the answer that the caller has not got.
-    if (phase.name !== 'ringing') mesh.end(record.shard, record.id);
+    if (phase.name !== 'ringing' && !isInherited) mesh.end(record.shard, record.id);
     closer.forget(this.#call);
-    media.end(this.#call.record);
+    if (!isInherited) media.end(record);
     ringing.end(this.#copy);
     transactions.abandon(this.#server);
-    this.#search?.current?.abandon();
+    if (isInherited) attempt.leave();
+    else attempt?.abandon();
   }
 
-  /** The call ends without an answer. */
-  #end(end: CallEnd): void {
+  /** The call ends with this response. Its CDR waits for the copy, too, or the next owner might answer a call that has one. */
+  #end(given: CallEnd, text: string): void {
     const { cdrs, claims, closer, media, ringing } = this.#parts;
-    const offer = sdpOf(this.#server.request);
-    const calleeStatusLine = this.#search?.lastFailure ?? '';
-    if (closer.forget(this.#call)) cdrs.unanswered(this.#call.record, { ...end, calleeStatusLine, offer });
-    media.end(this.#call.record);
-    ringing.end(this.#copy);
+    const { record } = this.#call;
+    const end = { ...given, calleeStatusLine: this.#search?.lastFailure ?? '' };
+    // The next owner may have answered, and its CDR must prevail.
+    const isGuess = this.#copy.reach === 'taken' && end.cause === 'unanswered';
+    const isFirst = closer.forget(this.#call);
+    ringing.refuse(this.#server, { status: end.status, text, end }, () => {
+      if (isFirst) cdrs.unanswered(record, { ...end, isGuess, offer: sdpOf(this.#server.request) });
+    });
+    media.end(record);
     // The transaction ends soon after the ACK, and a pod that has stalled may still have the INVITE.
     claims.reserve(this.#server.key);
   }
@@ -278,8 +317,7 @@ export class InitialInvite implements SearchUser, Setup {
     const isCancelled = isHungUp(this.#call);
     const { text } = this.#translate(response);
     if (!isCancelled) noteHangUp(this.#call.record, 1, response, this.#runtime.wallMs());
-    this.#end({ status: response.status, cause: isCancelled ? 'cancelled' : 'rejected' });
-    this.#parts.transactions.respond(this.#server, response.status, text);
+    this.#end({ status: response.status, cause: isCancelled ? 'cancelled' : 'rejected' }, text);
   }
 
   /** Makes a callee's response into the caller's, and applies it to the record. */
@@ -296,7 +334,9 @@ export class InitialInvite implements SearchUser, Setup {
   #cancel(cancel: SipMessage): void {
     if (this.#call.phase.name !== 'ringing') return;
     noteHangUp(this.#call.record, 0, cancel, this.#runtime.wallMs());
-    if (this.#search?.current?.invite.cancel(cancel.all(H.Reason)) !== true) this.giveUp(CANCELLED);
+    // The next owner must not call again.
+    if (this.#search?.current?.invite.cancel(cancel.all(H.Reason)) === true) this.#save();
+    else this.giveUp(CANCELLED);
   }
 
   /** The call leaves this pod. If it was answered and has ended, its record is enough for what may still come from the callee. */

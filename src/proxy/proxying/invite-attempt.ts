@@ -9,6 +9,9 @@ import { firstLimit, type TimeLimits } from '../routes/time-limits.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
+/** By then, the next owner has cancelled or acknowledged the INVITE if it can, in ms. */
+export const SUCCESSOR_MS = 8_000;
+
 /** What an attempt sends where. */
 export interface AttemptStart {
   readonly address: CalleeStart;
@@ -29,6 +32,8 @@ export class InviteAttempt {
   readonly start: AttemptStart;
   readonly invite: OutgoingInvite;
   isAbandoned = false;
+  /** The pod that has taken the call over may have the dialog of its answer. */
+  isLeft = false;
   /** It has its final response, has failed, or is abandoned. */
   isFinished = false;
   /** The record as it was for this address, once the call has gone on. A late answer from there is ended by it. */
@@ -90,10 +95,21 @@ export class InviteAttempt {
     this.#silence = undefined;
   }
 
+  /** Leaves the target to the next owner. One that still rings or repeats its 2xx after a while has heard nothing from there. */
+  leave(): void {
+    this.isAbandoned = true;
+    this.isLeft = true;
+    this.finish();
+    new SilenceTimer(this.#runtime, SUCCESSOR_MS, () => {
+      this.isLeft = false;
+      this.invite.cancel();
+    });
+  }
+
   /** Stops waiting for the target. If it answers anyway, that dialog is ended. */
   abandon(): void {
     this.isAbandoned = true;
     this.finish();
-    this.invite.cancel();
+    this.invite.withdraw();
   }
 }

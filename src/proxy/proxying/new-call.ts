@@ -72,6 +72,13 @@ export function newRecord(
   return record;
 }
 
+/** A call that is begun again keeps the past that its CDR tells. */
+export function continueRecord({ createdMs, formerPods, ringMs }: DialogRecord, record: DialogRecord): void {
+  record.createdMs = createdMs;
+  record.ringMs = ringMs;
+  record.formerPods = formerPods;
+}
+
 /** The epoch of a shard's owner; 0 without one. */
 export function epochOf(shard: string, mesh: MeshView): number {
   return mesh.ownerOf(shard)?.epoch ?? 0;

@@ -87,14 +87,14 @@ export class NewRequests {
     });
   }
 
-  /** A pod that has forwarded the INVITE starts it again if this one dies, so that it needs no copy. */
+  /** Copies an INVITE that waits for its target, and then stops its repeats. */
   #copy(
     server: ServerHandle,
     shard: string,
     { chosenBy, key, origin, target }: Route,
   ): RingingCopy | undefined {
     const { flow, request } = server;
-    if (request.method !== 'INVITE' || flow.via !== undefined) return undefined;
+    if (request.method !== 'INVITE') return undefined;
     const current = {
       chosenBy,
       route: key,
@@ -106,7 +106,13 @@ export class NewRequests {
     };
     const start = { id: this.#newToken(shard), shard, targets: { current }, isResumed: false };
     const record = newRecord(this.#runtime, this.#parts, server, start);
-    return this.#parts.ringing.addWaiting({ invite: request.text, caller: flow, record });
+    const { marks, ringing } = this.#parts;
+    const copy = ringing.watch(server, shard);
+    const readMs = this.#runtime.monotonicMs();
+    ringing.save(copy, { invite: request.text, caller: flow, cancel: '', record }, () => {
+      marks.sayTrying(server, readMs);
+    });
+    return copy;
   }
 
   /**

@@ -1,4 +1,6 @@
-import { serverKey, type SipMessage } from '../../sip/index.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
@@ -13,8 +15,8 @@ const MAX_POSTPONED = 2_000;
 /** What is known of the way that requests have come, while they are held, located again or forwarded; see `PodMessage`. */
 export class RequestMarks {
   readonly #parts: AskingLayer;
-  /** INVITEs that were within the limits on calls at a pod that has died. */
-  readonly admitted: WeakSet<SipMessage> = new WeakSet();
+  /** The records of INVITEs that rang at a pod that has died. They were within the limits on calls there. */
+  readonly formerRecords: WeakMap<SipMessage, DialogRecord> = new WeakMap();
   readonly #resumed = new WeakSet<SipMessage>();
   readonly #late = new WeakSet<SipMessage>();
   /** By key, because a retransmission may get to the owner first. */
@@ -50,6 +52,22 @@ export class RequestMarks {
     const { mesh, runtime } = this.#parts;
     if (runtime.lag.behindMs + waitedMs >= LATE_INVITE_MS || mesh.hasJustWoken()) this.#late.add(request);
     return this.#late.has(request);
+  }
+
+  /** Stops the repeats of an INVITE that was read at `readMs`. Its delay is judged when the 100 has left, and then `then` is called. */
+  sayTrying(server: ServerHandle, readMs: number, then?: () => void): void {
+    const { monotonicMs, transactions, wire } = this.#parts;
+    const { flow, request, tx } = server;
+    const isFirst = tx.response === '';
+    if (isFirst) transactions.respond(server, 100, buildResponse(request, 100));
+    if (!isFirst || !this.mayHaveRival(request, flow)) {
+      then?.();
+      return;
+    }
+    wire.afterSending(() => {
+      this.checkLate(request, monotonicMs() - readMs);
+      then?.();
+    });
   }
 
   /** Whether another pod may have answered a late INVITE: one that got its retransmission, or the one that has forwarded it. */

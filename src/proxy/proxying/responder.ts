@@ -43,9 +43,11 @@ export class Responder {
 
   /** Does nothing if a final response was sent before. */
   respond(server: ServerHandle, status: number, headers: readonly HeaderLine[] = [], phrase?: string): void {
-    const newTag = (): string => this.#parts.runtime.random.hex(HASH_DIGITS);
-    const text = writeAnswer(server.request, { status, phrase, headers }, newTag);
-    this.#parts.transactions.respond(server, status, text);
+    this.#parts.transactions.respond(server, status, this.write(server, { status, phrase, headers }));
+  }
+
+  write({ request }: ServerHandle, answer: Answer): string {
+    return writeAnswer(request, answer, () => this.#parts.runtime.random.hex(HASH_DIGITS));
   }
 
   respondInTransaction(request: SipMessage, flow: Flow, status: number): void {
@@ -78,7 +80,7 @@ export class Responder {
     this.#unlessTaken(server, () => {
       this.#remember(server.request, answer);
       this.#noteRefusal(server.request, server.flow, answer);
-      this.respond(server, answer.status, answer.headers, answer.phrase);
+      this.#parts.ringing.refuse(server, { status: answer.status, text: this.write(server, answer) });
     });
   }
 

@@ -68,7 +68,7 @@ export class TargetChoices {
   /** Returns what takes the choice. */
   #wait(start: ChoiceStart, stop: StopChoice | undefined): (choice: TargetChoice) => void {
     const { route, server, use } = start;
-    const { claims, responder, ringing } = this.#parts;
+    const { claims, ringing } = this.#parts;
     const copy = start.waits();
     let isOver = false;
     const end = (choice: TargetChoice | undefined): void => {
@@ -77,20 +77,17 @@ export class TargetChoices {
       this.#waiting--;
       this.#runtime.wheel.clear(limit);
       stop?.();
-      if (copy) ringing.end(copy);
       // Without a choice, another pod answers the caller.
       if (!choice) claims.giveWay(server);
       use(choice && this.#follow(start, choice));
     };
     const limit = this.#runtime.wheel.set(CHOICE_LIMIT_MS, end.bind(undefined, unavailable(route)));
     this.#waiting++;
-    if (server.request.method === 'INVITE') {
-      responder.respond(server, 100);
+    if (server.request.method === 'INVITE')
       server.cancel = end.bind(undefined, {
         kind: 'refusal',
         answer: { status: 487, chosenBy: route.chosenBy },
       });
-    }
     return (choice) => {
       const done = (winner: string | undefined): void => {
         end(winner === undefined ? choice : undefined);
@@ -137,7 +134,7 @@ export class TargetChoices {
 
   #enter(request: SipMessage, own: Route, { meters, target }: Route): boolean {
     const { callLimits, marks } = this.#parts;
-    if (!callLimits.stillHasRoom(request.method, meters) && !marks.admitted.has(request)) return false;
+    if (!callLimits.stillHasRoom(request.method, meters) && !marks.formerRecords.has(request)) return false;
     return target === own.target || callLimits.enterFurther(request.method, meters);
   }
 }

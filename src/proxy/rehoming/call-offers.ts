@@ -175,7 +175,7 @@ export class CallOffers implements OwnOffers {
   }
 
   #perform(effect: RehomeEffect): void {
-    const { pacer, requests, runtime, send, writer } = this.#parts;
+    const { pacer, requests, runtime, writer } = this.#parts;
     const call = this.#call;
     switch (effect.type) {
       case 'request':
@@ -186,7 +186,7 @@ export class CallOffers implements OwnOffers {
         requests.acknowledge(call.record, effect.leg, effect.text);
         return;
       case 'reply':
-        send({ ...flowTo(call.record.legs[effect.leg]), ...effect.peer }, effect.text);
+        this.#reply(effect);
         return;
       case 'queue':
         this.#queue(effect);
@@ -208,6 +208,13 @@ export class CallOffers implements OwnOffers {
       case 'done':
         this.#settle('rehomed');
     }
+  }
+
+  /** A pod that is silent would take the response along with its connection (RFC 3261 §18.2.2). */
+  #reply({ leg, peer, text }: RehomeEffect & { type: 'reply' }): void {
+    const { mesh, send } = this.#parts;
+    const to = this.#call.record.legs[leg];
+    send(flowTo({ ...to, peer, connectedTo: mesh.isUp(to.connectedTo) ? to.connectedTo : '' }), text);
   }
 
   #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {

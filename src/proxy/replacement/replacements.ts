@@ -6,7 +6,7 @@ import { obstacleTo } from '../../replacement/policy.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import { answeredLeg, sendInheritedCancel } from '../calls/inherited-cancel.ts';
+import { answeredLeg, sendInheritedCancel } from '../calls/inherited-callee.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';

@@ -1,4 +1,5 @@
 import { memoised } from '../../common/memoised.ts';
+import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { DEFAULT_PROBE } from '../../schema/config/proxy-config.ts';
@@ -83,12 +84,16 @@ export class RestartChecks {
   }
 
   /** A leg that is being re-homed gets other requests. */
+  #needsCheck({ record, slot }: Call, leg: LegIndex): boolean {
+    return !this.#asked.has(record.legs[leg]) && !slot.offers?.isDue(leg) && !hasReferrerLeft(record, leg);
+  }
+
   #ask(call: Call, server: Server, forgotten?: () => void): Turn {
     const { mesh, writer, requests } = this.#parts;
     const leg = call.servers[1] === server ? 1 : 0;
     if (call.phase.name !== 'up' || call.servers[leg] !== server) return 'needless';
     const asked = call.record.legs[leg];
-    if (this.#asked.has(asked) || call.slot.offers?.isDue(leg)) return 'needless';
+    if (!this.#needsCheck(call, leg)) return 'needless';
     if (leg === 0 && this.#parts.owedAnswers.awaitsFirstAck(call)) return 'later';
     if (!mesh.mayAct(call.record.shard) || !writer.prepareCSeq(call, leg)) return 'later';
     this.#asked.add(asked);

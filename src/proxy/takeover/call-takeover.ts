@@ -121,6 +121,14 @@ export class CallTakeover {
     this.#rehome(call, false);
   }
 
+  /** This pod has answered a call that rang at a dead one. Its caller may have had an answer from there, too. */
+  answered(call: Call): void {
+    const owned = this.#parts.owned.get(call.record.shard);
+    if (!owned || call.phase.name !== 'up') return;
+    owned.progress.add();
+    this.#rehome(call, false);
+  }
+
   /** A pod died: the exchanges that it was finishing are over. Returns the shards of their calls. */
   podDied(pod: string): Set<string> {
     return this.#resume(({ phase }) => phase.name === 'awaited' && phase.pod === pod);
@@ -206,10 +214,7 @@ export class CallTakeover {
     if (call.phase.name === 'relayed' || call.phase.name === 'finishing') call.enter({ name: 'up' });
     writer.reset(call);
     noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
-    // A call that comes later, by itself, has had an owner all the time.
-    const sinceMs =
-      owned.progress.hasBegun && record.formerShards.length > 0 ? undefined : owned.unattendedSinceMs;
-    if (sinceMs !== undefined) for (const leg of record.legs) noteUnattended(leg, sinceMs);
+    this.#noteUnattended(record, owned, how.doubtful);
     this.#runtime.decisions.aboutCall(record, 'takeover', takeoverText(record, owned));
     takeOverRecord(record, this.#epochOf(record), owned.inSync && !this.#wasLeftAlone(record, owned));
     addresses.redirect(record);
@@ -224,6 +229,15 @@ export class CallTakeover {
     this.#stopAwaiting(call);
     this.#parts.moved.arrived(call);
     this.#rehome(call, how.doubtful);
+  }
+
+  #noteUnattended(record: DialogRecord, owned: OwnedShard, doubtful: boolean): void {
+    const { homeSince, progress, unattendedSinceMs } = owned;
+    // A call that comes later, by itself, has had an owner all the time.
+    if (unattendedSinceMs === undefined || (progress.hasBegun && record.formerShards.length > 0)) return;
+    const isAway = ({ home }: Leg): boolean =>
+      doubtful || home.pod !== this.#parts.mesh.pod || home.epoch < homeSince;
+    for (const leg of record.legs.filter(isAway)) noteUnattended(leg, unattendedSinceMs);
   }
 
   /** Acts for the awaited calls that match; returns their shards, whose held requests can go on. */
@@ -243,7 +257,8 @@ export class CallTakeover {
     if (!owned) return;
     const { deadOwner, homeSince, inSync, progress } = owned;
     const { mediaMoves, mesh, rehoming, routes } = this.#parts;
-    const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, doubtful };
+    const hasFailed = owned.unattendedSinceMs !== undefined;
+    const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, doubtful, hasFailed };
     const target =
       rehoming.policy.body === 'Inbound' ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
     call.slot.makeWay('rehome');

@@ -59,7 +59,7 @@ function buildOwnerChanges(below: Features, moved: MovedCalls, history: Takeover
   const callTakeover = new CallTakeover(runtime, { ...below, moved, owned });
   const parts = { ...below, callRelease, callTakeover, history, moved, owned };
   // Kinds of record register themselves. Ringing calls go before answered ones, whose release delivers waiting messages.
-  const ringingTakeover = new RingingTakeover(runtime, below);
+  const ringingTakeover = new RingingTakeover(runtime, parts);
   const owners = new OwnerChanges(runtime, { ...parts, ringingTakeover });
   const reports = new CarriedReports(runtime, { ...parts, owners });
   const carried = new CarriedCalls(runtime, { ...below, take: reports.take.bind(reports) });

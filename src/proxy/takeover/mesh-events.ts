@@ -108,10 +108,12 @@ export class MeshEvents {
     leaving.remove(pod);
     if (mesh.wasAlive(pod)) stalled.podDied(pod);
     for (const shard of owners.podDied(pod)) dispatcher.retryHeld(shard);
+    const diedMs = this.#runtime.monotonicMs();
     stalled.wait(pod, (isBack) => {
       dispatcher.retryForwarded(pod, isBack);
       // Messages of that pod may wait in the backlog, and its death must not overtake them.
-      if (!isBack) backlog.append(transactions.podDied.bind(transactions, pod));
+      if (!isBack)
+        backlog.append(transactions.podDied.bind(transactions, pod, mesh.isAlive(pod) ? diedMs : Infinity));
     });
   }
 }

@@ -1,45 +1,37 @@
-import type { DialogRecord } from '../../dialog/record.ts';
 import type { ReplicatedRecord, Owner, TakenOver } from '../../mesh/protocol/index.ts';
-import { podNameOf } from '../../schema/base/member-id.ts';
-import { parseMessage, SipMessage, serverKey } from '../../sip/index.ts';
+import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { SilenceTimer } from '../base/silence-timer.ts';
-import { answeredLeg, sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
-import { shiftedLimits } from '../routes/time-limits.ts';
-import { flowTo, type Flow } from '../transport/flow.ts';
-import type { Features } from './features.ts';
-
-/** How long a callee may take to answer the CANCEL, and then the BYE, before it is called again, in ms. Each is sent three times by then. */
-const RESPONSE_LIMIT_MS = 2_000;
+import { InheritedInvite, inviteOf, type InheritedInviteParts } from './inherited-invite.ts';
 
 /** How soon a call is looked at again that waits for a silent site, in ms. */
 const SITE_RETRY_MS = 1_000;
 
-type LossCause = 'lost' | 'site_lost';
-
 /** The copy of a ringing call, and the process at which it rings. */
 interface Inherited {
   readonly call: RingingCall;
+  readonly invite: SipMessage;
   readonly key: string;
   readonly pod: string;
   readonly boot: string;
   /** The endpoint that was out of reach. */
   awaited?: Place | undefined;
+  /** This pod has begun to settle it. */
+  isSettling?: boolean;
 }
 
-/** Goes on with calls that rang when their pod died: ends the old INVITE to the callee, and calls again (design §7). */
+/** Decides when and how this pod settles the calls that rang at a former owner (protocol §6). */
 export class RingingTakeover implements RecordKind {
   readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
-  readonly #parts: Features;
+  readonly #parts: InheritedInviteParts;
   /** The copies whose calls may go on here, by key. */
   readonly #waiting = new Map<string, Inherited>();
 
-  constructor(runtime: Runtime, parts: Features) {
+  constructor(runtime: Runtime, parts: InheritedInviteParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.records.register(this);
@@ -53,7 +45,12 @@ export class RingingTakeover implements RecordKind {
   paused(shard: string): void {
     this.#parts.ringing.withdraw(shard);
     for (const inherited of this.#waiting.values())
-      if (inherited.call.record.shard === shard && inherited.awaited && !this.#hasGoneOn(inherited))
+      if (
+        inherited.call.record.shard === shard &&
+        inherited.awaited &&
+        !inherited.isSettling &&
+        !this.#hasGoneOn(inherited)
+      )
         this.#giveUp(inherited);
   }
 
@@ -65,21 +62,31 @@ export class RingingTakeover implements RecordKind {
   takeOver(shard: string, { key, bytes, doubtful }: ReplicatedRecord, deadOwner?: Owner): void {
     const { mesh, ringing } = this.#parts;
     if (ringing.read(key) || this.#waiting.has(key)) return;
-    const call = deadOwner === undefined || doubtful ? undefined : decodeRingingCall(bytes);
-    const pod = call?.record.legs[0].home.pod ?? '';
-    const isDead = pod === deadOwner?.pod;
-    if (call === undefined || (pod === mesh.pod && !isDead)) {
+    const inherited = deadOwner && !doubtful ? this.#read(key, bytes, deadOwner) : undefined;
+    if (!inherited) {
       mesh.end(shard, key);
       return;
     }
-    const inherited = { call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) };
+    ringing.inherited
+      .set(inherited.call.record.id, 'waiting')
+      .set(serverKey(inherited.invite) ?? '', 'waiting');
     this.#waiting.set(key, inherited);
     this.#wait(inherited);
   }
 
+  /** Undefined if the copy is unreadable, or that of a call which this process has had. */
+  #read(key: string, bytes: Uint8Array, deadOwner: Owner): Inherited | undefined {
+    const { mesh } = this.#parts;
+    const call = decodeRingingCall(bytes);
+    const invite = call && inviteOf(call);
+    if (!call || !invite) return undefined;
+    const { pod } = call.record.legs[0].home;
+    if (pod === deadOwner.pod) return { call, invite, key, pod, boot: deadOwner.boot };
+    return pod === mesh.pod ? undefined : { call, invite, key, pod, boot: mesh.bootOf(pod) };
+  }
+
   /**
    * Ends the calls that rang when all pods died (protocol §6). The disk may have missed their answer, so the callee is not called again.
-   * A CANCEL and a 503 do nothing to a call that was answered.
    */
   endRestored({ records }: TakenOver): void {
     const keys = new Set(records.map(({ key }) => key));
@@ -95,13 +102,14 @@ export class RingingTakeover implements RecordKind {
   }
 
   #end(call: RingingCall): Turn {
-    const { media, mesh, transactions, ways } = this.#parts;
+    const { mesh, ways } = this.#parts;
     const { pod } = call.record.legs[0].home;
     // A pod beyond a cut may never have died. If it has, its own file is newer.
-    if (!ways.isNear(pod) && !mesh.isAlive(pod)) return 'needless';
-    sendInheritedCancel(transactions, call.cancel, flowTo(call.record.legs[1]));
-    media.end(call.record);
-    this.#refuse(call);
+    const invite = ways.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
+    if (!invite) return 'needless';
+    const inherited = new InheritedInvite(this.#parts, call, invite, () => undefined);
+    if (call.refusal) inherited.resume();
+    else inherited.fail('lost');
     return 'sent';
   }
 
@@ -130,8 +138,7 @@ export class RingingTakeover implements RecordKind {
     } else if (inherited.awaited) {
       this.#giveUp(inherited);
     } else {
-      this.#forget(inherited);
-      this.#goOn(call);
+      this.#claim(inherited);
       return 'sent';
     }
     return 'needless';
@@ -140,15 +147,20 @@ export class RingingTakeover implements RecordKind {
   /** The record of the answered call may have arrived just before the end of its ringing copy. */
   #hasGoneOn({ boot, call, pod }: Inherited): boolean {
     const { calls, mesh } = this.#parts;
-    return (mesh.isAlive(pod) && mesh.bootOf(pod) === boot) || calls.get(call.record.id) !== undefined;
+    const { id, shard } = call.record;
+    return (
+      (mesh.isAlive(pod) && mesh.bootOf(pod) === boot) ||
+      calls.get(id) !== undefined ||
+      mesh.hasEnded(shard, id)
+    );
   }
 
   /** The caller gets 503 only once another process has answered for its pod. Until then, the call may still ring there. */
   #giveUp(inherited: Inherited): void {
-    const { call, pod } = inherited;
-    this.#forget(inherited);
-    if (this.#parts.mesh.isAlive(pod)) this.#refuse(call, 'site_lost');
-    else this.#lose(call.record, 'site_lost');
+    const invite = this.#settle(inherited);
+    if (inherited.call.refusal) invite.resume();
+    else if (this.#parts.mesh.isAlive(inherited.pod)) invite.fail('site_lost');
+    else invite.writeOff();
   }
 
   /** A site that is only cut off goes on with a call of which no other one reaches an endpoint (protocol §11). */
@@ -159,108 +171,50 @@ export class RingingTakeover implements RecordKind {
     return inherited.awaited !== undefined && ways.isAwaited(inherited.awaited);
   }
 
-  #forget({ call, key }: Inherited): void {
+  #forget({ call, invite, key }: Inherited): void {
     this.#waiting.delete(key);
+    for (const name of [call.record.id, serverKey(invite) ?? '']) this.#parts.ringing.inherited.delete(name);
     this.#parts.mesh.end(call.record.shard, key);
   }
 
-  #goOn(ringing: RingingCall): void {
-    const [cancel, invite] = [parseMessage(ringing.cancel), parseMessage(ringing.invite)];
-    if (!(invite instanceof SipMessage)) return;
-    const { claims, forwarded, mesh } = this.#parts;
-    const { id, legs, shard } = ringing.record;
+  /** The caller may have missed the 100, and repeated its INVITE to another pod. */
+  #claim(inherited: Inherited): void {
+    const { claims, forwarded, mesh, transactions } = this.#parts;
+    const { invite, pod } = inherited;
     const key = serverKey(invite) ?? '';
-    // A pod that is only cut off may carry that call.
-    if (claims.isFinishing(key) && mesh.silentPods().includes(legs[0].home.pod)) return;
-    claims.reserve(key);
-    // A pod that restarts at once never counts as dead, but its new process knows nothing of the INVITE.
-    if (forwarded.podOf(invite) === legs[0].home.pod) forwarded.giveUp(invite);
-
-    // A record of the first dialog must not come back with its pod.
-    mesh.end(shard, id);
-    const again =
-      cancel instanceof SipMessage
-        ? 'calls again: that pod died while it rang'
-        : 'asks again: that pod died while it waited for a service';
-    const text = `takes the ringing call over from ${podNameOf(legs[0].home.pod)}, and ${again}`;
-    this.#runtime.clock.adopt(ringing.record);
-    const ageMs = this.#runtime.wallMs() - ringing.record.createdMs;
-    if (ringing.tried)
-      this.#parts.challenges.resume(
-        invite,
-        ringing.tried.map((server) => shiftedLimits(server, -ageMs)),
-      );
-    const record = { ...ringing.record, formerPods: [legs[0].home.pod] };
-    this.#runtime.decisions.aboutCall(record, 'takeover', text);
-    if (!(cancel instanceof SipMessage)) {
-      this.#callAgain(ringing);
-      return;
-    }
-    const cancelled = this.#inTime((toTag = '') => {
-      this.#hangUp(ringing.record, { cseq: cancel.cseq, toTag }, this.#callAgain.bind(this, ringing));
-    });
-    sendInheritedCancel(this.#parts.transactions, cancel.text, flowTo(legs[1]), cancelled);
-  }
-
-  /** A callee that has picked up waits for an ACK of the dead pod. The copy may lack its tag, and a proxy answers a CANCEL with its own. */
-  #hangUp(record: DialogRecord, { cseq, toTag }: { cseq: number; toTag: string }, done: () => void): void {
-    const { mesh, requests } = this.#parts;
-    const [caller, callee] = record.legs;
-    const tags = new Set([callee.remoteTag, toTag].filter((tag) => tag !== ''));
-    const settled = this.#inTime(done);
-    const epoch = mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
-
-    if (tags.size === 0) settled();
-    for (const remoteTag of [...tags])
-      requests.endFork({ ...record, epoch, legs: [caller, answeredLeg(callee, remoteTag)] }, cseq, () => {
-        if (tags.delete(remoteTag) && tags.size === 0) settled();
-      });
-  }
-
-  /** Returns a function that calls `done` once. That is also called if the callee does not respond in time. */
-  #inTime(done: (toTag?: string) => void): typeof done {
-    let isSettled = false;
-    const settled = (toTag?: string): void => {
-      if (isSettled) return;
-      isSettled = true;
-      done(toTag);
+    const done = (winner: string | undefined): void => {
+      // A pod that is only cut off may carry that call.
+      if (this.#hasGoneOn(inherited) || (claims.isFinishing(key) && mesh.silentPods().includes(pod))) {
+        this.#forget(inherited);
+      } else if (winner !== undefined || transactions.hasServer(key)) {
+        this.#settle(inherited).giveWay();
+      } else {
+        claims.reserve(key);
+        // A pod that restarts at once never counts as dead, but its new process knows nothing of the INVITE.
+        if (forwarded.podOf(invite) === pod) forwarded.giveUp(invite);
+        this.#goOn(inherited);
+      }
     };
-    new SilenceTimer(this.#runtime, RESPONSE_LIMIT_MS, settled);
-    return settled;
+    if (transactions.hasServer(key)) done(mesh.pod);
+    else claims.claim({ key, ringsIn: undefined, isNew: true, sinceMs: Infinity, done });
   }
 
-  #callAgain(call: RingingCall): void {
-    const { invite, record } = call;
-    const { legs, shard } = record;
-    const { log, metrics } = this.#runtime;
-    const { callId } = legs[0];
-    this.#parts.media.end(record);
-    this.#parts.keyPlaces.remember(record);
-    if (this.#parts.dispatcher.resumeInvite(invite, this.#callerOf(call))) {
-      metrics.ringingResumed.inc();
-      log.info('ringing call resumed', { callId, shard });
-    } else {
-      this.#refuse(call);
-    }
+  /** A silent site may only be cut off, and have answered the call. Then nobody must be rung again. */
+  #goOn(inherited: Inherited): void {
+    const { mesh, ways } = this.#parts;
+    const { call, pod } = inherited;
+    const mayLive = !ways.isNear(pod) && mesh.silentPods().includes(pod);
+    if (mayLive && !call.refusal) this.#settle(inherited).fail('site_lost');
+    else this.#settle(inherited).resume();
   }
 
-  /** The caller may try elsewhere. */
-  #refuse(call: RingingCall, cause: LossCause = 'lost'): void {
-    const invite = parseMessage(call.invite);
-    if (invite instanceof SipMessage)
-      this.#parts.responder.respondInTransaction(invite, this.#callerOf(call), 503);
-    this.#lose(call.record, cause);
-  }
-
-  #callerOf({ caller, record }: RingingCall): Flow {
-    const [{ site }] = record.legs;
-    return site === '' ? caller : this.#parts.gateways.route({ ...caller, site });
-  }
-
-  #lose(record: DialogRecord, cause: LossCause): void {
-    const { log, metrics } = this.#runtime;
-    metrics.callsLost.inc({ reason: 'ringing' });
-    log.warn('ringing call lost with its pod', { callId: record.legs[0].callId, shard: record.shard });
-    this.#parts.cdrs.unanswered(record, { status: 503, cause, isGuess: true });
+  #settle(inherited: Inherited): InheritedInvite {
+    inherited.isSettling = true;
+    return new InheritedInvite(
+      this.#parts,
+      inherited.call,
+      inherited.invite,
+      this.#forget.bind(this, inherited),
+    );
   }
 }

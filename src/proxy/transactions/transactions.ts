@@ -57,8 +57,8 @@ export class Transactions {
   readonly #clients = new TransientMap<Running>();
   readonly #finishedServers: FinishedTransactions<FinishedServer>;
   readonly #finishedClients: FinishedTransactions<FinishedClient>;
-  /** The client transactions whose requests another pod sends. */
-  readonly #overOtherPods = new Set<Running>();
+  /** The client transactions whose requests another pod sends, and when each began. */
+  readonly #overOtherPods = new Map<Running, number>();
   readonly #runtime: Runtime;
   readonly #timers: TransactionTimers;
   #options: SharedOptions;
@@ -189,6 +189,12 @@ export class Transactions {
     if (running) this.#forget(running);
   }
 
+  /** Sends an INVITE no more, but still takes its responses. */
+  stopRepeats({ key }: Pick<ClientHandle, 'key'>): void {
+    const running = this.#clients.get(key);
+    if (running) this.#timers.stop(running, 'A');
+  }
+
   /** Stops waiting for the response to a request: its user sees a timeout. */
   giveUp(client: Pick<ClientHandle, 'key'>): void {
     const running = this.#clients.get(client.key);
@@ -205,16 +211,21 @@ export class Transactions {
 
   /** Whether a request of a call has gone to the connection of another pod, and has had no response. */
   waitsAt(pod: string, call: TransactionAccount): boolean {
-    for (const { account, handle } of this.#overOtherPods)
+    for (const { account, handle } of this.#overOtherPods.keys())
       if (account === call && handle.flow.via === pod && isWithoutResponse(handle)) return true;
     return false;
   }
 
-  /** A pod has died, and the connections over which it sent requests of this pod with it. */
-  podDied(pod: string): void {
-    for (const running of [...this.#overOtherPods]) {
+  /** A pod has died, and its connections with it. Requests that were sent after `untilMs` have gone through its next process. */
+  podDied(pod: string, untilMs = Infinity): void {
+    for (const { handle } of this.#servers.values()) {
+      const { flow, tx } = handle as ServerEntry;
+      // Over a connection, no timer repeats the refusal of an INVITE.
+      if (flow.via === pod && tx.state === 'completed') this.#parts.send(withoutVia(flow), tx.response);
+    }
+    for (const [running, sentMs] of [...this.#overOtherPods]) {
       const { handle } = running;
-      if (handle.flow.via !== pod) continue;
+      if (handle.flow.via !== pod || sentMs > untilMs) continue;
       if (isWithoutResponse(handle)) this.#notSent(running);
       else if (handle.tx.state === 'proceeding') this.giveUp(handle);
     }
@@ -247,7 +258,7 @@ export class Transactions {
     running.user = user;
     running.mayAct = request.mayAct;
     this.#clients.set(handle.key, running);
-    if (request.flow.via !== undefined) this.#overOtherPods.add(running);
+    if (request.flow.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
     this.#startClient(running, handle);
     if (request.hasNext === true || hasFurtherServers(request.flow)) this.#limitSilence(running, handle);
     return handle;
@@ -409,6 +420,12 @@ export class Transactions {
     if (this.#overOtherPods.size > 0) this.#overOtherPods.delete(running);
     this.#measure(running);
   }
+}
+
+function withoutVia(flow: Flow): Flow {
+  const own = { ...flow };
+  delete own.via;
+  return own;
 }
 
 function sharedOptions(timers: TimerConfig): SharedOptions {

@@ -17,6 +17,7 @@ import { Forks } from '../calls/forks.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
 import { NO_MEDIA_RELAY, unanswered } from '../proxying/call-failures.ts';
 import { CalleeSearch, type SearchUser } from '../proxying/callee-search.ts';
+import { SUCCESSOR_MS } from '../proxying/invite-attempt.ts';
 import { newRecord } from '../proxying/new-call.ts';
 import { RequestTargets } from '../proxying/request-targets.ts';
 import type { Answer } from '../proxying/responder.ts';
@@ -31,8 +32,7 @@ import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
 
 /** How long a new party may ring if its route has no `timeouts`, in ms. */
 const RING_MS = 60_000;
-/** By then, the next owner has cancelled or acknowledged the INVITE if it can, in ms. */
-const SUCCESSOR_MS = 8_000;
+
 const NOWHERE: Destination = { target: '', rewrites: [], hops: [], media: '' };
 
 /** Calls a new party like the callee of any call, and is in the table as one until then. Each INVITE waits until a standby can cancel it. */
@@ -218,6 +218,8 @@ export class DialledParty implements Party, SearchUser, Setup {
   }
 
   giveUp(end: CallEnd): void {
+    // The party may pick up just now and get a BYE, so the next owner must not call it again.
+    if (this.#state === 'calling') this.#store({ ...this.record, state: 'ended' }, 'now');
     this.failure ??= { ...end, calleeStatusLine: this.#search?.lastFailure ?? '' };
   }
 

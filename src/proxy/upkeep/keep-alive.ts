@@ -1,3 +1,4 @@
+import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { noteInCall, provesAlive } from '../../dialog/last-alive.ts';
 import { giveUpAcks } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
@@ -45,6 +46,7 @@ export class KeepAlive {
     const isDue = (leg: LegIndex): boolean =>
       this.#isDue(states[leg], monotonicMs(), settings) &&
       !call.slot.offers?.isDue(leg) &&
+      !hasReferrerLeft(call.record, leg) &&
       call.phase.name === 'up' &&
       mesh.mayAct(call.record.shard);
     for (const leg of BOTH_LEGS.filter(isDue)) {

@@ -46,6 +46,10 @@ function refusal(): WireEntry {
   return { ...edited(wire[0], /^.*/, 'SIP/2.0 503 Unavailable'), isSent: false };
 }
 
+function isAnswerAtCaller({ endpoint, message }: WireEntry): boolean {
+  return endpoint !== PBX && message.isInitial && message.isSuccess;
+}
+
 function isDigitAtPbx({ endpoint, message }: WireEntry): boolean {
   return endpoint === PBX && message.method === 'INFO';
 }
@@ -88,9 +92,12 @@ describe('the judge', () => {
       'a request is answered',
       () => without(({ message }) => message.method === 'INFO' && !message.isRequest),
     ],
+    ['an INVITE that has got a response gets a final one', () => without(isAnswerAtCaller)],
+    ['a callee who has picked up is not left in silence', () => without(isAnswerAtCaller)],
+    ['a callee who has picked up is not rung again', () => [...wire, ...again('INVITE')]],
     [
       'a new call gets its true outcome',
-      () => without((each) => each.endpoint !== PBX && each.message.isInitial && each.message.isSuccess),
+      () => wire.map((each) => (isAnswerAtCaller(each) ? edited(each, / 200 /, ' 486 ') : each)),
     ],
     ['a new call rings or is refused within seconds', () => wire.with(0, { ...wire[0], atMs: -20_000 })],
     ['an INVITE has one final response', () => [...wire, refusal()]],
@@ -115,9 +122,26 @@ describe('the judge', () => {
     expect(judge(changed(), [cdr]).map((violation) => violation.rule)).toContain(rule);
   });
 
+  it('takes a 481 for a denial if a living pod has carried the call at that moment', () => {
+    const response = wire.find(
+      ({ isSent, message }) => !isSent && message.method === 'INFO' && message.isSuccess,
+    );
+    const denials = [edited(response, / 200 /, ' 481 ')];
+    const rules = judge(wire, [cdr], { denials }).map(({ rule }) => rule);
+    expect(rules).toEqual(['no pod denies a call that a living pod carries']);
+  });
+
+  it.each([
+    [false, ['a call has one CDR', 'no call has two bills that do not say so']],
+    [true, ['a call has one CDR']],
+  ])('judges a second bill by whether it is marked as a guess: %s', (endGuessed, rules) => {
+    const found = judge(wire, [cdr, { ...cdr, cdr: 'other', endGuessed }]).map(({ rule }) => rule);
+    expect(found.sort()).toEqual(rules);
+  });
+
   it.each([
     ['a call has one CDR', () => []],
-    ['a call has one CDR', () => [cdr, cdr]],
+    ['a CDR has the true status', () => [{ ...cdr, status: 503 }]],
     ['a CDR has the true cause', () => [{ ...cdr, cause: 'lost' }]],
     ['a CDR has the true cause', () => [{ ...cdr, endedBy: 'callee' }]],
     ['a CDR has the true times', () => [{ ...cdr, start: cdr.end }]],

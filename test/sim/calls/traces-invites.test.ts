@@ -32,20 +32,19 @@ describe('Trace 71: a request of a call that began in a site that is cut off rea
   });
 });
 
-describe('Trace 72: another pod has rung the callee again', () => {
-  it('and the first answer does not reach the caller when the partition heals much later', async () => {
+describe('Trace 72: another pod has taken a ringing call over', () => {
+  it('in another site, so the caller gets 503, nobody is rung again, and the healing brings no answer', async () => {
     const run = await SiteWorld.start({ pbx: 'public' });
     const call = await run.call('A', { ringMs: 3_000 });
     run.cut('fra');
-    await run.run(15_000);
-    call.caller.hangUp();
-    await run.run(35_000);
+    await run.run(50_000);
     run.heal();
     await run.run(5_000);
-    const answers = run.calls.sip.wire.filter(
-      ({ isSent, message }) => !isSent && message.isSuccess && message.method === 'INVITE',
-    );
-    expect(new Set(answers.map(({ message }) => message.toTag)).size).toBe(1);
+    const received = run.calls.sip.wire.filter(({ isSent, message }) => !isSent && message.isInitial);
+    const summaries = new Set(received.map(({ message }) => String(message)));
+    expect([...summaries].filter((each) => !each.startsWith('1'))).toEqual(['INVITE 1', '503 to INVITE 1']);
+    expect(new Set(received.map(({ message }) => message.branch)).size).toBe(2);
+    expect([call.callee.isOver, run.calls.cdrs]).toMatchObject([true, [{ status: 503, durationMs: 0 }]]);
   });
 
   it('and the first pod lets go of the call, though it has missed the 487', async () => {
@@ -59,6 +58,75 @@ describe('Trace 72: another pod has rung the callee again', () => {
     await run.run(12_000);
     expect([pod.calls.size, run.cdrs]).toEqual([0, []]);
   });
+});
+
+it.each(['mask', 'pass'])(
+  'Trace 99: a call is answered as a partition begins, and the other site leaves it alone; Call-IDs: %s',
+  async (callId) => {
+    const run = await SiteWorld.start({ pbx: 'public', settings: { topologyHiding: { callId } } });
+    const call = run.calls.call('A', { ringMs: 600, provisional: [100] });
+    await run.run(560);
+    run.cut('fra');
+    await run.run(20_000);
+    expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
+  },
+);
+
+it('Trace 100: a caller misses the 100 of a pod that stops, repeats its INVITE elsewhere, and there is one call', async () => {
+  const run = new CallWorld(1);
+  await run.run(4_000);
+  run.sip.servicePod = 'A';
+  run.sip.connect(PHONES, { receive: () => undefined });
+  const call = run.call('A', { to: SERVICE, ringMs: 2_000 });
+  await run.run(100);
+  void run
+    .proxy('A')
+    .pod.newDrain(() => [])
+    .run();
+  await run.run(100);
+  run.sip.servicePod = 'B';
+  run.sip.connect(PHONES, run.people.phones);
+  await run.run(5_000);
+  call.caller.hangUp();
+  expect(describeViolations({ violations: await run.finish() })).toEqual([]);
+  expect(run.cdrs).toHaveLength(1);
+});
+
+it('Trace 101: both sides of a partition answer one INVITE, and the second bill says that it is a guess', async () => {
+  const run = await SiteWorld.start({ pbx: 'public' });
+  run.cut('fra');
+  await run.run(3_000);
+  run.calls.proxy('A').loop.stop(700);
+  const call = run.calls.call('A', { to: SERVICE, ringMs: 1_000 });
+  await run.run(200);
+  run.calls.sip.servicePod = 'C';
+  await run.run(10_000);
+  call.caller.hangUp();
+  run.heal();
+  await run.finish();
+  const bills = run.calls.cdrs.map(({ answer, endGuessed, lastAlive }) => [endGuessed, lastAlive === answer]);
+  expect(bills.sort()).toEqual([
+    [false, false],
+    [true, true],
+  ]);
+});
+
+it('Trace 102: a load balancer changes pods after a lost 100, and the second bill says that it is a guess', async () => {
+  const run = new CallWorld(1);
+  await run.run(4_000);
+  run.sip.servicePod = 'A';
+  run.sip.connect(PHONES, { receive: () => undefined });
+  const call = run.call('A', { to: SERVICE, ringMs: 2_000 });
+  await run.run(200);
+  run.sip.servicePod = 'B';
+  run.sip.connect(PHONES, run.people.phones);
+  await run.run(5_000);
+  call.caller.hangUp();
+  await run.finish();
+  expect(run.cdrs.map(({ endGuessed, pods }) => [pods[0], endGuessed])).toEqual([
+    ['B', true],
+    ['A', false],
+  ]);
 });
 
 it('Trace 80: a call that a hook routes as a partition begins does not wait for the other sites', async () => {

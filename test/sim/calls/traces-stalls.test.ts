@@ -65,10 +65,10 @@ describe('Trace 35: the callee picks up while the pod is away', () => {
     expect(rings()).toBe(1);
   });
 
-  it('for 12 s, gets an ACK and a BYE, and is rung again; the old answer does not reach the caller', async () => {
+  it('for 12 s, and the next owner connects the call; the old answer does not reach the caller', async () => {
     run.proxy('A').loop.stop(12_000);
     await expectNoHarm();
-    expect(rings()).toBe(2);
+    expect(rings()).toBe(1);
   });
 
   it('for good, and is rung again by a third pod if the next owner stalls, too', async () => {
@@ -80,18 +80,18 @@ describe('Trace 35: the callee picks up while the pod is away', () => {
     while (!cancel()) await run.run(10);
     run.proxy(podAt(cancel().pod)).loop.stop(4_000);
     run.world.node('A').start();
-    await expectNoHarm();
+    await expectNoHarm('a callee who has picked up is not rung again');
     expect(rings()).toBe(2);
   });
 
   it.each([false, true])(
-    'for good, gets an ACK and a BYE, and is rung again; with its node: %s',
+    'for good, and the next owner connects the call; with its node: %s',
     async (isSilent) => {
       run.proxy('A').loop.stop(1_000);
       await run.run(600);
       run.world.node('A').crash(isSilent);
       await expectNoHarm();
-      expect(rings()).toBe(2);
+      expect(rings()).toBe(1);
     },
   );
 });

@@ -157,7 +157,7 @@ describe('applying messages to an established call', () => {
         0,
         calleesResponse(`${String(status)} No`, CALLERS_CONTACT, { cseq: `${String(sent.cseq)} INVITE` }),
       );
-      expect(call.record.legs).toEqual(before);
+      expect(call.record.legs).toEqual(before.map((leg) => ({ ...leg, aliveMs: expect.any(Number) })));
       expect(call.record.open.filter(({ from }) => from === 1)).toEqual([]);
       expect(call.applied).toMatchObject({ ends: false, changed: true });
     },

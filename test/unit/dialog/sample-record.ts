@@ -48,6 +48,9 @@ const caller: Leg = {
   firstPeer: undefined,
   firstContact: '',
   aliases: '',
+  aliveMs: 0,
+  isUnconfirmed: false,
+  lastInvite: undefined,
   server: undefined,
 };
 

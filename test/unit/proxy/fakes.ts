@@ -294,6 +294,7 @@ export function takenOver(copies: readonly RecordCopy[], changes: Partial<TakenO
     inSync: true,
     records: copies.map(({ id: key, ...copy }) => ({ ...copy, key, doubtful: false })),
     why: '',
+    unattendedMs: 0,
     ...changes,
   };
 }

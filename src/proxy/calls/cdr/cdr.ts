@@ -74,13 +74,11 @@ export interface CdrContext {
 
 /** The CDR of a call with a record. */
 export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
-  const { cluster, offsetMs, pod } = context;
+  const { cluster, pod } = context;
   const { formerPods, hangUp, legs, replacement } = record;
   const [caller, callee] = [firstCallerOf(record), replacement?.first ?? legs[1]];
-  const endMs = endOf(record, end, context);
   const endGuessed = end.isGuess === true;
-  const { start, ring, answer, end: endTime, durationMs } = timesOf(record, endMs, offsetMs);
-  const lastAlive = endGuessed && answer !== '' ? timeText(aliveOf(record, end, endMs) + offsetMs) : endTime;
+  const { start, ring, answer, end: endTime, durationMs, lastAlive } = allTimesOf(record, end, context);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
   const { callerMedia, calleeMedia, codec } = audioOf(record, end);
   const { calledNumber, callingNumber } = numbersOf(record.numbers);
@@ -202,8 +200,16 @@ function endOf(
     : atMs;
 }
 
-function aliveOf({ answeredMs }: DialogRecord, { aliveMs = 0 }: CallEnd, endMs: number): number {
-  return Math.min(endMs, Math.max(answeredMs, aliveMs));
+function allTimesOf(
+  record: DialogRecord,
+  end: CallEnd,
+  context: CdrContext,
+): ReturnType<typeof timesOf> & Pick<Cdr, 'lastAlive'> {
+  const endMs = endOf(record, end, context);
+  const { answer, durationMs, end: endTime, ring, start } = timesOf(record, endMs, context.offsetMs);
+  const aliveMs = Math.min(endMs, Math.max(record.answeredMs, end.aliveMs ?? 0));
+  const lastAlive = end.isGuess === true && answer !== '' ? timeText(aliveMs + context.offsetMs) : endTime;
+  return { start, ring, answer, end: endTime, durationMs, lastAlive };
 }
 
 function numbersOf(numbers: CallNumbers | undefined): Pick<Cdr, 'calledNumber' | 'callingNumber'> {

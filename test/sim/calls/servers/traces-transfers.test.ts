@@ -151,6 +151,34 @@ describe.each<[string, Trait[]]>([
     expect(await outcome(15_000)).toEqual([agents[0].address, '408']);
   });
 
+  it('and the time of the desk is over amid a handover, so it is not rung again', async () => {
+    await begin(...traits);
+    const { run } = stage;
+    ringMs = 60_000;
+    referToDesk(bot);
+    await until(isNewCall);
+    await run.run(5_900);
+    run.world.network.conditions = { ...run.world.network.conditions, delayMs: [60, 60] };
+    for (const shard of ['A1', 'A2'])
+      run.world.node('A').call((mesh, nowMs) => mesh.handOver(shard, 'B', nowMs));
+    await outcome();
+    expect(rings()).toHaveLength(1);
+  });
+
+  it('and hangs up, so that its dialog is checked no more while the desk rings', async () => {
+    await begin(...traits);
+    [ringMs, desk.status] = [5_000, 486];
+    referToDesk(bot, () => bot.hangUp());
+    await stage.run.run(100);
+    const { length } = stage.run.sip.wire;
+    await outcome(8_000);
+    const later = stage.run.sip.wire
+      .slice(length)
+      .filter(({ message }) => message.toTag !== '' && message.callId === bot.state.callId);
+    expect(later.filter((entry) => isRequest(entry, 'OPTIONS') || isRequest(entry, 'INFO'))).toEqual([]);
+    expect(stage.run.cdrs.map(({ cause }) => cause).sort()).toEqual(['bye', 'rejected']);
+  });
+
   it('and dies while the desk rings, which then is busy', async () => {
     await begin(...traits);
     [ringMs, desk.status] = [5_000, 486];

@@ -91,7 +91,7 @@ describe('Trace 61: a site dies', () => {
     await run.run(TAKEN_OVER_MS);
     const [, , owner] = run.podsOf(call);
     expect(run.podsOf(call)).toEqual([owner, owner, owner]);
-    const [first] = run.requestsTo(call, sinceMs);
+    const first = run.requestsTo(call, sinceMs).find(({ message }) => message.method === 'INVITE');
     expect(first?.message.cseq).toBeGreaterThan(1_000_000);
     expect(first?.endpoint === PHONES).toBe(pbx === 'public');
     await expectUnharmed(run, call);

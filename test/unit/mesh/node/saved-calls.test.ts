@@ -41,13 +41,17 @@ describe('saving', () => {
     expect(await afterCrash(disk)).toEqual({ changed: 'newer', new: 'new' });
   });
 
-  test('a pod without changes writes nothing and has no timer', async () => {
+  test('a pod without records writes nothing and has no timer', async () => {
     await pod.run(10 * SECOND_MS);
     expect([disk.files.size, pod.timers]).toEqual([0, []]);
+  });
+
+  test('records that do not change cost a small write in 10 s, which shows that they were alive', async () => {
     await save('call');
-    const { length } = disk.writes;
-    await pod.run(10 * SECOND_MS);
-    expect([disk.writes.length, pod.timers]).toEqual([length, []]);
+    const before = { writes: disk.writes.length, size: disk.size('file') };
+    await pod.run(60 * SECOND_MS);
+    expect(disk.writes.length - before.writes).toBe(6);
+    expect(disk.size('file') - before.size).toBeLessThan(600);
   });
 
   test('a record that ends before its write costs ten bytes, and is not encoded', async () => {
@@ -284,7 +288,8 @@ describe('a disk that is too small for the waiting CDRs', () => {
     await pod.run(5 * SECOND_MS);
     const { length } = disk.writes;
     await pod.run(20 * SECOND_MS);
-    expect([pod.isFailing, disk.writes.length]).toEqual([true, length]);
+    // Only the two signs of life.
+    expect([pod.isFailing, disk.writes.length]).toEqual([true, length + 2]);
     if (how === 'the disk grows') disk.capacity = Infinity;
     else for (let index = 0; index < 1_900; index++) pod.end(`answered-${index}`);
     await pod.run(10 * SECOND_MS);

@@ -54,10 +54,20 @@ describe('a call whose pod dies while it waits for a hook', () => {
 test.each([
   ['an answer', () => first.posted[0].answer({ reject: { status: 403 } })],
   ['a CANCEL', () => first.receive(requestText('CANCEL', 'sip:c@203.0.113.1', { branch: 'INVITE' }))],
-])('the copy of a waiting call ends with %s', (_what, end) => {
+])('the copy of a waiting call gets the refusal after %s, and ends with its ACK', (_what, end) => {
+  const changes = () => first.mesh.records.map((entry) => entry.split(':')[0]);
   first.receive(INVITE);
   end();
-  expect(first.mesh.records.map((entry) => entry.split(':')[0])).toEqual(['put ringing', 'end ringing']);
+  first.clock.advance(200);
+  expect(changes()).toEqual(['put ringing', 'put ringing']);
+  first.receive(
+    requestText('ACK', 'sip:c@203.0.113.1', {
+      branch: 'INVITE',
+      toTag: first.sentTo('192.0.2.1', 'SIP/2.0 4')[0].toTag,
+    }),
+  );
+  first.clock.advance(200);
+  expect(changes().slice(2)).toEqual(['end ringing']);
 });
 
 test.each([

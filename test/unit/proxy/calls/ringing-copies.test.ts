@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { decodeRingingCall, type RingingCall } from '../../../../src/proxy/calls/ringing-call.ts';
-import { SHARD } from '../fakes.ts';
+import { proxyConfig, SHARD } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';
 
 const INVITE = requestText('INVITE', 'sip:c@203.0.113.1');
@@ -30,16 +30,44 @@ function copy(): RingingCall | undefined {
   return bytes && decodeRingingCall(bytes);
 }
 
+function acknowledge(): void {
+  pod.receive(requestText('ACK', 'sip:c@203.0.113.1', { branch: 'INVITE', toTag: 'far' }));
+}
+
 test('the rounds of copies forget a call that no longer rings', () => {
   pod.receive(INVITE, CALLER);
-  answer(180);
-  pod.clock.advance(COPIED_MS);
-  expect(keys()).toHaveLength(1);
   answer(486);
+  acknowledge();
   pod.clock.advance(COPIED_MS);
-  const get = jest.spyOn(pod.pod.calls, 'get');
+  const isReady = jest.spyOn(pod.pod.transactions, 'hasServer');
   pod.clock.advance(COPIED_MS);
-  expect(get).not.toHaveBeenCalled();
+  expect(isReady).not.toHaveBeenCalled();
+});
+
+describe('with a standby', () => {
+  const confirm = (): void => {
+    pod.events.dispatch({ kind: 'acknowledged', shard: SHARD, sequence: pod.mesh.records.length, pod: 'b' });
+  };
+
+  beforeEach(() => {
+    pod = new TestPod(proxyConfig({ replication: {} }));
+    pod.mesh.setStandbys(1);
+    pod.receive(INVITE);
+  });
+
+  test('caller and callee hear of an INVITE only when the standby has it', () => {
+    expect([keys().length, pod.lines]).toEqual([1, []]);
+    confirm();
+    expect(pod.lines).toEqual(['SIP/2.0 100 Trying', expect.stringMatching(/^INVITE /)]);
+  });
+
+  test('a refusal is sent and billed only when the standby has it', () => {
+    confirm();
+    answer(486);
+    expect([copy()?.refusal?.status, pod.finalStatuses, pod.cdrs]).toEqual([486, [], []]);
+    confirm();
+    expect([pod.finalStatuses, pod.cdrs]).toMatchObject([['486'], [{ status: 486 }]]);
+  });
 });
 
 describe('the copy of a ringing call', () => {
@@ -48,7 +76,7 @@ describe('the copy of a ringing call', () => {
     answer(180);
     pod.clock.advance(COPIED_MS);
     const [sent] = pod.sentTo(PBX, 'INVITE');
-    expect(copy()).toMatchObject({ caller: CALLER, record: { legs: [{}, { remoteTag: 'far' }], open: [] } });
+    expect(copy()).toMatchObject({ caller: CALLER, record: { legs: [{}, { remoteTag: 'far' }] } });
     expect(copy()?.invite).toMatch(/^INVITE sip:c@203\.0\.113\.1 /);
     expect(copy()?.cancel).toMatch(/^CANCEL /);
     expect(copy()?.cancel).toContain(sent?.branch);
@@ -65,15 +93,24 @@ describe('the copy of a ringing call', () => {
     expect(new Set(keys()).size).toBe(1);
   });
 
-  test.each([
-    ['is answered', 200],
-    ['is rejected', 486],
-  ])('ends at once when the call %s', (_how, status) => {
+  test('ends at once when the call is answered', () => {
     pod.receive(INVITE);
-    pod.clock.advance(COPIED_MS);
-    answer(status);
+    answer(200);
     expect(pod.mesh.records.at(-1)).toBe(`end ${String(keys()[0])}`);
     expect(copy()).toBeUndefined();
+  });
+
+  test.each([
+    ['its ACK', acknowledge, COPIED_MS],
+    ['the timeout of its transaction', () => undefined, 32_000],
+  ])('keeps a refusal until %s', (_what, end, waitMs) => {
+    pod.receive(INVITE);
+    answer(486);
+    pod.clock.advance(5_000);
+    expect(copy()?.refusal).toMatchObject({ status: 486, text: expect.stringMatching(/^SIP\/2\.0 486 /) });
+    end();
+    pod.clock.advance(waitMs);
+    expect(pod.mesh.records.at(-1)).toBe(`end ${String(keys()[0])}`);
   });
 
   test('can be sent until the record of the answered call is written', () => {
@@ -95,15 +132,6 @@ describe('the copy of a ringing call', () => {
     for (const call of pod.pod.calls.values()) pod.pod.closer.close(call, 'bye');
     pod.clock.advance(COPIED_MS);
     expect(pod.mesh.records.at(-1)).toBe(`end ${String(keys()[0])}`);
-  });
-
-  test('is not made for a call that is answered within half a second', () => {
-    pod.receive(INVITE);
-    answer(180);
-    pod.clock.advance(400);
-    answer(200);
-    pod.clock.advance(COPIED_MS);
-    expect(keys()).toEqual([]);
   });
 
   test('is announced once to the pod that forwarded the INVITE, which would start the call again', () => {

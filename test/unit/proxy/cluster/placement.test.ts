@@ -45,11 +45,11 @@ describe('a new call', () => {
     expect(chosen).toEqual(['more', 'gold', 'plain', 'gold', 'more']);
   });
 
-  test('waits for the successor if the owner of the shard is dead', () => {
+  test('waits for the successor if the owner of the shard is dead, or not known yet', () => {
     mesh.setAlive('b', false);
     expect(placement.place('premium', 'x', false)).toEqual({ kind: 'later', shard: 'gold' });
     mesh.owners.clear();
-    expect(placement.place('premium', 'x', false)).toEqual({ kind: 'nowhere' });
+    expect(placement.place('premium', 'x', false)).toEqual({ kind: 'later', shard: 'gold' });
   });
 
   test('waits while the only shard for it is being handed over', () => {

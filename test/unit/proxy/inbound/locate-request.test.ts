@@ -104,12 +104,15 @@ describe('a request outside any dialog', () => {
 });
 
 describe('a new call', () => {
-  test('gets 503 with Retry-After if no pod owns a shard, or the pod has its maximum of calls', () => {
+  test('waits for a moment if no pod owns a shard, and then gets 503 with Retry-After', () => {
     pod.mesh.owners.clear();
-    const location = locate(requestText('INVITE', OWN_URI));
-    expect(statusOf(location)).toBe(503);
-    expect('answer' in location && location.answer.headers).toHaveLength(1);
-    pod.mesh.own();
+    pod.receive(requestText('INVITE', OWN_URI));
+    expect(pod.finalStatuses).toEqual([]);
+    pod.clock.advance(2_500);
+    expect(pod.sent.at(-1).text).toMatch(/^SIP\/2\.0 503 [^]*Retry-After/);
+  });
+
+  test('gets 503 if the pod has its maximum of calls', () => {
     pod.addCall();
     pod.addCall();
     expect(statusOf(locate(requestText('INVITE', OWN_URI)))).toBe(503);

@@ -58,10 +58,10 @@ describe('an INVITE that a pod reads after a stall', () => {
     pod.receive(INVITE);
   });
 
-  test('gets its 100 at once, and reaches the callee when no other pod has it', () => {
-    expect([pod.lines, rings()]).toEqual([['SIP/2.0 100 Trying'], 0]);
+  test('gets its 100 and reaches the callee when no other pod has it', () => {
+    expect([pod.lines, rings()]).toEqual([[], 0]);
     pod.grantClaims();
-    expect(rings()).toBe(1);
+    expect([pod.lines[0], rings()]).toEqual(['SIP/2.0 100 Trying', 1]);
   });
 
   test('leaves no call and no CDR if another pod has it, and its CANCEL goes there', async () => {

@@ -124,7 +124,10 @@ describe('after a failover', () => {
     );
     next.clock.advance(10);
     next.answer(next.sentTo(SECOND, 'CANCEL')[0], 200, SECOND);
-    next.answer(next.sentTo(SECOND, 'BYE')[0], 481);
+    next.clock.advance(10);
+    const [question] = next.sentTo(SECOND, 'INVITE');
+    next.sent.length = 0;
+    next.answer(question, 481);
     return next;
   }
 

@@ -11,12 +11,12 @@ function takeOver(restored: boolean): { dead: TestPod; next: TestPod } {
   dead.receive(requestText('INVITE', 'sip:c@203.0.113.1'), CALLER);
   dead.answer(dead.sentTo(PBX, 'INVITE').at(-1), 180, 'ringing');
   dead.clock.advance(COPIED_MS);
-  const records = dead.mesh.records
-    .flatMap((entry) => entry.split('put ')[1] ?? [])
-    .map((key) => {
+  const records = [...new Set(dead.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []))].map(
+    (key) => {
       const bytes = dead.pod.records.read(SHARD, key) ?? new Uint8Array();
       return { key, epoch: 1, version: 1, bytes, doubtful: true };
-    });
+    },
+  );
   next.events.dispatch(takenOver([], { reason: 'vacant', previous: undefined, records, restored }));
   next.clock.advance(100);
   return { dead, next };

@@ -2,12 +2,17 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
 import { decodeRingingCall, encodeRingingCall } from '../../../../src/proxy/calls/ringing-call.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
-import type { SipMessage } from '../../../../src/sip/index.ts';
+import { buildResponse, type SipMessage } from '../../../../src/sip/index.ts';
+import { ANSWER, OFFER } from '../../dialog/sample-record.ts';
 import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
 
 const OWN_URI = 'sip:c@203.0.113.1';
 const INVITE = requestText('INVITE', OWN_URI);
+const WITH_OFFER = INVITE.replace(
+  'Content-Length: 0\r\n\r\n',
+  `Content-Type: application/sdp\r\nContent-Length: ${OFFER.length}\r\n\r\n${OFFER}`,
+);
 const PBX = '10.0.0.9';
 const COPIED_MS = 550;
 
@@ -38,16 +43,37 @@ function takeOver(reason: TakenOver['reason'] = 'dead'): void {
   });
   next.events.dispatch(takenOver(records, { reason }));
   next.clock.advance(10);
+  next.grantClaims();
+}
+
+/** What the next owner has sent to the callee, without the re-INVITE. */
+function toCallee(start: string): SipMessage[] {
+  return next.sentTo(PBX, start).filter(({ method, toTag }) => method !== 'INVITE' || toTag === '');
 }
 
 function callee(start: string): SipMessage | undefined {
-  return next.sentTo(PBX, start)[0];
+  return toCallee(start)[0];
 }
 
-/** The callee accepts the CANCEL, and so does not know the dialog that the BYE is for. */
+/** The re-INVITE that shows whether the callee has picked up. */
+function question(): SipMessage | undefined {
+  next.clock.advance(10);
+  return next.sentTo(PBX, 'INVITE').findLast(({ toTag }) => toTag !== '');
+}
+
+/** The callee accepts the CANCEL, and so does not know the dialog that the re-INVITE is for. */
 function cancelled(): void {
   next.answer(callee('CANCEL'), 200, 'ringing');
-  next.answer(callee('BYE'), 481);
+  next.answer(question(), 481);
+}
+
+function pickedUp(): void {
+  const headers = [['Contact', '<sip:c@10.0.0.9>']];
+  next.receive(buildResponse(question(), 200, { headers, body: { type: 'application/sdp', text: ANSWER } }), {
+    ...CALLER,
+    listener: 'trunk',
+  });
+  next.grantClaims();
 }
 
 /** Status of each response that the next owner sent to the caller. */
@@ -129,7 +155,7 @@ describe('a call that rang when its pod died', () => {
     cancelled();
     next.receive(INVITE.replace('z9hG4bK', 'z9hG4bKagain'));
     expect(statuses()).not.toContain(482);
-    expect(next.sentTo(PBX, 'INVITE')).toHaveLength(2);
+    expect(toCallee('INVITE')).toHaveLength(2);
   });
 
   test('gets the new challenge of a PBX that takes each answer to one only once, such as FreeSWITCH', () => {
@@ -141,7 +167,7 @@ describe('a call that rang when its pod died', () => {
     expect(statuses()).toEqual([100, 407]);
     const again = INVITE.replace('z9hG4bK', 'z9hG4bKagain').replace('1 INVITE', '2 INVITE');
     next.receive(again.replace('Content-Length', `${credentials.replace('"1"', '"2"')}$&`));
-    const nonces = next.sentTo(PBX, 'INVITE').map(({ text }) => /nonce="(\d)"/.exec(text)?.[1]);
+    const nonces = toCallee('INVITE').map(({ text }) => /nonce="(\d)"/.exec(text)?.[1]);
     expect(nonces).toEqual(['1', '2']);
   });
 
@@ -156,22 +182,65 @@ describe('a call that rang when its pod died', () => {
     expect(next.sentTo(PBX, 'INVITE')).toHaveLength(1);
   });
 
-  test('ends for a callee who picked up just then, so that the phone is free for the new INVITE', () => {
-    ring();
+  test('is connected to a callee who picked up just then, and nobody is rung again', () => {
+    ring(WITH_OFFER);
     takeOver();
     next.answer(callee('CANCEL'), 481);
-    expect([callee('ACK')?.toTag, callee('BYE')?.toTag]).toEqual(['ringing', 'ringing']);
-    expect(callee('INVITE')).toBeUndefined();
-    next.answer(callee('BYE'), 200);
-    expect(callee('INVITE')).toBeDefined();
+    expect([question()?.toTag, question()?.body, callee('ACK')?.cseq]).toEqual(['ringing', OFFER, 1]);
+    pickedUp();
+    expect(next.sentTo(CALLER.address, 'SIP/2.0 200')).toMatchObject([
+      { branch: 'z9hG4bKINVITE', body: ANSWER },
+    ]);
+    expect([callee('INVITE'), callee('BYE'), next.cdrs]).toEqual([undefined, undefined, []]);
   });
 
-  test('ends the dialog that the response to the CANCEL names, if the copy has none', () => {
-    dead.receive(INVITE);
-    dead.clock.advance(COPIED_MS);
+  test('has a CDR that begins with its first INVITE, and names both pods', () => {
+    ring();
+    const [{ record }] = dead.pod.calls.values();
+    next.clock.advance(5_000);
+    takeOver();
+    cancelled();
+    next.answer(callee('INVITE'), 486);
+    const start = new Date(record.createdMs).toISOString();
+    expect(next.cdrs).toMatchObject([{ status: 486, start, pods: ['b', 'a'] }]);
+  });
+
+  test('asks the dialog that the response to the CANCEL names, if the copy has none', () => {
+    dead.receive(WITH_OFFER);
     takeOver();
     next.answer(callee('CANCEL'), 200, 'picked-up');
-    expect([callee('ACK')?.toTag, callee('BYE')?.toTag]).toEqual(['picked-up', 'picked-up']);
+    pickedUp();
+    expect(next.sentTo(CALLER.address, 'SIP/2.0 200')).toMatchObject([{ toTag: 'picked-up' }]);
+  });
+
+  test('ends with 503 if a callee who has picked up refuses the re-INVITE', () => {
+    ring(WITH_OFFER);
+    takeOver();
+    next.answer(callee('CANCEL'), 481);
+    next.answer(question(), 488);
+    next.answer(toCallee('CANCEL').at(-1), 481);
+    expect([statuses(), callee('INVITE'), callee('BYE')?.toTag]).toEqual([[503], undefined, 'ringing']);
+  });
+
+  test('gets the refusal that its pod may not have sent', () => {
+    ring();
+    dead.answer(dead.sentTo(PBX, 'INVITE')[0], 486, 'ringing');
+    takeOver();
+    expect(next.sentTo(CALLER.address)).toMatchObject([
+      { text: dead.sentTo(CALLER.address, 'SIP/2.0 486')[0].text },
+    ]);
+    expect([callee('INVITE'), next.cdrs]).toMatchObject([
+      undefined,
+      [{ cdr: dead.cdrs[0].cdr, status: 486 }],
+    ]);
+  });
+
+  test('is not called again if its caller has cancelled it', () => {
+    ring();
+    dead.receive(requestText('CANCEL', OWN_URI, { branch: 'INVITE' }));
+    takeOver();
+    next.answer(callee('CANCEL'), 200, 'ringing');
+    expect([statuses(), callee('INVITE')]).toEqual([[487], undefined]);
   });
 
   test.each([
@@ -189,8 +258,10 @@ describe('a call that rang when its pod died', () => {
     next.clock.advance(100);
     if (!goesOn) next.pod.inbox.deliver('b', { kind: 'caughtUp', question: 1_000 });
     next.clock.advance(1_000);
+    next.grantClaims();
     expect(callee('CANCEL') !== undefined).toBe(goesOn);
-    expect(next.mesh.records[0]).toMatch(/^end ringing:/);
+    if (goesOn) cancelled();
+    expect(next.mesh.records).toContainEqual(expect.stringMatching(/^end ringing:/));
   });
 
   test('leaves no session at its media relay', async () => {
@@ -221,7 +292,6 @@ describe('a call that rang when its pod died', () => {
   test('ends with 503 if the caller used TCP, and the callee is not called again', async () => {
     ring(INVITE.replace('SIP/2.0/UDP', 'SIP/2.0/TCP'), { ...CALLER, transport: 'TCP' });
     takeOver();
-    cancelled();
     expect(statuses()).toEqual([503]);
     expect(callee('INVITE')).toBeUndefined();
     expect(await next.metric('rehome_calls_lost_total{reason="ringing"}')).toBe(1);
@@ -306,55 +376,4 @@ test('a copy that arrives after the takeover is ignored, since its call is long 
   next.events.dispatch({ kind: 'merged', shard: SHARD, key, ended: false, record });
   next.clock.advance(1_000);
   expect([next.sent, next.mesh.records]).toEqual([[], [`end ${key}`]]);
-});
-
-describe('a pod that counted as dead while a call rang there', () => {
-  beforeEach(() => {
-    ring();
-  });
-
-  function cancelledByNextOwner(): void {
-    dead.answer(dead.sentTo(PBX, 'INVITE')[0], 487, 'ringing');
-  }
-
-  test.each([
-    [
-      'is cut off',
-      () => {
-        dead.mesh.hasLease = false;
-      },
-    ],
-    [
-      'has learnt of the next owner',
-      () => {
-        dead.mesh.lose(SHARD, 'b');
-        dead.pod.owners.lost(SHARD);
-      },
-    ],
-  ])('leaves the caller to the next owner, which has cancelled the INVITE, when it %s', (_when, arrange) => {
-    arrange();
-    cancelledByNextOwner();
-    expect(dead.sentTo(CALLER.address, 'SIP/2.0 4')).toEqual([]);
-    expect([dead.pod.calls.size, dead.sentTo(PBX, 'ACK').length]).toEqual([0, 1]);
-  });
-
-  test('relays a 487 if it has handed its shard over, because it finishes the call itself', () => {
-    dead.pod.owners.paused(SHARD);
-    dead.mesh.lose(SHARD, 'b');
-    dead.pod.owners.lost(SHARD);
-    cancelledByNextOwner();
-    expect(dead.sentTo(CALLER.address, 'SIP/2.0 487')).toHaveLength(1);
-  });
-});
-
-test('a pod that loses the claim to an answered call ends the copy of that answer', () => {
-  dead = new TestPod(proxyConfig({ replication: {} }));
-  dead.mesh.setStandbys(1);
-  dead.mesh.setAlive('b');
-  ring();
-  const [{ record }] = dead.pod.calls.values();
-  dead.answer(dead.sentTo(PBX, 'INVITE')[0], 200, 'ringing');
-  dead.clock.advance(100);
-  dead.grantClaims(true);
-  expect([dead.finalStatuses, dead.mesh.records.at(-1)]).toEqual([[], `end ${record.id}`]);
 });

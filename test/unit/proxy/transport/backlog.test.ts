@@ -206,7 +206,7 @@ test('the death of a pod does not overtake the messages that it has passed on', 
   pod.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
   expect(podDied).not.toHaveBeenCalled();
   pod.clock.advance(200);
-  expect(podDied).toHaveBeenCalledWith('b');
+  expect(podDied).toHaveBeenCalledWith('b', Infinity);
 });
 
 test('a pod that stops handles its backlog first', async () => {

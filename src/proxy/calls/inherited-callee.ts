@@ -1,0 +1,207 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import { shownTagOf } from '../../dialog/early-dialogs.ts';
+import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { transportParameter } from '../../dialog/hop.ts';
+import { buildLegRequest } from '../../dialog/local-request.ts';
+import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import type { CallsLayer } from './layer.ts';
+import type { OwnRequestUser } from './own-requests.ts';
+import { peersOf, type Turn } from './pacer.ts';
+
+/** How often a callee is asked, if it challenges that or is still busy with the first INVITE. */
+const MAX_QUESTIONS = 4;
+const QUESTION_PAUSE_MS = 500;
+
+/** The numbers of the early dialogs that a copy may lack. */
+const EARLY_DIALOGS = [1, 2, 3];
+
+/** Dependencies of `InheritedCallee`. */
+export type InheritedCalleeParts = Pick<
+  CallsLayer,
+  'gateways' | 'listeners' | 'mesh' | 'pacer' | 'requests' | 'transactions' | 'wheel'
+>;
+
+/** The re-INVITE that asks a callee whether it has picked up. */
+export interface Question {
+  /** '' leaves the offer to the callee. */
+  readonly offer: string;
+  /** Changes the text of the re-INVITE. */
+  readonly edit?: (text: string) => string;
+  /** Gets each 2xx, which still needs its ACK, and the credentials of the re-INVITE. */
+  readonly answered: (success: SipMessage, credentials: readonly HeaderLine[]) => void;
+  /** `status` is 481 if the callee has no such dialog, and 0 if it has given no response. */
+  readonly failed: (status: number) => void;
+}
+
+/**
+ * A callee whose responses go to a former owner. A CANCEL stops it if it still rings. An ACK and a re-INVITE then show whether it has picked
+ * up, since it keeps that dialog for 32 s without an ACK (RFC 3261 §13.3.1.4), and bring its answer here.
+ */
+export class InheritedCallee {
+  /** The CANCEL has reached the endpoint that rang, and not a proxy with further branches. */
+  isCancelled = false;
+  readonly #parts: InheritedCalleeParts;
+  readonly #record: DialogRecord;
+  readonly #cancel: SipMessage | undefined;
+  /** The tags of the dialogs that the callee may have. The copy may lack one, and a proxy answers a CANCEL with its own. */
+  readonly #tags = new Set<string>();
+  #state: 'open' | 'left' | 'ended' = 'open';
+
+  /** Leg 1 of the record is that of the callee, and gets the dialog that the CANCEL shows. `cancel` is '' if no INVITE was sent. */
+  constructor(parts: InheritedCalleeParts, record: DialogRecord, cancel: string) {
+    const [, { remoteTag }] = record.legs;
+    const parsed = cancel === '' ? undefined : parseMessage(cancel);
+    this.#parts = parts;
+    this.#record = record;
+    this.#cancel = parsed instanceof SipMessage ? parsed : undefined;
+    if (remoteTag !== '') this.#tags.add(remoteTag);
+  }
+
+  /** Whether it has been neither left nor hung up on. */
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  get #firstCSeq(): number {
+    return this.#cancel?.cseq ?? 0;
+  }
+
+  get mayHaveDialog(): boolean {
+    return this.#tags.size > 0;
+  }
+
+  /** The tags under which the caller may know those dialogs. */
+  get shownTags(): string[] {
+    const shown = [...this.#tags].flatMap((tag) =>
+      EARLY_DIALOGS.map((number) => shownTagOf(this.#record, tag, number)),
+    );
+    return [...new Set([this.#record.legs[0].localTag, ...shown])].filter((tag) => tag !== '');
+  }
+
+  /** Sends the CANCEL that the former owner has written. `done` is called with its response, or when it has failed. */
+  cancel(done: () => void): void {
+    const { legs } = this.#record;
+    if (!this.#cancel) {
+      done();
+      return;
+    }
+    sendInheritedCancel(this.#parts.transactions, this.#cancel.text, flowTo(legs[1]), (toTag) => {
+      const isNew = toTag !== '' && toTag !== legs[1].remoteTag;
+      this.isCancelled = toTag !== '' && !isNew;
+      if (isNew) this.#tags.add(toTag);
+      if (legs[1].remoteTag === '') legs[1] = answeredLeg(legs[1], toTag);
+      if (this.#state === 'ended') this.hangUp();
+      done();
+    });
+  }
+
+  ask(question: Question): void {
+    this.#queue(question, 1, []);
+  }
+
+  /** Stops the repeats of a 2xx to the first INVITE. */
+  acknowledge(): void {
+    if (this.mayHaveDialog) this.#parts.requests.acknowledge(this.#record, 1, { cseq: this.#firstCSeq });
+  }
+
+  /** The callee is asked nothing more. */
+  leave(): void {
+    this.#state = 'left';
+  }
+
+  /** Ends each dialog that the callee may have. `done` is called when it has responded to all BYEs, or their first attempts are over. */
+  hangUp(done?: () => void): void {
+    const [caller, callee] = this.#record.legs;
+    const open = new Set(this.#tags);
+    this.#state = 'ended';
+    this.#tags.clear();
+    if (open.size === 0) done?.();
+    for (const tag of [...open]) {
+      const fork: DialogRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
+      this.#parts.requests.endFork(fork, this.#firstCSeq, () => {
+        if (open.delete(tag) && open.size === 0) done?.();
+      });
+    }
+  }
+
+  #queue(question: Question, count: number, credentials: readonly HeaderLine[]): void {
+    const { mesh, pacer } = this.#parts;
+    const run = (): Turn => {
+      if (this.#state !== 'open') return 'needless';
+      if (!mesh.mayAct(this.#record.shard)) return 'later';
+      this.#send(question, count, credentials);
+      return 'sent';
+    };
+    pacer.add({ priority: 'call', peers: peersOf(this.#record, [1]), run });
+  }
+
+  #send(question: Question, count: number, extraHeaders: readonly HeaderLine[]): void {
+    const { gateways, listeners, requests, wheel } = this.#parts;
+    const record = this.#record;
+    const [, callee] = record.legs;
+    const failed = question.failed.bind(undefined, 0);
+    const hop = listeners.newHop(callee.listener, callee.transport);
+    if (!hop) {
+      failed();
+      return;
+    }
+    const cseq = takeCSeq(callee, record.epoch);
+    const written = buildLegRequest(record, 1, {
+      method: 'INVITE',
+      hop,
+      cseq,
+      sdp: question.offer,
+      extraHeaders,
+    });
+    const response: OwnRequestUser['response'] = (message, flow, credentials) => {
+      const { status } = message;
+      const mayPass = credentials !== undefined || status === 491 || status === 500;
+      gateways.noteResponse(callee, flow, message);
+      if (status === 481) this.#tags.delete(callee.remoteTag);
+      if (mayPass && count < MAX_QUESTIONS) {
+        wheel.set(
+          QUESTION_PAUSE_MS,
+          this.#queue.bind(this, question, count + 1, credentials ?? extraHeaders),
+        );
+      } else if (status >= 300) {
+        question.failed(status);
+      } else if (status >= 200) {
+        // The first ACK may have been lost, and its 2xx is not repeated to this pod.
+        this.acknowledge();
+        question.answered(message, extraHeaders);
+      }
+    };
+    this.acknowledge();
+    const text = question.edit?.(written) ?? written;
+    requests.open(record, 1, { method: 'INVITE', text, branch: hop.branch }, { response, failed });
+  }
+}
+
+/** The callee of another pod's INVITE, as if it had answered with this tag. Without its Contact, requests go the way of the INVITE. */
+export function answeredLeg(callee: Leg, remoteTag: string): Leg {
+  const { peer, transport } = callee;
+  const firstHop = `<sip:${formatHostPort(peer.address, peer.port)}${transportParameter(transport)};lr>`;
+  return { ...callee, remoteTag, routeSet: callee.remoteTag === '' ? [firstHop] : callee.routeSet };
+}
+
+/**
+ * Sends the CANCEL that another pod has written for its INVITE, which it matches by branch and sent-by, whatever address it comes from.
+ * `done` gets the callee's tag, or '' (RFC 3261 §9.2).
+ */
+export function sendInheritedCancel(
+  transactions: Transactions,
+  text: string,
+  flow: Flow,
+  done?: (toTag: string, cancel: SipMessage) => void,
+): void {
+  const cancel = parseMessage(text);
+  if (!(cancel instanceof SipMessage)) return;
+  const response = ({ status, toTag }: SipMessage): void => {
+    if (status >= 200) done?.(status < 300 ? flat(toTag) : '', cancel);
+  };
+  const request = { text, method: 'CANCEL', branch: cancel.branch ?? '', flow };
+  transactions.openClient(request, { response, failed: () => done?.('', cancel) });
+}

@@ -1,0 +1,334 @@
+import { applyResponse } from '../../dialog/apply.ts';
+import { confirmCallee } from '../../dialog/early-dialogs.ts';
+import { forwardResponse } from '../../dialog/forward-response.ts';
+import { withTransfersAllowed } from '../../dialog/allow.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import { flat, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
+import type { Setup } from '../calls/call-phase.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallEnd } from '../calls/cdr/cdr.ts';
+import { InheritedCallee } from '../calls/inherited-callee.ts';
+import { resumedKey, type RingingCall } from '../calls/ringing-call.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
+import { shiftedLimits } from '../routes/time-limits.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { CallTakeover } from './call-takeover.ts';
+import type { Features } from './features.ts';
+
+/** How long a callee may take to respond to each request, in ms. That is sent four times by then. */
+const RESPONSE_LIMIT_MS = 4_000;
+
+/** By then, a 503 has been sent three times, in ms. */
+const REFUSAL_MS = 2_000;
+
+/** Dependencies of `InheritedInvite`. */
+export interface InheritedInviteParts extends Features {
+  readonly callTakeover: CallTakeover;
+}
+
+/** The INVITE of a call that was not answered when its pod died. Each method settles it in one way (design §7). */
+export class InheritedInvite {
+  readonly #parts: InheritedInviteParts;
+  readonly #ringing: RingingCall;
+  readonly #record: DialogRecord;
+  readonly #invite: SipMessage;
+  readonly #callee: InheritedCallee;
+  /** The pod at which it rang. */
+  readonly #pod: string;
+  readonly #settled: () => void;
+
+  /** `settled` is called when the copy is no longer needed. */
+  constructor(parts: InheritedInviteParts, ringing: RingingCall, invite: SipMessage, settled: () => void) {
+    const { record } = ringing;
+    this.#parts = parts;
+    this.#ringing = ringing;
+    this.#record = record;
+    this.#invite = invite;
+    this.#pod = record.legs[0].home.pod;
+    this.#settled = settled;
+    parts.runtime.clock.adopt(record);
+    parts.routes.completeRewrites(record);
+    record.epoch = parts.mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
+    record.formerPods = [...record.formerPods, this.#pod];
+    this.#callee = new InheritedCallee(parts, record, ringing.cancel);
+  }
+
+  /** Connects the caller to a callee that has picked up, and otherwise calls again. */
+  resume(): void {
+    const { hangUp } = this.#record;
+    if (this.#ringing.refusal) this.#repeatRefusal();
+    else if (hangUp?.by === 0) this.#end({ status: 487, cause: 'cancelled' });
+    else if (!this.#reachesCaller()) this.#end(lost('lost'));
+    else this.#goOn();
+  }
+
+  #goOn(): void {
+    this.#note(`takes the ringing call over from ${podNameOf(this.#pod)}: that pod is gone`);
+    this.#cancel((hasResponded) => {
+      if (hasResponded && this.#callee.mayHaveDialog) this.#ask();
+      else this.#callAgain(hasResponded);
+    });
+  }
+
+  /** The caller has repeated its INVITE to another pod, which has begun a call of its own. */
+  giveWay(): void {
+    this.#release();
+  }
+
+  /**
+   * Fails a call that may have been answered where no copy knows of it. A CANCEL, an ACK and a 503 do nothing to such a call, so the callee
+   * gets its BYE only when the caller has denied the dialog.
+   */
+  fail(cause: 'lost' | 'site_lost'): void {
+    const { calls, mesh, runtime } = this.#parts;
+    const { id, shard } = this.#record;
+    if (cause === 'lost') this.#refuse(lost(cause));
+    this.#callee.cancel(() => {
+      if (calls.get(id) || mesh.hasEnded(shard, id)) return;
+      // A callee that this pod does not reach may still be ringing for a pod beyond a network partition.
+      if (cause === 'site_lost') this.#refuse(lost(cause));
+      this.#callee.acknowledge();
+      runtime.wheel.set(REFUSAL_MS, this.#endIfDenied.bind(this, this.#callee.shownTags));
+    });
+    this.#settled();
+  }
+
+  /** Asks the caller about each dialog that it may have. */
+  #endIfDenied([localTag, ...others]: readonly string[]): void {
+    const { media, requests } = this.#parts;
+    const record = this.#record;
+    if (localTag === undefined) {
+      this.#callee.hangUp();
+      media.end(record);
+      return;
+    }
+    const answered = (status: number): void => {
+      if (status === 481) this.#endIfDenied(others);
+    };
+    record.legs[0].localTag = localTag;
+    requests.ping(record, 0, answered, 'INFO');
+  }
+
+  /** Writes the CDR of a call that no pod within reach can end. */
+  writeOff(): void {
+    this.#bill(lost('site_lost'));
+    this.#settled();
+  }
+
+  #cancel(done: (hasResponded: boolean) => void): void {
+    this.#callee.cancel(this.#inTime(done));
+  }
+
+  #ask(): void {
+    const { requests } = this.#parts;
+    const record = this.#record;
+    let isAnswered = false;
+    const settle = this.#inTime((hasResponded) => {
+      if (!isAnswered) this.#callAgain(hasResponded);
+    });
+    const answered = (success: SipMessage): void => {
+      if (isAnswered) {
+        requests.acknowledgeInstead(record, 1, success);
+      } else if (this.#callee.isOpen && sdpOf(success) !== '') {
+        isAnswered = true;
+        this.#callee.leave();
+        this.#answer(success);
+      } else {
+        requests.acknowledge(record, 1, success);
+        settle();
+      }
+    };
+    // Only a callee that has the dialog judges an offer, so it must not be rung again.
+    const failed = (status: number): void => {
+      isAnswered = this.#callee.isOpen && (status === 488 || status === 491);
+      if (isAnswered) this.#end(lost('lost'));
+      else settle();
+    };
+    const [open] = record.open;
+    // A copy of an earlier release has neither the exchange nor what a relay has made of the offer.
+    if (!open) settle();
+    else
+      this.#callee.ask({
+        offer: record.legs[1].sdpSent || open.offer || sdpOf(this.#invite),
+        answered,
+        failed,
+      });
+  }
+
+  /** The 2xx to the re-INVITE stands for the one that the dead pod has missed. */
+  #answer(success: SipMessage): void {
+    const { calls, media, mesh, transactions } = this.#parts;
+    const record = this.#record;
+    const [caller, callee] = record.legs;
+    const { routeSet } = callee;
+    for (const open of record.open) {
+      open.cseqOut = success.cseq;
+      if (!open.lateOffer) open.offer ||= flat(sdpOf(this.#invite));
+    }
+    if (record.media) caller.sdpOriginal ||= flat(sdpOf(this.#invite));
+    if (caller.localTag === '' || record.ringMs === 0) confirmCallee([], record, success);
+    callee.routeSet = routeSet;
+    callee.home = { pod: mesh.pod, epoch: record.epoch };
+    const server = transactions.openServer(this.#invite, this.#callerFlow());
+    const call = calls.add(record, { name: 'ringing', setup: this.#whileRelayed() });
+    this.#note('passes on the answer: the callee had picked up');
+    // A pod that was only cut off learns from this that the call has gone on.
+    mesh.end(record.shard, resumedKey(record.id));
+    media.translate(call, 1, success, (response) => {
+      if (server && call.phase.name === 'ringing') this.#connect(call, server, response);
+    });
+  }
+
+  #connect(call: Call, server: ServerHandle, response: SipMessage): void {
+    const { callTakeover, consents, listeners, runtime, transactions, writer } = this.#parts;
+    const request = this.#invite;
+    const exchange = { response, request, vias: request.vias };
+    const hop = listeners.hop(server.flow.listener, server.flow.transport);
+    if (!hop) return;
+    const relayed = forwardResponse(call.record, 1, exchange, hop);
+    const text = handlesTransfers(call, 0) ? withTransfersAllowed(relayed) : relayed;
+    applyResponse(call.record, 1, exchange, { text, nowMs: runtime.wallMs() });
+    consents.answered(call, request, response);
+    runtime.metrics.callsAnswered.inc();
+    runtime.metrics.ringingResumed.inc();
+    writer.answered(call, () => {
+      transactions.respond(server, response.status, text);
+      transactions.release(server);
+      callTakeover.answered(call);
+    });
+    this.#settled();
+  }
+
+  /** The set-up of the call for the moment in which its relay has the answer. */
+  #whileRelayed(): Setup {
+    const giveUp = (end: CallEnd): void => {
+      const call = this.#parts.calls.get(this.#record.id);
+      if (call) this.#parts.closer.forget(call);
+      this.#end(end);
+    };
+    const ignore = (): undefined => undefined;
+    return { early: [], version: 0, copy: ignore, leaveServer: ignore, withdraw: ignore, giveUp };
+  }
+
+  /** A callee that has not responded gets its BYE, too, but the caller does not wait for that. */
+  #callAgain(hasResponded: boolean): void {
+    // The callee has picked up and hung up, or the caller has left.
+    if (this.#parts.ringing.inherited.get(this.#record.id) === 'hungUp') {
+      this.#end({ ...lost('lost'), status: 480 });
+      return;
+    }
+    const again = this.#inTime(this.#startAgain.bind(this));
+    this.#callee.hangUp(again);
+    if (!hasResponded) again();
+  }
+
+  #startAgain(): void {
+    const { challenges, dispatcher, keyPlaces, media, mesh, runtime } = this.#parts;
+    const { cancel, invite, tried } = this.#ringing;
+    const record = this.#record;
+    const ageMs = runtime.wallMs() - record.createdMs;
+    if (tried)
+      challenges.resume(
+        this.#invite,
+        tried.map((server) => shiftedLimits(server, -ageMs)),
+      );
+    this.#note(
+      cancel === '' ? 'begins the call again: nobody had been called' : 'calls again: nobody had picked up',
+    );
+    // A record of the first dialog must not come back with its pod.
+    mesh.end(record.shard, record.id);
+    media.end(record);
+    keyPlaces.remember(record);
+    if (dispatcher.resumeInvite(invite, this.#callerFlow(), record)) {
+      runtime.metrics.ringingResumed.inc();
+      runtime.log.info('ringing call resumed', { callId: record.legs[0].callId, shard: record.shard });
+    } else {
+      this.#refuse(lost('lost'));
+    }
+    this.#settled();
+  }
+
+  /** The dead pod may have sent the response and written the CDR. Both come again as they were. */
+  #repeatRefusal(): void {
+    const { cdrs, transactions } = this.#parts;
+    const { end, status = 0, text = '' } = this.#ringing.refusal ?? {};
+    const server = transactions.openServer(this.#invite, this.#callerFlow());
+    if (server) transactions.respond(server, status, text);
+    if (end) cdrs.unanswered(this.#record, { ...end, status, offer: sdpOf(this.#invite) });
+    this.#release();
+  }
+
+  #end(end: CallEnd): void {
+    this.#refuse(end);
+    this.#release();
+  }
+
+  /** Ends all that the dead pod has begun for the INVITE. */
+  #release(): void {
+    const { media, mesh } = this.#parts;
+    this.#cancel(() => {
+      this.#callee.hangUp();
+    });
+    mesh.end(this.#record.shard, this.#record.id);
+    media.end(this.#record);
+    this.#settled();
+  }
+
+  /** After a 503, the caller may try elsewhere. */
+  #refuse(end: CallEnd): void {
+    this.#parts.responder.respondInTransaction(this.#invite, this.#callerFlow(), end.status);
+    this.#bill(end);
+  }
+
+  #bill(end: CallEnd): void {
+    const { cdrs, runtime } = this.#parts;
+    const { legs, shard } = this.#record;
+    if (end.isGuess === true) {
+      runtime.metrics.callsLost.inc({ reason: 'ringing' });
+      runtime.log.warn('ringing call lost with its pod', { callId: legs[0].callId, shard });
+    }
+    cdrs.unanswered(this.#record, end);
+  }
+
+  /** Phones give a call up with their connection. */
+  #reachesCaller(): boolean {
+    const { mesh, stalled } = this.#parts;
+    const { transport, via } = this.#callerFlow();
+    return transport === 'UDP' || mesh.isUp(via) || stalled.has(via ?? '');
+  }
+
+  #callerFlow(): Flow {
+    const [{ site }] = this.#record.legs;
+    const { caller } = this.#ringing;
+    return site === '' ? caller : this.#parts.gateways.route({ ...caller, site });
+  }
+
+  #note(text: string): void {
+    this.#parts.runtime.decisions.aboutCall(this.#record, 'takeover', text);
+  }
+
+  /** Returns a function that calls `done` once. That is also called if the callee does not respond in time. */
+  #inTime(done: (hasResponded: boolean) => void): () => void {
+    let isSettled = false;
+    const settle = (hasResponded: boolean): void => {
+      if (isSettled) return;
+      isSettled = true;
+      done(hasResponded);
+    };
+    new SilenceTimer(this.#parts.runtime, RESPONSE_LIMIT_MS, settle.bind(undefined, false));
+    return settle.bind(undefined, true);
+  }
+}
+
+/** The INVITE in the copy of a call; undefined if it is unreadable. */
+export function inviteOf({ invite }: RingingCall): SipMessage | undefined {
+  const message = parseMessage(invite);
+  return message instanceof SipMessage ? message : undefined;
+}
+
+function lost(cause: 'lost' | 'site_lost'): CallEnd {
+  return { status: 503, cause, isGuess: true };
+}
