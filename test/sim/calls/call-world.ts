@@ -32,8 +32,8 @@ export interface Layout extends Pick<
   readonly askRelay?: (pod: string, text: string, relay: string) => string | undefined;
   readonly hookClientOf?: (pod: string) => HookClient;
   readonly onPodMessage?: (to: string, payload: Uint8Array) => void;
-  /** Further settings of each listener, by its name. */
-  readonly listeners?: Readonly<Record<string, object>>;
+  /** The `contact` of a listener. */
+  readonly contactOf?: (pod: string, listener: string) => string | undefined;
   /** Adds to the config of a pod what no document has, such as number tables. */
   readonly completeConfig?: (config: ProxyConfig) => ProxyConfig;
   /** Those of the listeners; by default UDP. */
@@ -201,7 +201,7 @@ export class CallWorld {
       bind: addressOf(pod, endpoint).split(':')[0],
       transports: this.#layout.transports ?? ['UDP'],
       sources: ['any'],
-      ...this.#layout.listeners?.[name],
+      contact: this.#layout.contactOf?.(pod, name),
     });
     const { sites, witnesses = [] } = this.#layout;
     const members = [...this.pods, ...witnesses].map((each) => ({

@@ -49,6 +49,9 @@ export class SipNetwork {
   conditions: Conditions = RELIABLE;
   /** The pod to which the Service leads. */
   servicePod = 'A';
+  /** The pod to which the Service of each site leads, by its address. */
+  readonly siteServices: Map<string, string> = new Map();
+  readonly connections: TcpConnections = new TcpConnections();
   readonly wire: WireEntry[] = [];
   /** The same at the other end: what reaches the socket of a running pod, and what leaves it. */
   readonly tap: WireEntry[] = [];
@@ -69,7 +72,7 @@ export class SipNetwork {
   readonly #streams = new Map<string, (() => void)[]>();
   /** The pod at which the connection of each endpoint to the Service ends. */
   readonly #connected = new Map<string, { pod: string; proxy: SimProxy | undefined }>();
-  readonly #connections = new TcpConnections();
+
   readonly #seed: number;
   readonly #random: () => number;
   readonly #network: Network;
@@ -103,12 +106,13 @@ export class SipNetwork {
     const message = new SipText(text);
     const entry = { atMs: this.#network.nowMs, isSent: false, endpoint, pod, message };
     this.tap.push(entry);
-    if (message.isOverTcp) this.#connections.note(`${endpoint} ${pod}`, this.#proxyOf(name));
+    if (message.isOverTcp) this.connections.note(`${endpoint} ${pod}`, this.#proxyOf(name));
+    for (const watcher of this.watchers) watcher(entry);
+    if (this.lost.at(-1) === entry) return;
     this.#carry(entry, () => {
       if (message.isOverTcp && this.#endpoints.get(endpoint)?.isRunning === false) refused?.();
       this.#deliver(entry);
     });
-    for (const watcher of this.watchers) watcher(entry);
   }
 
   #deliver(entry: WireEntry): void {
@@ -128,7 +132,8 @@ export class SipNetwork {
 
   #sendToPod(endpoint: string, message: SipText, to: string): void {
     const isToService = to === SERVICE || to === INNER_SERVICE;
-    const pod = isToService ? addressOf(this.#behindService(endpoint, message), endpoint) : to;
+    const behind = isToService ? this.#behindService(endpoint, message) : this.siteServices.get(to);
+    const pod = behind === undefined ? to : addressOf(behind, endpoint);
     const [address = ''] = endpoint.split(':');
     const flow: Flow = {
       listener: isInside(endpoint) ? 'trunk' : 'public',
@@ -147,14 +152,14 @@ export class SipNetwork {
       this.tap.splice(place, 1);
       this.lost.push(entry);
     };
-    const meant = message.isOverTcp ? this.#connections.endOf(`${endpoint} ${pod}`) : undefined;
+    const meant = message.isOverTcp ? this.connections.endOf(`${endpoint} ${pod}`) : undefined;
     this.#carry(entry, message.isOverTcp ? this.#offer.bind(this, entry, meant, read) : read);
   }
 
   /** Data of a connection reaches the host of a pod. */
   #offer(entry: WireEntry, meant: SimProxy | undefined, read: () => void): void {
     const { atMs, endpoint, message, pod } = entry;
-    const fate = this.#connections.arrive(`${endpoint} ${pod}`, meant, this.#proxyOf(podAt(pod)));
+    const fate = this.connections.arrive(`${endpoint} ${pod}`, meant, this.#proxyOf(podAt(pod)));
     const waitedMs = this.#network.nowMs - atMs;
     if (fate === 'read') {
       read();

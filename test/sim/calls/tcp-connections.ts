@@ -19,6 +19,11 @@ export class TcpConnections {
     return end && (!end.loop.hasEnded || end.loop.isHostDown) ? end : undefined;
   }
 
+  /** The endpoints have noticed by their keep-alives which connections are dead. */
+  dropDead(): void {
+    for (const [addresses, end] of this.#ends) if (end.loop.hasEnded) this.#ends.delete(addresses);
+  }
+
   /** What becomes of data that was written for the process `meant`, or for a new connection, when it reaches the host of `present`. */
   arrive(addresses: string, meant: SimProxy | undefined, present: SimProxy): Fate {
     if (present.loop.isHostDown) return 'waits';

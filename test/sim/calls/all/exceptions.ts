@@ -29,8 +29,7 @@ interface Case {
 const EXCEPTIONS: Readonly<Record<string, (each: Case) => boolean>> = {
   'a request was on its way at a death': isOfRequestAtDeath,
   'the sender of such a request hung up': followsRequestAtDeath,
-  'a call died with a server that cannot be replaced': ({ harm }) =>
-    harm.rule === 'a call outlives its server',
+  'a call died with a server that cannot be replaced': diedWithServer,
   'a call died with a site that alone knew or reached it': diedWithSite,
 };
 
@@ -45,12 +44,24 @@ export function exceptionFor(harm: Harm, history: History, run: Recording): stri
 
 function isOfRequestAtDeath(each: Case): boolean {
   const { harm, history } = each;
+  if (['a hang-up reaches the other end', 'a call is up at both ends or at none'].includes(harm.rule))
+    return isByeUnseen(each);
   const isNewCall = kindOf(harm.rule) === 'new call failed';
   if (!isNewCall && !['a request is answered', 'a request reaches the other end once'].includes(harm.rule))
     return false;
   const request = isNewCall ? history.invite : harm.entry;
   const hasFinal = finalTo(request, history.received) !== undefined;
   return hasFinal ? wasOnItsWay(request, each) : wasOutOfReach(request, each);
+}
+
+/** Whether a BYE was lost with a pod that did not have its call. Otherwise the re-home finds that its sender has left. */
+function isByeUnseen(each: Case): boolean {
+  const { call, hangUps } = each.history;
+  return (
+    hangUps.length > 0 &&
+    wasOutOfReach(hangUps[0], each) &&
+    !each.deaths.some(({ calls }) => calls.includes(call))
+  );
 }
 
 /** Whether it went to a dead pod, or a pod died while that had it or its call. */
@@ -70,13 +81,14 @@ function wasOnItsWay(request: WireEntry, { deaths, history, run }: Case): boolea
   );
 }
 
-/** Whether no living process has heard of a request. An INVITE that has been passed on is in a copy. */
+/** Whether no living process has heard of a request. An INVITE that has been passed on is in a copy within its site. */
 function wasOutOfReach(request: WireEntry, each: Case): boolean {
   const { deaths, history } = each;
   const diesLater = (entry: WireEntry): boolean =>
     deaths.some(({ atMs, pod }) => pod === podAt(entry.pod) && entry.atMs <= atMs);
   const copies = history.tap.filter((entry) => idOf(entry) === idOf(request));
-  const isCopied = isRequest(request, 'INVITE') && copies.some(({ isSent }) => !isSent);
+  const isPassedOn = isRequest(request, 'INVITE') && copies.some(({ isSent }) => !isSent);
+  const isCopied = isPassedOn && deaths.every(({ kind }) => kind !== 'siteDeath');
   return wasOnItsWay(request, each) && copies.every(diesLater) && !isCopied;
 }
 
@@ -92,15 +104,23 @@ function followsRequestAtDeath(each: Case): boolean {
   return (request.message.isOverTcp || !hasLastingContact) && wasOutOfReach(request, each);
 }
 
+/** A call that has rung at a server goes to no other one. */
+function diedWithServer({ harm, history }: Case): boolean {
+  const hasRung = history.sent.some(({ message }) => message.isInitial && message.status === 180);
+  const isRingingLost =
+    kindOf(harm.rule) === 'new call failed' && history.cdrs.at(-1)?.cause === 'server_lost';
+  return harm.rule === 'a call outlives its server' || (hasRung && isRingingLost);
+}
+
 /** A call that another site has known still gets its CDR. */
 function diedWithSite({ deaths, harm, history, run }: Case): boolean {
   const [death] = deaths;
   if (run.scenario.only !== 'siteDeath' || !death) return false;
-  const { entries, invite, tap } = history;
+  const { answer, entries, invite, tap } = history;
   const site = SITE_OF[death.pod];
   const isThere = (entry: WireEntry): boolean => SITE_OF[podAt(entry.pod)] === site;
   const before = tap.filter(({ atMs }) => atMs <= death.atMs);
-  const isYoung = invite?.atMs > death.atMs - 2 * TRIP_MS;
+  const isYoung = [invite, answer].some((entry) => Math.abs(entry?.atMs - death.atMs) < 2 * TRIP_MS);
   if (isYoung && before.length > 0 && before.every(isThere)) return true;
   const servers = serversOf(run.scenario).filter((server) => server.site === site);
   const isConfined =

@@ -2,6 +2,7 @@ import type { CallWorld } from '../call-world.ts';
 import type { Remark, WireEntry } from '../rules/history.ts';
 import type { Stage } from './stage.ts';
 import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
+import { decodeRecord } from '../../../../src/dialog/snapshot.ts';
 
 /** The live calls that have no owner, or an end that sends neither to that pod nor to the gateway in its own site. */
 export function awayFromOwner(stage: Stage): Remark[] {
@@ -10,7 +11,7 @@ export function awayFromOwner(stage: Stage): Remark[] {
     if (ends.caller?.isOver !== false || ends.callee?.isOver !== false) return [];
     const [owner = 'no pod'] = run.actors(ends);
     return [ends.caller, ends.callee].flatMap((end) => {
-      if (Object.values(stage.contacts).some(({ contact }) => end.state.target.includes(contact))) return [];
+      if ([...stage.contacts].some((contact) => end.state.target.includes(contact))) return [];
       const pod = run.podOf(end) ?? '';
       const isPrivate = scenario.servers === 'private' && !run.people.phones.liveDialogs.includes(end);
       const isHome = pod === owner || (isPrivate && stage.siteOf(pod) !== stage.siteOf(owner));
@@ -37,6 +38,23 @@ export function watchDenials(stage: Stage): WireEntry[] {
       denials.push(entry);
   });
   return denials;
+}
+
+/** Collects the answers that leave a pod before another one has their call, although nothing has failed or been delayed (promise 2). */
+export function watchAnswers(stage: Stage): Remark[] {
+  const { faults, run, scenario } = stage;
+  const unprotected: Remark[] = [];
+  if (scenario.network > 0 || stage.running.length === 1) return unprotected;
+  run.sip.watchers.add(({ isSent, message: { call, isInitial, isSuccess } }) => {
+    if (isSent || !isInitial || !isSuccess || faults.length > 0) return;
+    const hasIt = (pod: string): boolean =>
+      copiesAt(run, pod).some((each) => each.call === call && each.text.includes('answered'));
+    const isUp = (pod: string): boolean => callsAt(run, pod).some((each) => each.call === call);
+    const pods = stage.running.filter((pod) => isUp(pod) || hasIt(pod));
+    if (pods.length === 1)
+      unprotected.push({ call, text: `${call} is answered, and only ${pods[0]} has it` });
+  });
+  return unprotected;
 }
 
 /** Transactions outlive their calls by half a minute. */
@@ -68,16 +86,20 @@ function callsAt(run: CallWorld, pod: string): Remark[] {
   }));
 }
 
-/** What the pod would write into its call file, except the bindings of phones. */
+/** The records in the pod's copies, except the bindings of phones. */
 function copiesAt(run: CallWorld, pod: string): Remark[] {
-  const parts = [...(run.world.node(pod).mesh?.journal.snapshot() ?? [])].flat();
-  return parts
-    .flatMap(({ records }) => records)
+  const copies = run.world.node(pod).mesh?.journal.copies('') ?? [];
+  return copies
     .filter(({ key }) => !key.startsWith('phone:'))
-    .map(({ bytes, key }) => ({
-      call: /(call\d+)@/.exec(Buffer.from(bytes).toString('latin1'))?.[1] ?? '',
-      text: `still has ${/^(\w+):/.exec(key)?.[1].replace(/^/, 'a ') ?? 'an answered'} copy at ${pod}`,
-    }));
+    .map(({ bytes, key }) => {
+      const kind = /^(\w+):/.exec(key)?.[1];
+      const record = kind === undefined ? decodeRecord(bytes) : undefined;
+      const named = /(call\d+)@/.exec(Buffer.from(bytes).toString('latin1'))?.[1] ?? '';
+      return {
+        call: record ? firstCallerOf(record).callId : named,
+        text: `still has ${kind ? `a ${kind}` : 'an answered'} copy at ${pod}`,
+      };
+    });
 }
 
 function countsAt(run: CallWorld, pod: string): Remark[] {

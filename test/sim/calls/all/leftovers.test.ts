@@ -8,8 +8,8 @@ import { verdictOn } from './verdict.ts';
 async function failuresOfCalmRun(): Promise<string> {
   const traits = new Set(['aftermath', 'relays'] as const);
   const calm = { pods: 1, traits, troubles: [], outages: [], servers: 'private', network: 0 } as const;
-  const { failures } = verdictOn(await play({ ...drawScenario(1), ...calm }));
-  return failures.map(({ text }) => text).join('\n');
+  const { failures, harms } = verdictOn(await play({ ...drawScenario(1), ...calm }));
+  return [...failures, ...harms].map(({ text }) => text).join('\n');
 }
 
 const { remove } = CallTable.prototype;

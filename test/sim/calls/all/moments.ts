@@ -20,7 +20,7 @@ const AIMS: readonly ((message: SipText) => boolean)[] = [
 
 /**
  * Strikes now, or at a message of the pod: when it has read one and sent nothing for it yet, a moment after that, or when it has sent one
- * and no other pod knows that yet.
+ * and no other pod knows that yet. Such a datagram may be lost, too.
  */
 export function atAnyPoint(stage: Stage, pod: string, strike: () => void): void {
   const { network, run } = stage;
@@ -35,6 +35,7 @@ export function atAnyPoint(stage: Stage, pod: string, strike: () => void): void 
   };
   const watch = (entry: WireEntry): void => {
     if (podAt(entry.pod) !== pod || entry.isSent === (moment === 'sent') || !isAim(entry.message)) return;
+    if (moment === 'sent' && !entry.message.isOverTcp && stage.chance(0.3)) run.sip.lost.push(entry);
     if (moment === 'sent') strikeOnce();
     else if (moment === 'read') loop.onMessage = strikeOnce;
     else network.after(stage.between(0, 3 * network.conditions.delayMs[1]), strikeOnce);

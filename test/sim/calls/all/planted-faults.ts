@@ -1,9 +1,11 @@
-import type { Trait } from './scenario.ts';
+import type { Faults, Trait } from './scenario.ts';
 
 /** A mistake that the simulation must notice. It is made in the source as that is loaded, never on disk. */
 export interface PlantedFault {
   /** A file in src, a text that it has once, and what takes its place; `$&` stands for that text. */
   readonly edits: readonly (readonly [file: string, from: string, to: string])[];
+  /** By default, a storm. */
+  readonly faults?: Faults;
   /** Seeds that do not draw these are skipped. */
   readonly needs?: readonly Trait[];
   /** A part of the failure that counts as finding it. */
@@ -46,24 +48,67 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'got 481',
   },
   'a ringing call gets no copy': {
-    edits: [['proxy/calls/ringing-copies.ts', 'this.#watched.add(copy);', '']],
-    needs: ['crash'],
-    shows: 'a new call gets its true outcome',
+    edits: [['proxy/calls/ringing-copies.ts', '!mesh.isReady(shard) || isInVain', 'true']],
+    faults: 'crash',
+    shows: 'gets a final one',
   },
   'the copy of a ringing call is never removed': {
-    edits: [['proxy/calls/ringing-copies.ts', 'this.#mesh.end(copy.shard, copy.key);', ';']],
+    edits: [['proxy/calls/ringing-copies.ts', 'this.#parts.mesh.end(copy.shard, copy.key);', ';']],
     shows: 'still has a ringing copy',
   },
   'a callee is rung again without a CANCEL': {
+    edits: [['proxy/takeover/inherited-invite.ts', 'resume(): void {', '$& return this.#startAgain();']],
+    faults: 'crash',
+    shows: 'a callee has one live dialog',
+  },
+  'a callee who has picked up is not asked': {
+    edits: [['proxy/takeover/inherited-invite.ts', 'hasResponded && this.#callee.mayHaveDialog', 'false']],
+    faults: 'crash',
+    shows: 'a callee who has picked up is not rung again',
+  },
+  'an answer does not wait for a standby': {
+    edits: [
+      ['proxy/calls/call-writer.ts', "this.save(call, 'answer', then);", "this.save(call, 'now', then);"],
+    ],
+    faults: 'none',
+    shows: 'is answered, and only',
+  },
+  'a forwarded request is not handled again when its pod dies': {
     edits: [
       [
-        'proxy/takeover/ringing-takeover.ts',
-        '#goOn(ringing: RingingCall): void {',
-        '$& return this.#callAgain(ringing);',
+        'proxy/inbound/dispatcher.ts',
+        'this.#parts.forwarder.leftOpenBy(pod, isBack)) {',
+        "$& if (request.toTag !== '') continue;",
       ],
     ],
-    needs: ['crash'],
-    shows: 'a callee has one live dialog',
+    faults: 'gone',
+    needs: ['tcpServers', 'targetContact'],
+    shows: 'got no final response (a request is answered)',
+  },
+  'after a change of pods, the CDR has status 503': {
+    edits: [
+      ['proxy/calls/cdr/cdr.ts', 'status: end.status,', 'status: formerPods.length > 0 ? 503 : end.status,'],
+    ],
+    faults: 'drain',
+    shows: 'a CDR has the true status',
+  },
+  'held requests leave in reverse order': {
+    edits: [
+      ['proxy/inbound/dispatcher.ts', 'backlog.prepend(released)', 'backlog.prepend(released.reverse())'],
+      ['proxy/inbound/locate-pod.ts', 'held.hasEarlier(request) ||', ''],
+    ],
+    faults: 'drain',
+    shows: 'keep their order',
+  },
+  'the next owner does not refuse an open re-INVITE': {
+    edits: [['rehoming/finish-inherited.ts', "if (kind === 'refusal') {", '$& return [];']],
+    faults: 'crash',
+    shows: 'got no final response',
+  },
+  'the next owner repeats no ACK': {
+    edits: [['rehoming/lost-acks.ts', 'cseq === 0 ||', 'true ||']],
+    faults: 'gone',
+    shows: 'every 2xx to an INVITE is acknowledged',
   },
   'a pod that wakes up takes old INVITEs for new': {
     edits: [

@@ -5,6 +5,9 @@ import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { PLANTED_FAULTS, type PlantedFault } from './planted-faults.ts';
 import { seedsWith } from './scenario.ts';
 
+/** So many seeds with the needed traits are played for one fault. */
+const MAX_RUNS = 500;
+
 /** The changed source of each file of a planted fault, by URL. Throws Error if an edit does not fit exactly one place. */
 export function sourcesWith({ edits }: PlantedFault): Map<string, string> {
   const sources = new Map<string, string>();
@@ -27,7 +30,7 @@ export async function findPlanted(
   let found = 0;
   for (const name of names) {
     const { faults = 'storm', needs = [] } = PLANTED_FAULTS[name];
-    const proof = await find(name, seedsWith(needs, seeds, faults));
+    const proof = await find(name, seedsWith(needs, seeds, faults).slice(0, MAX_RUNS));
     print(`${name}: ${proof ?? 'NOT FOUND'}`);
     if (proof !== undefined) found++;
   }

@@ -36,7 +36,8 @@ export async function playSeries(series: Series, print: (line: string) => void):
     if (ladders.length > 0) print(ladders.join('\n'));
     const shown =
       faults === 'storm' || ladders.length > 0 ? [] : verdict.harms.filter(({ exception }) => !exception);
-    for (const { text } of [...verdict.failures, ...shown]) print(`seed ${seed}: ${text}`);
+    const kinds = Map.groupBy([...verdict.failures, ...shown], ({ call, rule }) => call + rule);
+    for (const [{ text }] of kinds.values()) print(`seed ${seed}: ${text}`);
   });
   if (areRecorded)
     writeFileSync(

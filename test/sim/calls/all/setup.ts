@@ -1,7 +1,7 @@
 import type { Habits } from '../endpoints/phone-dialog.ts';
 import { ATTEMPT } from '../rules/history.ts';
 import { strictSessions } from '../servers/strict-session.ts';
-import { PHONES } from '../sip-network.ts';
+import { INNER_SERVICE, PHONES } from '../sip-network.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The third site has the fifth pod, or the witness. */
@@ -99,6 +99,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
 
     balance,
     ...(traits.has('dialing') && { dialing: { country: 'AT' } }),
+    ...(traits.has('targetContact') && { contact: INNER_SERVICE }),
     ...((traits.has('replacement') || traits.has('serverDeath')) && {
       probe: { intervalSeconds: 1, timeoutSeconds: 1, failureThreshold: 2 },
       whenServerLost: 'HangUp',

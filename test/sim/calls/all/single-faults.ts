@@ -2,14 +2,17 @@ import { OUTAGES } from './outages.ts';
 import type { SingleFault } from './scenario.ts';
 import type { Servers } from './servers.ts';
 import type { Stage } from './stage.ts';
-import { TROUBLES } from './troubles.ts';
+import { leaveServiceSoon, TROUBLES } from './troubles.ts';
 
 /** An operator gives a new pod its shards when it has been ready for so long. */
 const READY_MS = 3_000;
 
 /** The pod that joins has been away since before the first call. */
-export function prepareSingleFault({ run, scenario }: Stage): void {
-  if (scenario.only === 'join') run.world.node(run.pods[1]).crash();
+export function prepareSingleFault(stage: Stage): void {
+  const { run, scenario } = stage;
+  if (scenario.only !== 'join') return;
+  run.world.node(run.pods[1]).crash();
+  leaveServiceSoon(stage, run.pods[1], 1);
 }
 
 /** Begins the one failure of a run. */

@@ -27,6 +27,10 @@ const RANKED_TABLE = {
 };
 const BERLIN = { country: 'DE', areaCode: '30' };
 
+function siteServiceOf(pod: string, listener: string): string {
+  return `${listener === 'public' ? 203 : 10}.0.0.${Object.values(SITE_OF).indexOf(SITE_OF[pod]) + 2}:5060`;
+}
+
 /** What has happened to a pod. A fault of several pods is noted for each. */
 export interface Fault {
   readonly kind: Trouble | Outage | 'join' | 'exit' | 'noTable';
@@ -52,8 +56,8 @@ export class Stage {
   readonly forwards = new Map<string, Set<string>>();
   readonly draining = new Set<string>();
   readonly memory = new CallMemory();
-  /** The `contact` of each listener that has one. With sites, the servers have no Service that leads to all pods. */
-  readonly contacts: Record<string, { contact: string }> = {};
+  /** The values of `contact` that the listeners have. */
+  readonly contacts = new Set<string>();
   readonly #random: () => number;
   readonly #withoutTable = new Set<string>();
   readonly #files = new Map<string, SimCallFile>();
@@ -61,10 +65,7 @@ export class Stage {
   constructor(scenario: Scenario) {
     this.scenario = scenario;
     this.#random = streamOf(scenario.seed, 'stage');
-    if (scenario.traits.has('lastingContact')) {
-      this.contacts['public'] = { contact: SERVICE };
-      if (!scenario.traits.has('sites')) this.contacts['trunk'] = { contact: INNER_SERVICE };
-    }
+
     for (const site of sitesOf(scenario))
       for (const host of RELAYS)
         this.relays.set(site + host, new SimRelay(`203.0.113.${this.relays.size + 1}`));
@@ -74,6 +75,9 @@ export class Stage {
     this.steered = new SteeredWorld(this.run);
     this.network.conditions = this.run.sip.conditions = conditionsOf(scenario.network);
     for (const pod of this.run.pods) this.#equip(pod);
+    for (const pod of scenario.traits.has('sites') ? this.run.pods : [])
+      for (const listener of ['public', 'trunk'])
+        this.run.sip.siteServices.set(siteServiceOf(pod, listener), pod);
   }
 
   /** The pods whose process runs. */
@@ -153,6 +157,17 @@ export class Stage {
     if (traits.has('steering')) void this.steered.steer(pod);
   }
 
+  /** As the manual recommends: for endpoints on UDP, and with sites the Service of the pod's own. */
+  #contactOf(pod: string, listener: string): string | undefined {
+    const { traits } = this.scenario;
+    if (traits.has('targetContact')) this.contacts.add(INNER_SERVICE);
+    if (!traits.has('lastingContact')) return undefined;
+    const service = listener === 'public' ? SERVICE : INNER_SERVICE;
+    const contact = traits.has('sites') ? siteServiceOf(pod, listener) : service;
+    this.contacts.add(contact);
+    return contact;
+  }
+
   #withholdTable(pod: string): void {
     this.#withoutTable.add(pod);
     this.steered.unready.add(pod);
@@ -170,7 +185,7 @@ export class Stage {
       witnesses: pods % 2 === 0 ? ['W'] : [],
       isRouted: servers === 'routed',
       transports: ['UDP', 'TCP'],
-      listeners: this.contacts,
+      contactOf: this.#contactOf.bind(this),
       habits: { ...habitsOf(this.scenario, PHONES), fieldsFor: () => [] },
       askRelay: (pod, text, host) => this.relays.get(this.siteOf(pod) + host)?.answer(text),
       hookClientOf: this.#hookClientOf.bind(this),

@@ -1,27 +1,44 @@
 import { describe, expect, it } from '@jest/globals';
-import { EXCUSES } from './excuses.ts';
-import { KNOWN_FAULTS } from './known-faults.ts';
-import { Tally } from './tally.ts';
+import { Tally, type Rates } from './tally.ts';
 
-function problemsAfter(runs: number, verdict: object = {}): string {
+const RULE = 'a call has one CDR';
+const KIND = 'wrong, missing or second CDR';
+const EXCEPTION = 'a request was on its way at a death';
+
+/** `harmed` of the runs have the harm in two of their ten calls. */
+function tallyOf(runs: number, harmed: number, exception?: string): Tally {
   const tally = new Tally();
+  const harms = ['call1', 'call1', 'call2'].map((call) => ({ call, rule: RULE, text: '', exception }));
   for (let run = 0; run < runs; run++)
-    tally.add({ calls: 15, refused: 0, excused: [], known: [], failures: [], ...verdict }, run);
-  return tally.problems.join('\n');
+    tally.add({ calls: 10, failures: [], harms: run < harmed ? harms : [] }, run);
+  return tally;
+}
+
+function recorded(harmed: number, exception?: string): Rates {
+  return tallyOf(3_000, harmed, exception).rates;
 }
 
 describe('the tally of many runs', () => {
-  it('misses no known fault in a few runs, and each in very many', () => {
-    expect(problemsAfter(20)).toBe('');
-    const problems = problemsAfter(100_000);
-    expect(Object.keys(KNOWN_FAULTS).filter((name) => !problems.includes(name))).toEqual([]);
+  it('counts each harmed call once, and prints the rate', () => {
+    const tally = tallyOf(100, 3);
+    expect(tally.rates.harmedCalls[KIND]).toBe(6);
+    expect(tally.lines).toContain(`     6        60.0  ${KIND}`);
   });
 
-  it.each(Object.keys(EXCUSES))('objects if in every run %s', (name) => {
-    expect(problemsAfter(20, { excused: [{ name, call: 'call0' }] })).toContain(`are allowed: ${name}`);
+  it('counts what an exception covers apart from the harm', () => {
+    expect(recorded(3, EXCEPTION).harmedCalls).toMatchObject({ [KIND]: 0, [EXCEPTION]: 6 });
   });
 
-  it('objects if a fifth of all calls get a 503', () => {
-    expect(problemsAfter(50, { refused: 3 })).toContain('are allowed: calls got a 503');
+  it.each([
+    [0, 2, false],
+    [0, 3, true],
+    [300, 30, false],
+    [300, 45, true],
+  ])('with %i of 3,000 runs recorded, objects to %i of 200: %s', (before, now, objects) => {
+    expect(tallyOf(200, now).excessOver(recorded(before)).join().includes(RULE)).toBe(objects);
+  });
+
+  it('objects if an exception becomes more frequent, too', () => {
+    expect(tallyOf(200, 100, EXCEPTION).excessOver(recorded(300, EXCEPTION)).join()).toContain(EXCEPTION);
   });
 });

@@ -24,6 +24,9 @@ export function leaveServiceSoon(stage: Stage, pod: string, chance = 0.6): void 
 function leaveService(stage: Stage, pod: string): void {
   const { pods, sip } = stage.run;
   const others = pods.filter((each) => each !== pod && stage.isReady(each));
+  const near = others.find((each) => stage.siteOf(each) === stage.siteOf(pod));
+  for (const [address, behind] of sip.siteServices)
+    if (behind === pod && near) sip.siteServices.set(address, near);
   if (sip.servicePod !== pod || others.length === 0) return;
   sip.servicePod = stage.pick(others);
   stage.note('service', sip.servicePod);

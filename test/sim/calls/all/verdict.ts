@@ -27,7 +27,10 @@ export function verdictOn(run: Recording): Verdict {
   const verdict: Verdict = {
     calls: histories.filter(({ invite }) => invite).length,
     failures: [],
-    harms: kept.map(({ text }) => ({ call: '', rule: 'no pod keeps an ended call', text })),
+    harms: [
+      ...kept.map((remark) => ({ ...remark, rule: 'no pod keeps an ended call' })),
+      ...run.unprotected.map((remark) => ({ ...remark, rule: 'an answer waits for its copy' })),
+    ],
   };
   for (const history of histories)
     for (const harm of [...violationsIn(history), ...failuresIn(history)]) {

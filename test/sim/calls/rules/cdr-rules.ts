@@ -39,11 +39,12 @@ function* missingCdrs(history: History): Generator<Finding> {
   const { invite, tap } = history;
   if (!invite) return;
   const cdrs = cdrsOf(history);
-  const expected =
-    finalTo(invite, tap)?.message.status === 401 || !tap.some((each) => isSameTransaction(each, invite))
-      ? 0
-      : 1;
-  if (cdrs.length !== expected)
+  const isChallenged = finalTo(invite, tap)?.message.status === 401;
+  // A pod may have died as it read the INVITE.
+  const hasTrace = tap.some(
+    (each) => !each.isSent && (isSameTransaction(each, invite) || idOf(each) === idOf(invite)),
+  );
+  if (cdrs.length > Number(!isChallenged) || cdrs.length < Number(hasTrace && !isChallenged))
     yield [invite, `has ${cdrs.length} CDRs: ${cdrs.map(({ cause }) => cause).join(', ')}`];
 }
 
@@ -86,7 +87,13 @@ function isTrueEnd(history: History, { cause, endedBy }: CdrSummary): boolean {
 function causesOf({ rings, sent }: History, { atMs, message: { status } }: WireEntry): string[] {
   const cancelled = sent.some((entry) => isRequest(entry, 'CANCEL')) ? ['cancelled'] : [];
   if (status === 487) return cancelled;
-  if (rings.length === 0) return [...cancelled, status === 408 ? 'unanswered' : 'refused'];
+  // A callee that cannot be reached gives 408 or 503.
+  if (rings.length === 0)
+    return [
+      ...cancelled,
+      ...(status === 408 ? [] : ['refused']),
+      ...([408, 503].includes(status) ? ['unanswered'] : []),
+    ];
   const isOfCallee = rings.some((ring) => finalTo(ring, sent)?.message.status === status);
   return [
     ...cancelled,
@@ -129,6 +136,7 @@ function boundsOf(history: History, { endGuessed }: CdrSummary): Record<string, 
 /** When the first BYE left that the network did not drop by chance; Infinity if nobody has hung up. */
 function hangUpMs(history: History): number {
   const { hangUps, seen, sent } = history;
+
   const byes = hangUps.filter((bye) => !history.isBetweenServers(bye.atMs, bye.atMs));
   const first = sent.find(
     (each) => !seen.unlucky?.has(each) && byes.some((bye) => isSameTransaction(each, bye)),

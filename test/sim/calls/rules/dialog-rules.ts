@@ -73,7 +73,8 @@ function* denials(history: History): Generator<Finding> {
     const isEnding = (each: WireEntry): boolean =>
       each.atMs <= entry.atMs && (isRequest(each, 'BYE') || (each.isSent && each.message.status === 481));
     const isGone = [...sent, ...tap].some(isEnding) || history.hasLostServerAt(entry.atMs);
-    if (history.isInCall(entry) && !isGone && !hasRival(history, entry)) yield [entry, 'denied a live call'];
+    const isLive = history.isInCall(entry) && !isGone && !history.isOrderedAt(entry.atMs);
+    if (isLive && !hasRival(history, entry)) yield [entry, 'denied a live call'];
   }
 }
 

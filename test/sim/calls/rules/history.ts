@@ -127,10 +127,8 @@ export class History {
       ...this.legs.filter(({ message }) => message.toTag === calleeTag),
       ...this.#answersTo(this.attempts),
     ];
-    this.hangUps = once(
-      this.sent.filter(
-        (entry) => isRequest(entry, 'BYE') && this.isInCall(entry) && !this.#hasHandedOn(entry),
-      ),
+    this.hangUps = once(this.sent.filter((entry) => isRequest(entry, 'BYE'))).filter(
+      (bye) => this.isInCall(bye) && !this.#hasHandedOn(bye) && !this.#isReplaced(bye),
     );
   }
 
@@ -170,6 +168,17 @@ export class History {
           each.message.get('Subscription-State').startsWith('terminated'),
       )
       .map(({ message }) => Number(message.body.split(' ')[1]));
+  }
+
+  /** A server whose BYE is lost seems to have restarted, and may be replaced. */
+  #isReplaced(bye: WireEntry): boolean {
+    const isLost = !finalTo(bye, this.received)?.message.isSuccess;
+    const isLater = ({ atMs, message }: WireEntry): boolean => atMs > bye.atMs && message.get(ATTEMPT) !== '';
+    return (
+      isLost &&
+      this.isCaller(bye) === this.isOutbound &&
+      this.#answersTo(this.attempts.filter(isLater)).length > 0
+    );
   }
 
   /** Whether a BYE is that of a referrer whose transfer succeeds. */

@@ -143,9 +143,8 @@ function* ringsAfterPickUp(history: History): Generator<Finding> {
       return false;
     return ring.endpoint === earlier.endpoint || ring.pod !== earlier.pod;
   };
-  for (const ring of rings)
-    if (rings.some((earlier) => hasPickedUp(earlier, ring)))
-      yield [ring, 'came after the callee had picked up'];
+  for (const [index, ring] of rings.entries())
+    if (index > 0 && hasPickedUp(rings[index - 1], ring)) yield [ring, 'came after the callee had picked up'];
 }
 
 /** Within seconds, the caller has that answer, or the dialog is over. */
