@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { readFile } from './repository.ts';
 
 /** The rows of README.md's table of figures, and those of docs/internals/benchmarks.md that they are taken from, by how they begin. */
@@ -25,3 +25,23 @@ test.each(Object.entries(FROM))(
     expect(figures).toEqual(figuresOf('docs/internals/benchmarks.md', source));
   },
 );
+
+describe('the recorded harm of the simulation', () => {
+  const { one, storm } = JSON.parse(readFile('test/sim/calls/all/harm-rates.json'));
+  const rateOf = ({ calls, harmedCalls }, name: string): string =>
+    ((10_000 * harmedCalls[name]) / calls).toFixed(0);
+
+  test.each(Object.keys(one.harmedCalls))('is in the reference for "%s"', (name) => {
+    expect(figuresOf('docs/reference/promise-limits.md', name)).toEqual([rateOf(one, name)]);
+  });
+
+  test('is in the reference for many failures, and in README.md for one', () => {
+    const dropped = 'call dropped or half up';
+    expect(readFile('docs/reference/promise-limits.md')).toContain(
+      `| ${rateOf(one, dropped)} | ${rateOf(storm, dropped)} |`,
+    );
+    expect(readFile('README.md')).toContain(
+      `${one.harmedCalls[dropped]} of ${one.calls.toLocaleString('en')} calls dropped`,
+    );
+  });
+});
