@@ -181,7 +181,14 @@ export function rehomeFaults(fleet: Fleet, call: HeldCall, end: End): string[] {
   const reinvite = entries[at];
   if (reinvite === undefined || pod === undefined) return ['no re-INVITE'];
   const leg: KnownLeg = knownLeg(entries.slice(0, at));
-  const ack = entries.slice(at).find((entry) => entry.way === 'received' && entry.method === 'ACK');
+  // A next owner also repeats the ACKs of INVITEs that the endpoint has accepted before.
+  const accepted = entries
+    .slice(0, at)
+    .filter((entry) => entry.way === 'sent' && entry.method === 'INVITE' && entry.status === 200)
+    .map((entry) => entry.cseq);
+  const ack = entries
+    .slice(at)
+    .find((entry) => entry.way === 'received' && entry.method === 'ACK' && !accepted.includes(entry.cseq));
   const where = fleet.contactOf(pod, end);
   const faults = reinviteFaults(reinvite.text, leg, where);
   const named = ack === undefined ? ['no ACK'] : ackFaults(ack.text, leg, reinvite.text);

@@ -44,7 +44,7 @@ export function batchParameter(lines: readonly string[]): string {
 
 /** `JSON.stringify` escapes only those surrogates that have no partner. */
 function characterOf(code: string): string {
-  return code === '0000' ? '\ufffd' : String.fromCharCode(parseInt(code, 16)).toWellFormed();
+  return /^(0000|d[89a-f])/.test(code) ? '\ufffd' : String.fromCharCode(parseInt(code, 16));
 }
 
 function quoted(table: string): string {

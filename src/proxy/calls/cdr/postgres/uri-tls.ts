@@ -1,4 +1,4 @@
-import { createSecureContext, getCACertificates, type ConnectionOptions, type SecureVersion } from 'node:tls';
+import tls, { createSecureContext, type ConnectionOptions, type SecureVersion } from 'node:tls';
 import type { TextFile } from '../../../../runtime/text-file.ts';
 import { connectionErrorText } from '../../../transport/handshake-errors.ts';
 import { authoritiesIn } from '../../../transport/service-files.ts';
@@ -77,7 +77,8 @@ function socketOptions(
   // Anyone can get a certificate from a public CA, so only its name proves something.
   const checksName = mode === 'verify-full' || roots === undefined;
   const options = {
-    ...(roots !== undefined && { ca: roots === 'system' ? systemAuthorities() : authoritiesIn(read(roots)) }),
+    ...(roots !== undefined &&
+      (roots === 'system' ? systemAuthorities() : { ca: authoritiesIn(read(roots)) })),
     ...revocations(uri, rejectUnauthorized, read),
     ...identity(uri, read),
     ...versions(uri),
@@ -94,10 +95,11 @@ function socketOptions(
   }
 }
 
-/** An image may have no CAs besides those of Node.js. */
-function systemAuthorities(): string[] {
-  const system = getCACertificates('system');
-  return [...(system.length > 0 ? system : getCACertificates('bundled')), ...getCACertificates('extra')];
+/** The CAs of Node.js apply in an image that has no others, and before Node.js 22.15, which cannot list them. */
+function systemAuthorities(): { ca?: string[] } {
+  const node: object & { getCACertificates?: (store: 'system' | 'extra') => string[] } = tls;
+  const system = node.getCACertificates?.('system') ?? [];
+  return system.length > 0 ? { ca: [...system, ...(node.getCACertificates?.('extra') ?? [])] } : {};
 }
 
 function revocations(uri: UriOptions, verifies: boolean, read: ReadFile): { crl?: string[] } {
