@@ -1,6 +1,7 @@
 import type { Transport } from '../common/transport.ts';
 import { flat, H, sdpOf, type SipMessage } from '../sip/index.ts';
 import { contactUri } from './contact-uri.ts';
+import type { Editable } from './editable.ts';
 import { noteFinalResponse } from './final-response.ts';
 import type { Exchange } from './forward-response.ts';
 import { legOfRequest } from './in-dialog-check.ts';
@@ -9,9 +10,9 @@ import { noteInCall, provesAlive } from './last-alive.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 import {
   otherLeg,
-  type DialogRecord,
+  type EditableLeg,
+  type EditableRecord,
   type Home,
-  type Leg,
   type LegIndex,
   type OpenRequest,
   type Subscription,
@@ -19,7 +20,7 @@ import {
 import { noteHoldInAnswer, noteHoldInOffer } from './server-offer.ts';
 import { noteRelayedRefresh } from './session-timer.ts';
 import { noteRemoteCSeq } from './skipped-cseqs.ts';
-import { noteInterval } from './subscription.ts';
+import { renewed } from './subscription.ts';
 
 /** The effect of a message on a record. */
 export interface Applied {
@@ -45,7 +46,7 @@ const NOTHING: Applied = { changed: false, completesOfferAnswer: false, ends: fa
 
 /** Applies a request from the endpoint of leg `from` after `forwardRequest` has written the request for the other leg. */
 export function applyRequest(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   request: SipMessage,
   context: RequestContext,
@@ -67,7 +68,7 @@ export function applyRequest(
 }
 
 /** Applies the ACK of a 2xx, which finishes the INVITE and may carry the answer. */
-export function applyAck(record: DialogRecord, from: LegIndex, ack: SipMessage): Applied {
+export function applyAck(record: EditableRecord, from: LegIndex, ack: SipMessage): Applied {
   const open = findOpen(record, from, 'INVITE', ack.cseq);
   if (open === undefined || open.acked || open.answer === '') return NOTHING;
   const completesOfferAnswer = answerLateOffer(record, open, sdpOf(ack));
@@ -80,7 +81,7 @@ export function applyAck(record: DialogRecord, from: LegIndex, ack: SipMessage):
  * `sent.text`.
  */
 export function applyResponse(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   exchange: Exchange,
   sent: { text: string; nowMs: number },
@@ -109,7 +110,7 @@ export function applyResponse(
 }
 
 /** Applies that a request of leg `from` gets no response: its offer is void (RFC 3261 §14.1). */
-export function applyNoResponse(record: DialogRecord, from: LegIndex, request: SipMessage): Applied {
+export function applyNoResponse(record: EditableRecord, from: LegIndex, request: SipMessage): Applied {
   const method = request.method === 'UPDATE' ? 'UPDATE' : 'INVITE';
   const open = request.method === method ? findOpen(record, from, method, request.cseq) : undefined;
   if (open?.answer !== '' || open.acked) return NOTHING;
@@ -118,7 +119,7 @@ export function applyNoResponse(record: DialogRecord, from: LegIndex, request: S
 }
 
 /** Marks the call as ended. */
-export function endCall(record: DialogRecord): Applied {
+export function endCall(record: EditableRecord): Applied {
   record.state = 'ended';
   record.open = [];
   return changed({ ends: true });
@@ -130,7 +131,7 @@ function isLastToBye(status: number): boolean {
 }
 
 function applyInviteResponse(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   exchange: Exchange,
   sent: { text: string; nowMs: number },
@@ -162,9 +163,9 @@ function applyInviteResponse(
 
 /** A reliable provisional response may carry the offer or answer (RFC 3262 §5) and refreshes the target (RFC 6141 §4). */
 function applyProvisional(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
-  open: OpenRequest,
+  open: Editable<OpenRequest>,
   response: SipMessage,
 ): Applied {
   if (response.get(H.RSeq) === undefined) {
@@ -181,12 +182,12 @@ function applyProvisional(
 }
 
 /** Some callees answer the offer in an unreliable provisional response only; a description in the 2xx replaces this one. */
-function noteEarlyAnswer(record: DialogRecord, open: OpenRequest, sdp: string): void {
+function noteEarlyAnswer(record: EditableRecord, open: OpenRequest, sdp: string): void {
   if (sdp !== '' && !open.lateOffer && !open.settled) commit(record, open.from, open.offer, flat(sdp));
 }
 
 /** The description in a response to an INVITE is the answer or, for a late offer, the offer. Later ones are repeats. */
-function takeDescription(record: DialogRecord, open: OpenRequest, sdp: string): void {
+function takeDescription(record: EditableRecord, open: Editable<OpenRequest>, sdp: string): void {
   if (sdp === '' || open.settled) return;
   if (open.lateOffer) {
     open.offer = flat(sdp);
@@ -196,13 +197,13 @@ function takeDescription(record: DialogRecord, open: OpenRequest, sdp: string): 
   open.settled = true;
 }
 
-function answersLateOffer(record: DialogRecord, from: LegIndex, prack: SipMessage): boolean {
+function answersLateOffer(record: EditableRecord, from: LegIndex, prack: SipMessage): boolean {
   const sdp = sdpOf(prack);
   const open = record.open.find((other) => other.from === from && other.lateOffer && !other.settled);
   return open !== undefined && answerLateOffer(record, open, sdp);
 }
 
-function answerLateOffer(record: DialogRecord, open: OpenRequest, sdp: string): boolean {
+function answerLateOffer(record: EditableRecord, open: Editable<OpenRequest>, sdp: string): boolean {
   if (!open.lateOffer || open.settled || open.offer === '' || sdp === '') return false;
   commit(record, otherLeg(open.from), open.offer, flat(sdp));
   open.settled = true;
@@ -210,7 +211,7 @@ function answerLateOffer(record: DialogRecord, open: OpenRequest, sdp: string): 
   return true;
 }
 
-function applyFailure(record: DialogRecord, open: OpenRequest, status: number): Applied {
+function applyFailure(record: EditableRecord, open: OpenRequest, status: number): Applied {
   closeRequest(record, open);
   // RFC 3261 §12.2.1.2: after a 481 the dialog is gone. A 408 may have been generated locally and proves nothing.
   if (record.state === 'early' || status === 481) return endCall(record);
@@ -218,7 +219,7 @@ function applyFailure(record: DialogRecord, open: OpenRequest, status: number): 
 }
 
 function applyUpdateResponse(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   exchange: Exchange,
   nowMs: number,
@@ -238,7 +239,7 @@ function applyUpdateResponse(
 
 /** RFC 6665 §4.1.2, §4.2.2: a SUBSCRIBE and a NOTIFY also say how long the subscription lasts, and are target refreshes. */
 function applySubscriptionResponse(
-  record: DialogRecord,
+  record: EditableRecord,
   subscription: Subscription,
   exchange: Exchange & { from: LegIndex },
   nowMs: number,
@@ -248,17 +249,20 @@ function applySubscriptionResponse(
   if (status === 481) return endCall(record);
   if (status < 200 || status >= 300) return NOTHING;
   refreshTargets(record, exchange.from, exchange);
-  return noteInterval(subscription, exchange, nowMs) ? changed({}) : endCall(record);
+  const next = renewed(subscription, exchange, nowMs);
+  if (!next) return endCall(record);
+  record.subscription = next;
+  return changed({});
 }
 
 /** RFC 3262 §5: a PRACK may carry a new offer, which its 2xx answers. */
-function applyPrackResponse(record: DialogRecord, from: LegIndex, exchange: Exchange): Applied {
+function applyPrackResponse(record: EditableRecord, from: LegIndex, exchange: Exchange): Applied {
   const { status } = exchange.response;
   if (status < 200 || status >= 300 || !commitExchange(record, from, exchange)) return NOTHING;
   return changed({ completesOfferAnswer: true });
 }
 
-function commitExchange(record: DialogRecord, from: LegIndex, { response, request }: Exchange): boolean {
+function commitExchange(record: EditableRecord, from: LegIndex, { response, request }: Exchange): boolean {
   const offer = sdpOf(request);
   const answer = sdpOf(response);
   if (offer === '' || answer === '') return false;
@@ -267,7 +271,7 @@ function commitExchange(record: DialogRecord, from: LegIndex, { response, reques
 }
 
 /** Stores the agreed descriptions on both legs; the pod forwards them unchanged. */
-function commit(record: DialogRecord, offerer: LegIndex, offer: string, answer: string): void {
+function commit(record: EditableRecord, offerer: LegIndex, offer: string, answer: string): void {
   const near = record.legs[offerer];
   const far = record.legs[otherLeg(offerer)];
   noteHoldInOffer(record, offerer, offer);
@@ -280,7 +284,7 @@ function commit(record: DialogRecord, offerer: LegIndex, offer: string, answer: 
 }
 
 /** RFC 3261 §12.2: a 2xx to a target refresh request updates the targets of both endpoints. */
-function refreshTargets(record: DialogRecord, from: LegIndex, { response, request }: Exchange): void {
+function refreshTargets(record: EditableRecord, from: LegIndex, { response, request }: Exchange): void {
   const answerer = record.legs[from];
   const sender = record.legs[otherLeg(from)];
   answerer.remoteTarget = contactUri(response, answerer.remoteTarget);
@@ -288,7 +292,7 @@ function refreshTargets(record: DialogRecord, from: LegIndex, { response, reques
   noteCapabilities(answerer, response);
 }
 
-function noteFirstContact(leg: Leg, request: SipMessage, { peer }: RequestContext): void {
+function noteFirstContact(leg: EditableLeg, request: SipMessage, { peer }: RequestContext): void {
   if (leg.firstContact !== '') return;
   const { remoteTarget } = leg;
   if (peer.address !== leg.peer.address || (request.contact?.uri ?? remoteTarget) !== remoteTarget)
@@ -296,7 +300,7 @@ function noteFirstContact(leg: Leg, request: SipMessage, { peer }: RequestContex
 }
 
 function noteFlow(
-  leg: Leg,
+  leg: EditableLeg,
   request: SipMessage,
   { connectedTo, home, peer, transport }: RequestContext,
 ): void {

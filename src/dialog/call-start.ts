@@ -2,7 +2,7 @@ import type { Transport } from '../common/transport.ts';
 import { flat, H, uriOf, withoutParam, type SipMessage } from '../sip/index.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
 import { emptyLeg, emptyRecord } from './empty-record.ts';
-import type { CallNumbers, DialogRecord, Leg, PeerAddress } from './record.ts';
+import type { CallNumbers, EditableLeg, EditableRecord, PeerAddress } from './record.ts';
 import { rewriteAddress, type Rewrite } from './rewrite.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 
@@ -74,7 +74,7 @@ export interface CallStart extends TargetStart {
 }
 
 /** Creates the record of a call from its initial INVITE. */
-export function startCall(start: CallStart): DialogRecord {
+export function startCall(start: CallStart): EditableRecord {
   const { invite, mask } = start;
   const caller = newLeg(start);
   const callee = newLeg(start);
@@ -108,7 +108,7 @@ export function startCall(start: CallStart): DialogRecord {
 }
 
 /** Directs an unanswered call to a target. What an earlier one said about its early dialogs does not count there. */
-export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg: CalleeStart): void {
+export function retargetCall(record: EditableRecord, start: TargetStart, calleeLeg: CalleeStart): void {
   const [caller, callee] = record.legs;
   const { rewrites, target } = start;
   record.target = target;
@@ -125,15 +125,15 @@ export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg
   reachAt(callee, calleeLeg);
 }
 
-function newLeg({ epoch, nowMs, pod }: CallStart): Leg {
+function newLeg({ epoch, nowMs, pod }: CallStart): EditableLeg {
   const leg = emptyLeg();
   leg.localCSeqEpoch = epoch;
   leg.home = { pod, epoch };
-  leg.rehomeResult.sinceMs = nowMs;
+  leg.rehomeResult = { ...leg.rehomeResult, sinceMs: nowMs };
   return leg;
 }
 
-function reachAt(leg: Leg, start: LegStart): void {
+function reachAt(leg: EditableLeg, start: LegStart): void {
   leg.listener = start.listener;
   leg.transport = start.transport;
   leg.peer = start.peer;

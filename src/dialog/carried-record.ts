@@ -1,7 +1,7 @@
 import { isEarlierVersion } from '../sip/index.ts';
 import { noteUsedVersion } from './continued-session.ts';
 import { changesOf, replacementAt } from './either-leg.ts';
-import type { DialogRecord, Leg, LegIndex } from './record.ts';
+import type { DialogRecord, EditableLeg, EditableRecord, LegIndex } from './record.ts';
 
 /** Whether another server or relay has taken the place of the one that a cut-off pod knows. */
 function hasDiverged(own: DialogRecord, carried: DialogRecord): boolean {
@@ -37,12 +37,12 @@ export function hasOwnExchange({ open }: DialogRecord, { legs }: DialogRecord): 
  * The record of a call after a cut between sites has healed (protocol §11). The session is that of the pod which has relayed the last offer
  * and answer, whatever its epoch. The CSeq numbers that the owner sends stay its own, which are far higher.
  */
-export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRecord {
+export function mergeCarried(own: EditableRecord, carried: EditableRecord): EditableRecord {
   const isNewer =
     hasLaterServer(own, carried) || (!hasDiverged(own, carried) && carried.negotiatedMs > own.negotiatedMs);
   const { epoch, formerPods, formerShards, shard } = own;
   const [caller, callee] = own.legs;
-  const merged: DialogRecord = {
+  const merged: EditableRecord = {
     ...(isNewer ? carried : own),
     epoch,
     formerPods,
@@ -63,7 +63,7 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
 }
 
 /** The owner may have inherited the transfer that the cut-off pod could not finish without a lease. */
-function laterTransfer(own: DialogRecord, carried: DialogRecord): DialogRecord['transfer'] {
+function laterTransfer(own: EditableRecord, carried: EditableRecord): EditableRecord['transfer'] {
   const { transfer } = carried;
   if (transfer?.status !== 0 || hasDiverged(own, carried)) return transfer;
   const { hasLeft, leg } = transfer;
@@ -71,7 +71,7 @@ function laterTransfer(own: DialogRecord, carried: DialogRecord): DialogRecord['
   return own.transfer && { ...own.transfer, hasLeft: hasLeft || own.transfer.hasLeft };
 }
 
-function mergeLeg(own: Leg, carried: Leg, isNewer: boolean): Leg {
+function mergeLeg(own: EditableLeg, carried: EditableLeg, isNewer: boolean): EditableLeg {
   if (own.callId !== carried.callId) return isNewer ? carried : own;
   const { remoteCSeq, skippedCSeqs } = carried.remoteCSeq > own.remoteCSeq ? carried : own;
   const { gateway, localCSeq, localCSeqEpoch } = own;

@@ -13,6 +13,7 @@ import {
   otherLeg,
   type ContinuedSession,
   type DialogRecord,
+  type EditableRecord,
   type LegIndex,
   type PayloadType,
 } from './record.ts';
@@ -33,16 +34,15 @@ export function sessionToContinue(record: DialogRecord, leg: LegIndex): Continue
   const other = otherLeg(leg);
   const known = continuedSession?.[TYPES[other]] ?? [];
   const added = payloadTypesOf(legs[other].sdpSent).filter((type) => !known.some(isSameNumber(type)));
-  const session: ContinuedSession = {
+  return {
     payloadTypes: [],
     calleePayloadTypes: [],
     callerVersion: '',
     calleeVersion: '',
+    [TYPES[other]]: [...known, ...added].slice(0, MAX_PAYLOAD_TYPES),
+    [versionKeyOf(other)]:
+      continuedSession?.[versionKeyOf(other)] ?? replacementAt(record, leg)?.offeredVersion ?? '',
   };
-  session[TYPES[other]] = [...known, ...added].slice(0, MAX_PAYLOAD_TYPES);
-  session[versionKeyOf(other)] =
-    continuedSession?.[versionKeyOf(other)] ?? replacementAt(record, leg)?.offeredVersion ?? '';
-  return session;
 }
 
 /**
@@ -74,11 +74,12 @@ export function descriptionFor({ continuedSession, legs }: DialogRecord, leg: Le
 }
 
 /** Notes an offer that the endpoint of a leg has got: even if it refuses, no other description may have that version. */
-export function noteUsedVersion(record: DialogRecord, leg: LegIndex, offer: string): void {
+export function noteUsedVersion(record: EditableRecord, leg: LegIndex, offer: string): void {
   if (offer === '') return;
   const { continuedSession, legs, media } = record;
   const replacement = replacementAt(record, otherLeg(leg));
-  if (continuedSession) continuedSession[versionKeyOf(leg)] = versionOf(offer);
+  if (continuedSession)
+    record.continuedSession = { ...continuedSession, [versionKeyOf(leg)]: versionOf(offer) };
   else if (replacement) replacement.offeredVersion = versionOf(offer);
   if (continuedSession || !media) return;
   // With a relay the pod counts the versions, from that of the description in force.

@@ -1,6 +1,7 @@
 import { flat, H, type SipMessage } from '../sip/index.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
-import type { DialogRecord, LegIndex, OpenRequest } from './record.ts';
+import type { Editable } from './editable.ts';
+import type { DialogRecord, EditableRecord, LegIndex, OpenRequest } from './record.ts';
 
 /** One early dialog of a ringing call. A forking callee creates several, each with its own To tag. */
 export interface EarlyDialog {
@@ -33,7 +34,11 @@ const MAX_EARLY_DIALOGS = 50;
  * Switches the record to the early dialog of a callee's response, which is created if it is new. Does nothing when the call
  * is no longer ringing, or for a provisional response without a To tag. False if there are too many early dialogs for another one.
  */
-export function noteEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, response: SipMessage): boolean {
+export function noteEarlyDialog(
+  dialogs: EarlyDialogs,
+  record: EditableRecord,
+  response: SipMessage,
+): boolean {
   const { toTag } = response;
   if (record.state !== 'early' || (toTag === '' && !isSuccess(response))) return true;
   const known = dialogs.find((dialog) => dialog.remoteTag === toTag);
@@ -53,7 +58,7 @@ export function noteEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, res
 /** Switches the record to the early dialog that the endpoint of leg `from` names by `tag`; false when there is none. */
 export function enterEarlyDialog(
   dialogs: EarlyDialogs,
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   tag: string,
 ): boolean {
@@ -70,7 +75,7 @@ export type CalleeAnswer = 'answer' | 'repeat' | 'fork';
 /** Switches the record to the dialog of the first 2xx (RFC 3261 §13.2.2.4). The pod ends a `fork` itself: {@link forkOf}. */
 export function confirmCallee(
   dialogs: EarlyDialogs,
-  record: DialogRecord,
+  record: EditableRecord,
   response: SipMessage,
 ): CalleeAnswer {
   if (record.state !== 'early') {
@@ -81,7 +86,7 @@ export function confirmCallee(
 }
 
 /** A record of the dialog with another branch, for the ACK and BYE that the pod sends to it. */
-export function forkOf(record: DialogRecord, response: SipMessage): DialogRecord {
+export function forkOf(record: EditableRecord, response: SipMessage): EditableRecord {
   const callee = {
     ...record.legs[1],
     remoteTag: flat(response.toTag),
@@ -102,7 +107,7 @@ export function shownTagOf(
   return isOwnTag ? `${callee.localTag}.${String(number)}` : remoteTag;
 }
 
-function newEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, remoteTag: string): EarlyDialog {
+function newEarlyDialog(dialogs: EarlyDialogs, record: EditableRecord, remoteTag: string): EarlyDialog {
   const [caller, callee] = record.legs;
   const invite = openInvite(record);
   const dialog: EarlyDialog = {
@@ -123,7 +128,7 @@ function newEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, remoteTag: 
   return dialog;
 }
 
-function saveDescriptions(dialogs: EarlyDialogs, record: DialogRecord): void {
+function saveDescriptions(dialogs: EarlyDialogs, record: EditableRecord): void {
   const [caller, callee] = record.legs;
   const current = dialogs.find((dialog) => dialog.remoteTag === callee.remoteTag);
   if (current === undefined) return;
@@ -138,11 +143,11 @@ function saveDescriptions(dialogs: EarlyDialogs, record: DialogRecord): void {
 }
 
 /** The INVITE that all early dialogs belong to. */
-function openInvite({ open }: DialogRecord): OpenRequest | undefined {
+function openInvite({ open }: EditableRecord): Editable<OpenRequest> | undefined {
   return open.find(({ method }) => method === 'INVITE');
 }
 
-function switchTo(record: DialogRecord, dialog: EarlyDialog): void {
+function switchTo(record: EditableRecord, dialog: EarlyDialog): void {
   const [caller, callee] = record.legs;
   caller.localTag = dialog.shownTag;
   caller.contactUser = dialog.contactUser;

@@ -1,14 +1,18 @@
+import type { Editable } from './editable.ts';
 import { emptyReplacement } from './empty-record.ts';
-import type { DialogRecord, Leg, LegIndex, Replacement } from './record.ts';
+import type { DialogRecord, EditableLeg, EditableRecord, Leg, LegIndex, Replacement } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
 
 /** The replacement data of a leg; undefined if it has none. */
-export function replacementAt(record: DialogRecord, leg: LegIndex): Replacement | undefined {
+export function replacementAt<Record extends DialogRecord>(
+  record: Record,
+  leg: LegIndex,
+): Record['replacement' | 'callerReplacement'] {
   return leg === 1 ? record.replacement : record.callerReplacement;
 }
 
 /** The replacement data of a leg, which it gets when it first needs them. */
-export function replacementOf(record: DialogRecord, leg: LegIndex): Replacement {
+export function replacementOf(record: EditableRecord, leg: LegIndex): Editable<Replacement> {
   return (record[leg === 1 ? 'replacement' : 'callerReplacement'] ??= emptyReplacement());
 }
 
@@ -23,9 +27,9 @@ export function changesOf(record: DialogRecord, leg: LegIndex): number {
 }
 
 /** The record with the present dialog of a leg, or a former one. The rules for that of another target are gone, so it is shown no identity. */
-export function withLeg(record: DialogRecord, index: LegIndex, leg: Leg): DialogRecord {
+export function withLeg(record: EditableRecord, index: LegIndex, leg: EditableLeg): EditableRecord {
   const other = record.legs[index === 0 ? 1 : 0];
-  const beside = (shown: Leg): DialogRecord['legs'] => (index === 0 ? [leg, shown] : [shown, leg]);
+  const beside = (shown: EditableLeg): EditableRecord['legs'] => (index === 0 ? [leg, shown] : [shown, leg]);
   if (leg.target === record.legs[index].target) return { ...record, legs: beside(other) };
   const legs = beside({ ...other, assertedIdentity: '', remotePartyId: '' });
   return {
@@ -44,7 +48,7 @@ export function firstCallerOf({ callerReplacement, legs }: DialogRecord): Leg {
 }
 
 /** A leg without its session descriptions. */
-export function bareLeg(leg: Leg): Leg {
+export function bareLeg(leg: Leg): EditableLeg {
   return { ...leg, sdpOriginal: '', sdpReceived: '', sdpSent: '' };
 }
 
@@ -53,4 +57,9 @@ export function rewritesTo(record: DialogRecord, leg: LegIndex): readonly Rewrit
   return leg === 1
     ? (record.replacement?.dialled ?? record).rewrites
     : (record.callerReplacement?.dialled?.rewrites ?? []);
+}
+
+/** A copy of a record whose legs may be edited. */
+export function withOwnLegs(record: DialogRecord): Omit<DialogRecord, 'legs'> & Pick<EditableRecord, 'legs'> {
+  return { ...record, legs: [{ ...record.legs[0] }, { ...record.legs[1] }] };
 }

@@ -1,7 +1,8 @@
+import type { Editable } from './editable.ts';
 import type {
-  DialogRecord,
+  EditableLeg,
+  EditableRecord,
   Home,
-  Leg,
   OpenRequest,
   PeerAddress,
   RehomeResult,
@@ -13,7 +14,7 @@ import type {
  * start from these, so V8 gives them the same layout, and code that it has compiled for new calls also serves those that are taken over.
  */
 
-export function emptyRecord(legs: DialogRecord['legs']): DialogRecord {
+export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
   return {
     id: '',
     shard: '',
@@ -54,7 +55,7 @@ export function emptyRecord(legs: DialogRecord['legs']): DialogRecord {
   };
 }
 
-export function emptyLeg(): Leg {
+export function emptyLeg(): EditableLeg {
   return {
     callId: '',
     local: '',
@@ -124,7 +125,7 @@ export function emptyOpenRequest(): OpenRequest {
   };
 }
 
-export function emptyReplacement(): Replacement {
+export function emptyReplacement(): Editable<Replacement> {
   return {
     consent: undefined,
     keptHeaders: [],

@@ -1,5 +1,5 @@
 import { EPOCHS_PER_RESET, resetsOf } from '../common/epoch.ts';
-import type { DialogRecord, Leg } from './record.ts';
+import type { EditableLeg, EditableRecord, Leg } from './record.ts';
 
 /** Size of the range of CSeq numbers that each epoch has for itself (protocol §8). */
 const CSEQ_PER_EPOCH = 1_000;
@@ -53,17 +53,22 @@ export function nextCSeq({ localCSeq, localCSeqEpoch }: Leg, epoch: number): num
 }
 
 /** Allocates the next CSeq number of a leg in this epoch. */
-export function takeCSeq(leg: Leg, epoch: number): number {
+export function takeCSeq(leg: EditableLeg, epoch: number): number {
   leg.localCSeq = nextCSeq(leg, epoch);
   leg.localCSeqEpoch = epoch;
   return leg.localCSeq;
+}
+
+/** Makes the next request that begins the callee's dialog another one than the last. */
+export function skipCalleeCSeq({ epoch, legs }: EditableRecord): void {
+  takeCSeq(legs[1], epoch);
 }
 
 /**
  * Moves a record to a new epoch; required before its new owner sends anything. An owner that was not in sync also skips
  * the numbers that are missing from its outdated copy. Has no effect on a record of this epoch.
  */
-export function takeOverRecord(record: DialogRecord, epoch: number, inSync: boolean): void {
+export function takeOverRecord(record: EditableRecord, epoch: number, inSync: boolean): void {
   if (record.epoch >= epoch) return;
   record.epoch = epoch;
   record.version++;
@@ -78,27 +83,27 @@ export function takeOverRecord(record: DialogRecord, epoch: number, inSync: bool
  * The next version of a record, in another shard, whose owner is in `epoch`. It looks as if the owner before that one had written it, so
  * that the current one takes it over like any other.
  */
-export function changeShard(record: DialogRecord, shard: string, epoch: number): DialogRecord {
+export function changeShard(record: EditableRecord, shard: string, epoch: number): EditableRecord {
   const former = epoch - 1;
-  const [caller, callee] = record.legs.map((leg) => ({
+  const moved = (leg: Leg): EditableLeg => ({
     ...leg,
     localCSeq: leg.localCSeq + CSEQ_PER_SHARD,
     localCSeqEpoch: former,
     // An epoch of the former shard proves nothing in this one.
     home: { ...leg.home, epoch: 0 },
-  })) as DialogRecord['legs'];
+  });
   return {
     ...record,
     shard,
     epoch: former,
     version: record.version + 1,
-    legs: [caller, callee],
+    legs: [moved(record.legs[0]), moved(record.legs[1])],
     formerShards: [...record.formerShards, record.shard],
   };
 }
 
 /** Skips the numbers that a pod may have used after a move of which no copy has survived. That stays below the distance of a reset. */
-export function skipLostMove(leg: Leg): void {
+export function skipLostMove(leg: EditableLeg): void {
   if (leg.localCSeq < 1.5 * CSEQ_INITIAL_LIMIT) leg.localCSeq += CSEQ_PER_SHARD + 2 * CSEQ_OUT_OF_SYNC;
 }
 

@@ -1,13 +1,15 @@
-import type { DialogRecord } from './record.ts';
+import type { EditableRecord } from './record.ts';
 
 /**
  * Adds the pods that acted for a call before `pod` to its record. `previous`, the former owner of the shard, may have changed
  * nothing in the record; the other ones are those that the endpoints last sent to.
  */
 export function noteFormerPods(
-  { formerPods, legs }: DialogRecord,
+  record: EditableRecord,
   { pod, previous }: { pod: string; previous: string },
 ): void {
-  for (const former of [legs[0].home.pod, legs[1].home.pod, previous])
-    if (former !== '' && former !== pod && !formerPods.includes(former)) formerPods.push(former);
+  const [caller, callee] = record.legs;
+  const pods = [caller.home.pod, callee.home.pod, previous].filter((each) => each !== '' && each !== pod);
+  const added = new Set(pods.filter((each) => !record.formerPods.includes(each)));
+  record.formerPods = [...record.formerPods, ...added];
 }

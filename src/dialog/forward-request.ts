@@ -18,7 +18,13 @@ import { contactOf, viaOf, type Hop } from './hop.ts';
 import { MAX_FORWARDS } from './max-forwards.ts';
 import { earlierCSeq, findOpen } from './open-request.ts';
 import { withoutOwnHeaders } from './own-headers.ts';
-import { otherLeg, type AddedCredentials, type DialogRecord, type LegIndex } from './record.ts';
+import {
+  otherLeg,
+  type AddedCredentials,
+  type DialogRecord,
+  type EditableRecord,
+  type LegIndex,
+} from './record.ts';
 import { supports } from './peer-capabilities.ts';
 import { routedTarget } from './route-set.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from './rewrite.ts';
@@ -44,7 +50,7 @@ export const CREATES_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'REFER', '
  * Writes the initial INVITE, SUBSCRIBE or REFER for the callee, to the callee leg's target. A further target gets the same
  * CSeq number, unless `takeCSeq` has allocated another one.
  */
-export function forwardInvite(record: DialogRecord, invite: SipMessage, hop: Hop): ForwardedRequest {
+export function forwardInvite(record: EditableRecord, invite: SipMessage, hop: Hop): ForwardedRequest {
   const callee = record.legs[1];
   if (callee.localCSeq === 0) {
     callee.localCSeq = initialCSeq(invite.cseq, hop.mayRepeat);
@@ -60,7 +66,7 @@ export function forwardInvite(record: DialogRecord, invite: SipMessage, hop: Hop
  * `buildCancel`.
  */
 export function forwardRequest(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   request: SipMessage,
   hop: Hop,
@@ -78,7 +84,7 @@ export function forwardRequest(
 }
 
 function noteRefer(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   { cseq: cseqIn, method }: SipMessage,
   cseqOut: number,
@@ -90,12 +96,12 @@ function noteRefer(
 }
 
 /** Notes that a REFER has failed, so that no NOTIFY follows. */
-export function noteFailedRefer({ refers }: DialogRecord, from: LegIndex, { cseq }: SipMessage): void {
+export function noteFailedRefer({ refers }: EditableRecord, from: LegIndex, { cseq }: SipMessage): void {
   for (const refer of refers) if (refer.from === from && refer.cseqIn === cseq) refer.isOver = true;
 }
 
 /** RFC 4916 §4: an endpoint may change the identity in From if the other one supports that. Later requests then use it too. */
-function noteNewIdentity(record: DialogRecord, from: LegIndex, request: SipMessage, hop: Hop): void {
+function noteNewIdentity(record: EditableRecord, from: LegIndex, request: SipMessage, hop: Hop): void {
   const sender = record.legs[from];
   const recipient = record.legs[otherLeg(from)];
   if (request.from === withTag(sender.remote, sender.remoteTag) || !supports(recipient, 'from-change'))
@@ -111,7 +117,7 @@ interface Numbered {
   cseqOut: number;
 }
 
-function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedRequest {
+function forward(record: EditableRecord, numbered: Numbered, hop: Hop): ForwardedRequest {
   const { from, cseqOut } = numbered;
   const { branch, credentials } = hop;
   const to = otherLeg(from);
@@ -175,7 +181,7 @@ function mapRAck(record: DialogRecord, { from, request }: Numbered, edit: Messag
  * RFC 3515 §2.4.6: the `id` in the Event of a NOTIFY is the CSeq number of its REFER, which differs between the legs. A NOTIFY about the
  * first REFER needs none.
  */
-function noteReport({ refers }: DialogRecord, { from, request }: Numbered, edit: MessageEdit): void {
+function noteReport({ refers }: EditableRecord, { from, request }: Numbered, edit: MessageEdit): void {
   const event = request.get(H.Event) ?? '';
   if (!event.startsWith('refer')) return;
   const id = headerParam(event, 'id');

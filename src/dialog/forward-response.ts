@@ -4,7 +4,7 @@ import { rewritesTo } from './either-leg.ts';
 import { CREATES_DIALOG } from './forward-request.ts';
 import { contactOf, type LegHop } from './hop.ts';
 import { withoutOwnHeaders } from './own-headers.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from './record.ts';
+import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from './record.ts';
 import { rewriteHeaders, withoutRemoved } from './rewrite.ts';
 import { showTimerInResponse } from './separate-timers.ts';
 import { hideIdentities, noteWithheld } from './withheld-identity.ts';
@@ -25,7 +25,7 @@ const REFRESHED_BY_RESPONSE: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE
  * early dialog of the response. The Contacts of a 3xx or 485 stay, because they point to other user agents.
  */
 export function forwardResponse(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   exchange: Exchange,
   hop: LegHop,

@@ -1,10 +1,10 @@
-import type { DialogRecord, Leg } from './record.ts';
+import type { DialogRecord, EditableLeg } from './record.ts';
 
 /** An endpoint repeats its BYE for this long, in ms (RFC 3261 §17.1.2.2). */
 const BYE_REPEATS_MS = 32_000;
 
 /** The endpoint of a leg has shown that it is in the call. */
-export function noteInCall(leg: Leg, atMs: number): void {
+export function noteInCall(leg: EditableLeg, atMs: number): void {
   leg.aliveMs = atMs;
   leg.isUnconfirmed = false;
 }
@@ -15,7 +15,7 @@ export function provesAlive(status: number): boolean {
 }
 
 /** Until `sinceMs`, a pod would have seen a BYE of this endpoint. A later one may have reached none. */
-export function noteUnattended(leg: Leg, sinceMs: number): void {
+export function noteUnattended(leg: EditableLeg, sinceMs: number): void {
   if (leg.isUnconfirmed) return;
   leg.aliveMs = Math.max(leg.aliveMs, sinceMs);
   leg.isUnconfirmed = true;

@@ -4,7 +4,7 @@ import { rewritesTo } from './either-leg.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
 import { MAX_FORWARDS } from './max-forwards.ts';
 import { supports } from './peer-capabilities.ts';
-import { otherLeg, type DialogRecord, type Leg, type LegIndex } from './record.ts';
+import { otherLeg, type DialogRecord, type EditableRecord, type Leg, type LegIndex } from './record.ts';
 import { routedTarget } from './route-set.ts';
 import { rewriteOwnRequest } from './rewrite.ts';
 import { sessionExpiresOf } from './session-timer.ts';
@@ -25,7 +25,7 @@ export interface LegRequest {
 const SENT_WITH_CONTACT: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'NOTIFY']);
 
 /** Writes a request to the endpoint of leg `index`, in the dialog that it already has (RFC 3261 §12.2.1.1). */
-export function buildLegRequest(record: DialogRecord, index: LegIndex, request: LegRequest): string {
+export function buildLegRequest(record: EditableRecord, index: LegIndex, request: LegRequest): string {
   const leg = record.legs[index];
   const { method, hop, sdp } = request;
   const { requestUri, routes } = routedTarget(leg);

@@ -9,7 +9,7 @@ import {
 } from '../sip/index.ts';
 import { anonymousMessage } from './anonymous-message.ts';
 import { contactOf, type LegHop } from './hop.ts';
-import type { DialogRecord, OpenRequest } from './record.ts';
+import type { DialogRecord, EditableRecord, OpenRequest } from './record.ts';
 import { noteWithheld } from './withheld-identity.ts';
 
 /** A final response by the pod itself to a request that a dead owner left unfinished. */
@@ -38,7 +38,7 @@ export function buildLegResponse(record: DialogRecord, open: OpenRequest, respon
 }
 
 /** The 2xx to an open INVITE as the dead owner sent it, but with this pod's Contact; undefined when there was none. */
-export function repeatAnswer(record: DialogRecord, open: OpenRequest, hop: LegHop): string | undefined {
+export function repeatAnswer(record: EditableRecord, open: OpenRequest, hop: LegHop): string | undefined {
   const answer = parseMessage(open.answer);
   if (!(answer instanceof SipMessage)) return undefined;
   const edit = new MessageEdit(answer);

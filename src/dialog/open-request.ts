@@ -1,9 +1,11 @@
 import { flat, H, sdpOf, type SipMessage } from '../sip/index.ts';
 import { noteUsedVersion } from './continued-session.ts';
+import type { Editable } from './editable.ts';
 import {
   otherLeg,
   type AddedCredentials,
   type DialogRecord,
+  type EditableRecord,
   type LegIndex,
   type OpenRequest,
   type PeerAddress,
@@ -20,12 +22,12 @@ export interface ForwardingDetails {
 }
 
 /** The open request from leg `from` with this method and CSeq number. */
-export function findOpen(
-  record: DialogRecord,
+export function findOpen<Open extends OpenRequest>(
+  record: { readonly open: readonly Open[] },
   from: LegIndex,
   method: OpenRequest['method'],
   cseqIn: number,
-): OpenRequest | undefined {
+): Open | undefined {
   return record.open.find((open) => open.from === from && open.cseqIn === cseqIn && open.method === method);
 }
 
@@ -59,7 +61,7 @@ export function hasRoomFor({ open }: DialogRecord, { method }: SipMessage): bool
  * lost, and the next one must have the same CSeq. If there are many, those whose ACK has never come are removed, too.
  */
 export function openRequest(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   request: SipMessage,
   sent: ForwardingDetails,
@@ -93,7 +95,7 @@ export function openRequest(
 }
 
 /** Marks an INVITE as acknowledged; only what retransmissions need remains. */
-export function acknowledge(open: OpenRequest): void {
+export function acknowledge(open: Editable<OpenRequest>): void {
   open.acked = true;
   open.settled = true;
   open.vias = [];
@@ -103,12 +105,12 @@ export function acknowledge(open: OpenRequest): void {
 }
 
 /** Stops waiting for the ACKs of an endpoint. */
-export function giveUpAcks({ open }: DialogRecord, from: LegIndex): void {
+export function giveUpAcks({ open }: EditableRecord, from: LegIndex): void {
   for (const each of open) if (each.from === from && each.answer !== '') acknowledge(each);
 }
 
 /** Removes a finished request. */
-export function closeRequest(record: DialogRecord, open: OpenRequest): void {
+export function closeRequest(record: EditableRecord, open: OpenRequest): void {
   record.open = record.open.filter((other) => other !== open);
   noteUsedVersion(record, otherLeg(open.from), open.offer);
 }

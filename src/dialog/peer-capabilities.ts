@@ -1,9 +1,9 @@
 import { flat, H, type HeaderId, type SipMessage } from '../sip/index.ts';
-import type { Leg } from './record.ts';
+import type { EditableLeg, Leg } from './record.ts';
 import { isWithheld } from './withheld-identity.ts';
 
 /** Stores the capabilities and the identity in an endpoint's message; header fields that are absent change nothing. */
-export function noteCapabilities(leg: Leg, message: SipMessage): void {
+export function noteCapabilities(leg: EditableLeg, message: SipMessage): void {
   leg.allow = valueOf(message, H.Allow) ?? leg.allow;
   leg.supported = valueOf(message, H.Supported) ?? leg.supported;
   noteIdentity(leg, message);
@@ -13,7 +13,7 @@ export function noteCapabilities(leg: Leg, message: SipMessage): void {
 }
 
 /** Stores what else an endpoint has called itself. Only a call that may get another endpoint needs that. */
-export function noteAliases(leg: Leg, message: SipMessage): void {
+export function noteAliases(leg: EditableLeg, message: SipMessage): void {
   leg.aliases = valueOf(message, H.PPreferredIdentity) ?? leg.aliases;
 }
 
@@ -28,7 +28,7 @@ export function supports(leg: Leg, optionTag: string): boolean {
 }
 
 /** An identity is stored with the Privacy that came along with it, or a withheld number would be shown (RFC 3325 §7). */
-function noteIdentity(leg: Leg, message: SipMessage): void {
+function noteIdentity(leg: EditableLeg, message: SipMessage): void {
   const assertedIdentity = valueOf(message, H.PAssertedIdentity);
   const remotePartyId = valueOf(message, H.RemotePartyId);
   const privacy = valueOf(message, H.Privacy);

@@ -2,6 +2,7 @@ import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
 import type { Rewrite } from './rewrite.ts';
 import type { DialledLeg, MediaName, Transfer } from './transfer-record.ts';
+import type { Editable, RecordPart } from './editable.ts';
 
 /** 0 is the caller's leg, 1 the callee's. */
 export type LegIndex = 0 | 1;
@@ -13,31 +14,31 @@ export function otherLeg(leg: LegIndex): LegIndex {
 
 /** Address and port from which an endpoint sends, as the pod sees them. */
 export interface PeerAddress {
-  address: string;
-  port: number;
+  readonly address: string;
+  readonly port: number;
 }
 
 /** Session timer of one leg (RFC 4028). */
 export interface SessionTimer {
-  intervalSeconds: number;
-  refresher: 'pod' | 'endpoint';
-  refreshedAtMs: number;
+  readonly intervalSeconds: number;
+  readonly refresher: 'pod' | 'endpoint';
+  readonly refreshedAtMs: number;
 }
 
 /** The pod that an endpoint was last proven to send to, and the epoch of that proof. */
 export interface Home {
-  pod: string;
-  epoch: number;
+  readonly pod: string;
+  readonly epoch: number;
 }
 
 /** Result of the attempts to re-home a leg. */
 export interface RehomeResult {
   /** `refused`: the endpoint rejected the request; `unreached`: it did not respond. */
-  state: 'settled' | 'refused' | 'unreached';
+  readonly state: 'settled' | 'refused' | 'unreached';
   /** Status code of the last rejection, 0 for none. */
-  status: number;
-  sinceMs: number;
-  attempts: number;
+  readonly status: number;
+  readonly sinceMs: number;
+  readonly attempts: number;
 }
 
 /** An INVITE, and when its 2xx came. */
@@ -47,180 +48,180 @@ export interface AcceptedInvite {
 }
 
 /** One side of a call from the pod's point of view: `local*` is what the pod uses towards that endpoint. */
-export interface Leg {
-  callId: string;
+export interface Leg extends RecordPart {
+  readonly callId: string;
   /** From or To value without its tag, otherwise as first received. */
-  local: string;
-  localTag: string;
-  remote: string;
-  remoteTag: string;
+  readonly local: string;
+  readonly localTag: string;
+  readonly remote: string;
+  readonly remoteTag: string;
   /** URI of the endpoint's last Contact, as received: the Request-URI of requests to it. */
-  remoteTarget: string;
+  readonly remoteTarget: string;
   /** Route values for requests to the endpoint, next hop first (RFC 3261 §12.1). */
-  routeSet: string[];
-  listener: string;
-  transport: Transport;
-  peer: PeerAddress;
+  readonly routeSet: readonly string[];
+  readonly listener: string;
+  readonly transport: Transport;
+  readonly peer: PeerAddress;
   /** Name of the target that the endpoint belongs to, '' for none. Its settings hold for each server of the dialog. */
-  target: string;
+  readonly target: string;
   /** The address of that target at which the endpoint is, wherever it sends from and whatever its Contact says. */
-  server: PeerAddress | undefined;
+  readonly server: PeerAddress | undefined;
   /** The name that led to `peer`, '' for none. */
-  serverName: string;
+  readonly serverName: string;
   /** The site in whose network the endpoint is, or to which its server belongs; '' for none (protocol §11). */
-  site: string;
+  readonly site: string;
   /** The pod of that site which the endpoint sends to, because the owner cannot reach it; '' for none. */
-  gateway: string;
+  readonly gateway: string;
   /** The pod with the connection of the endpoint's last request, or with the flow of a registered phone over UDP; '' for none. */
-  connectedTo: string;
+  readonly connectedTo: string;
   /** Address of record by which a phone was called that has registered through the pods; '' for all others. */
-  account: string;
+  readonly account: string;
   /** Whether the endpoint itself has sent from `peer`: no proxy added a Via to its last request. */
-  isDirect: boolean;
+  readonly isDirect: boolean;
   /** Ends the token that stands for this endpoint, which only the other endpoint gets. */
-  secret: string;
+  readonly secret: string;
   /** User part of the pod's Contact towards this endpoint. */
-  contactUser: string;
+  readonly contactUser: string;
   /** `host:port` that outlives pods, for the pod's Contact towards this endpoint; '' for that of the listener. */
-  stableContact: string;
+  readonly stableContact: string;
   /** The `contact` of the listener, if every owner of the call has given the endpoint this one; otherwise ''. */
-  listenerContact: string;
+  readonly listenerContact: string;
   /** Header parameters of this endpoint's Contact, '' for none; the pod's Contact towards the other endpoint has them too. */
-  contactParams: string;
+  readonly contactParams: string;
   /** Last CSeq number that the pod sent to this endpoint, 0 for none. */
-  localCSeq: number;
+  readonly localCSeq: number;
   /** Epoch in which `localCSeq` was sent; the numbers of later epochs count from it. */
-  localCSeqEpoch: number;
+  readonly localCSeqEpoch: number;
   /** Last CSeq number that this endpoint sent, 0 for none. */
-  remoteCSeq: number;
+  readonly remoteCSeq: number;
   /** The numbers below that which have not come yet, as bits; the lowest stands for `remoteCSeq - 1`. */
-  skippedCSeqs: number;
+  readonly skippedCSeqs: number;
   /** Whether this endpoint chose the Call-ID, which decides the wait after a 491 (RFC 3261 §14.1). */
-  endpointChoseCallId: boolean;
+  readonly endpointChoseCallId: boolean;
   /** The session descriptions in force, '' for none. */
-  sdpSent: string;
-  sdpReceived: string;
+  readonly sdpSent: string;
+  readonly sdpReceived: string;
   /** What the endpoint itself sent where a media relay has changed it to `sdpReceived`; '' otherwise. */
-  sdpOriginal: string;
+  readonly sdpOriginal: string;
   /** Allow, Supported and User-Agent of the endpoint, '' when unknown. */
-  allow: string;
-  supported: string;
-  userAgent: string;
+  readonly allow: string;
+  readonly supported: string;
+  readonly userAgent: string;
   /**
    * P-Asserted-Identity, Remote-Party-ID and Privacy in the last message of this endpoint that had any of them, '' for none.
    * The pod's own requests to the other endpoint repeat them.
    */
-  assertedIdentity: string;
-  remotePartyId: string;
-  privacy: string;
+  readonly assertedIdentity: string;
+  readonly remotePartyId: string;
+  readonly privacy: string;
   /** Further addresses of the endpoint, such as its P-Preferred-Identity. They are never sent, but withheld wherever its identity is. */
-  aliases: string;
-  session: SessionTimer | undefined;
-  home: Home;
-  rehomeResult: RehomeResult;
+  readonly aliases: string;
+  readonly session: SessionTimer | undefined;
+  readonly home: Home;
+  readonly rehomeResult: RehomeResult;
   /** The last INVITE of a pod that this endpoint has accepted. */
-  lastInvite: AcceptedInvite | undefined;
+  readonly lastInvite: AcceptedInvite | undefined;
   /** When the endpoint was last known to be in the call; 0 for not since the answer. */
-  aliveMs: number;
+  readonly aliveMs: number;
   /** Since then, its BYE may have reached no pod. */
-  isUnconfirmed: boolean;
+  readonly isUnconfirmed: boolean;
   /** What `peer` was at the start of the call, if it has changed since. */
-  firstPeer: PeerAddress | undefined;
+  readonly firstPeer: PeerAddress | undefined;
   /** What `remoteTarget` of a target's endpoint was before a request came with another source or Contact; '' until then. */
-  firstContact: string;
+  readonly firstContact: string;
 }
 
 /** Header values by which the pod logged in at the receiver of a relayed request (RFC 3261 §22). */
 export interface AddedCredentials {
-  authorization: string[];
-  proxyAuthorization: string[];
+  readonly authorization: readonly string[];
+  readonly proxyAuthorization: readonly string[];
 }
 
 /** An unfinished INVITE or UPDATE of an endpoint, with all that a new owner needs to finish it. */
-export interface OpenRequest {
-  method: 'INVITE' | 'UPDATE';
+export interface OpenRequest extends RecordPart {
+  readonly method: 'INVITE' | 'UPDATE';
   /** The leg whose endpoint sent it. */
-  from: LegIndex;
-  cseqIn: number;
-  cseqOut: number;
+  readonly from: LegIndex;
+  readonly cseqIn: number;
+  readonly cseqOut: number;
   /** Branch of the request that the pod sent on the other leg. */
-  branchOut: string;
+  readonly branchOut: string;
   /** Via values of the request, top first, with received and rport filled in. */
-  vias: string[];
+  readonly vias: readonly string[];
   /** Record-Route values of the request, which its 2xx repeats. */
-  recordRoutes: string[];
+  readonly recordRoutes: readonly string[];
   /** Where responses to the request go. */
-  peer: PeerAddress;
+  readonly peer: PeerAddress;
   /** The offer, '' for none and once its answer is final. It comes from the far end when `lateOffer` is true. */
-  offer: string;
+  readonly offer: string;
   /** The INVITE had no offer: the far end makes the offer, and the ACK or PRACK carries the answer. */
-  lateOffer: boolean;
+  readonly lateOffer: boolean;
   /** The offer has been answered, and both legs have the new descriptions. */
-  settled: boolean;
+  readonly settled: boolean;
   /** The 2xx as sent; '' before it was sent and after its ACK. */
-  answer: string;
+  readonly answer: string;
   /** The 2xx was acknowledged. The entry stays for retransmissions of the 2xx and the ACK. */
-  acked: boolean;
+  readonly acked: boolean;
   /** The ACK repeats them, also to a repeated 2xx. */
-  credentials: AddedCredentials | undefined;
+  readonly credentials: AddedCredentials | undefined;
 }
 
 /** A message by which an endpoint ends a call: a BYE, a CANCEL, or a response that refuses it. */
 export interface HangUp {
   /** The leg of that endpoint. */
-  by: LegIndex;
-  atMs: number;
+  readonly by: LegIndex;
+  readonly atMs: number;
   /** Its Reason values (RFC 3326), '' for none. */
-  reason: string;
+  readonly reason: string;
 }
 
 /** The relay that carries the media of a call. */
 export interface MediaSession {
   /** Name of the target that the relay belongs to. */
-  target: string;
-  relay: PeerAddress;
+  readonly target: string;
+  readonly relay: PeerAddress;
   /** The site that the relay belongs to; absent if it has none. */
-  site?: string | undefined;
+  readonly site?: string | undefined;
 }
 
 /** The meaning of a dynamic payload type in one stream. */
 export interface PayloadType {
   /** Index of the stream. */
-  stream: number;
-  number: string;
-  encoding: string;
+  readonly stream: number;
+  readonly number: string;
+  readonly encoding: string;
 }
 
 /** What keeps the session of a call consistent after its server has been replaced (RFC 3264 §8). */
 export interface ContinuedSession {
   /** Those that the former servers have shown to the caller. */
-  payloadTypes: PayloadType[];
+  readonly payloadTypes: readonly PayloadType[];
   /** The same for the callee. */
-  calleePayloadTypes: PayloadType[];
+  readonly calleePayloadTypes: readonly PayloadType[];
   /** Versions of the last offers that caller and callee have got and perhaps refused; '' for none. */
-  callerVersion: string;
-  calleeVersion: string;
+  readonly callerVersion: string;
+  readonly calleeVersion: string;
 }
 
 /** The CSeq numbers of a REFER on both legs, by which its NOTIFYs name it (RFC 3515 §2.4.6). */
-export interface ReferNumbers {
+export interface ReferNumbers extends RecordPart {
   /** The leg whose endpoint sent it. */
-  from: LegIndex;
-  cseqIn: number;
-  cseqOut: number;
+  readonly from: LegIndex;
+  readonly cseqIn: number;
+  readonly cseqOut: number;
   /** The last NOTIFY about it has been sent. */
-  isOver: boolean;
+  readonly isOver: boolean;
 }
 
 /** What the dialog of a SUBSCRIBE has instead of a call (RFC 6665). The subscriber has leg 0, the notifier leg 1. */
 export interface Subscription {
   /** Event and Accept of the SUBSCRIBE, '' for none: the pod's own ones repeat them. */
-  event: string;
-  accept: string;
+  readonly event: string;
+  readonly accept: string;
   /** The interval that the notifier has granted. */
-  seconds: number;
+  readonly seconds: number;
   /** When the subscription ends unless it is refreshed. */
-  untilMs: number;
+  readonly untilMs: number;
 }
 
 /** Why a call gets another server: its own is lost or drains, or someone has asked for it. */
@@ -229,151 +230,149 @@ export type ReplacementCause = 'lost' | 'drain' | 'move';
 /** What a server has last said in `X-Rehome-State`. */
 export interface Consent {
   /** The key under which it has the state of the call; '' if it has withdrawn its consent. */
-  key: string;
+  readonly key: string;
   /** CSeq number of the INFO that has said it; 0 for a 2xx. */
-  cseq: number;
+  readonly cseq: number;
 }
 
 /** A header of the caller's INVITE that a new server gets again. */
 export interface KeptHeader {
-  name: string;
-  value: string;
+  readonly name: string;
+  readonly value: string;
 }
 
 /** A new server that is being called. */
 export interface Calling {
-  cause: ReplacementCause;
-  server: Pick<Leg, 'listener' | 'peer' | 'serverName' | 'site' | 'target' | 'transport'>;
+  readonly cause: ReplacementCause;
+  readonly server: Pick<Leg, 'listener' | 'peer' | 'serverName' | 'site' | 'target' | 'transport'>;
   /** The CANCEL of its INVITE, for a new owner; '' before the INVITE is written. */
-  cancel: string;
+  readonly cancel: string;
 }
 
 /** The server that a call had before the present one, and what belongs to it in the rest of the record. */
-export interface FormerServer {
-  leg: Leg;
-  callerSecret: string;
-  consent: Consent | undefined;
+export interface FormerServer extends RecordPart {
+  readonly leg: Leg;
+  readonly callerSecret: string;
+  readonly consent: Consent | undefined;
   /** Its media relay, if the new server has another one. */
-  media?: MediaSession | undefined;
+  readonly media?: MediaSession | undefined;
 }
 
 /** A new endpoint has the leg, and the other endpoint may not have accepted it yet. `caller` stands for that one, on either leg. */
-export interface Switched {
-  cause: ReplacementCause;
+export interface Switched extends RecordPart {
+  readonly cause: ReplacementCause;
   /** The ACK of its 2xx, for a new owner. */
-  ack: string;
+  readonly ack: string;
   /** The session description that the other endpoint had before. */
-  callerSdp: string;
+  readonly callerSdp: string;
   /** The CSeq number of the re-INVITE to the other endpoint, whose 2xx a new owner may have to acknowledge. */
-  callerCSeq: number;
+  readonly callerCSeq: number;
   /** Undefined if the call cannot return to it. */
-  former: FormerServer | undefined;
+  readonly former: FormerServer | undefined;
 }
 
 /** What a leg needs to get another endpoint (protocol §10). */
-export interface Replacement {
+export interface Replacement extends RecordPart {
   /** Undefined if the present server has said nothing. */
-  consent: Consent | undefined;
-  keptHeaders: KeptHeader[];
+  readonly consent: Consent | undefined;
+  readonly keptHeaders: readonly KeptHeader[];
   /** Version of the last offer that the other endpoint has got from the first server, accepted or not; '' for none. */
-  offeredVersion: string;
+  readonly offeredVersion: string;
   /** The Call-ID at the first server; '' before the first attempt. */
-  firstCallId: string;
+  readonly firstCallId: string;
   /** How often a new server was called, and how many of them count towards `maxPerCall`. */
-  attempts: number;
-  serversUsed: number;
+  readonly attempts: number;
+  readonly serversUsed: number;
   /** host:port of the servers before the present one, in order. */
-  formerServers: string[];
-  calling: Calling | undefined;
-  switched: Switched | undefined;
+  readonly formerServers: readonly string[];
+  readonly calling: Calling | undefined;
+  readonly switched: Switched | undefined;
   /** Legs of servers that the call no longer uses, until their BYE is answered or has timed out. */
-  leaving: Leg[];
+  readonly leaving: readonly Leg[];
   /** The leg as it began, for the CDR. A callee that only gets other servers of its target needs none. */
-  first?: Leg | undefined;
+  readonly first?: Leg | undefined;
   /** Set if a transfer has dialled the endpoint, or the server that it replaces. */
-  dialled?: DialledLeg | undefined;
+  readonly dialled?: DialledLeg | undefined;
   /** Tag and CSeq number of the last REFER that the pod has accepted, so that no pod carries it out again. */
-  lastRefer?: string | undefined;
+  readonly lastRefer?: string | undefined;
   /** The other endpoint has withheld its identity at the start, which its later messages need not repeat. */
-  isOtherWithheld?: boolean | undefined;
+  readonly isOtherWithheld?: boolean | undefined;
 }
 
 /** What a transfer exchanges besides the leg. */
 export interface Attachments extends Pick<DialogRecord, 'media' | 'mediaName'> {
-  dialled: DialledLeg | undefined;
+  readonly dialled: DialledLeg | undefined;
   /** `sdpOriginal` and `sdpReceived` of the remaining party. */
-  original: string;
-  received: string;
+  readonly original: string;
+  readonly received: string;
 }
 
 /** The state of a call: what is replicated to standbys and taken over by a new owner. */
-export interface DialogRecord {
+export interface DialogRecord extends RecordPart {
   /** What the tokens in the pod's Contacts begin with. */
-  id: string;
-  shard: string;
+  readonly id: string;
+  readonly shard: string;
   /** Epoch of the owner that wrote this version. */
-  epoch: number;
-  version: number;
-  state: 'early' | 'confirmed' | 'ended';
-  createdMs: number;
-  answeredMs: number;
+  readonly epoch: number;
+  readonly version: number;
+  readonly state: 'early' | 'confirmed' | 'ended';
+  readonly createdMs: number;
+  readonly answeredMs: number;
   /** When a pod last relayed an answer to a new offer within the call; 0 for never, and without sites. */
-  negotiatedMs: number;
-  legs: [Leg, Leg];
-  open: OpenRequest[];
+  readonly negotiatedMs: number;
+  readonly legs: readonly [Leg, Leg];
+  readonly open: readonly OpenRequest[];
   /** Time from the INVITE to the first provisional response other than 100, in ms; 0 for none. */
-  ringMs: number;
+  readonly ringMs: number;
   /** Request-URI of the caller's INVITE; '' if it is the URI in To. */
-  requestUri: string;
+  readonly requestUri: string;
   /** Request-URI of the last INVITE that began the callee's leg. */
-  sentRequestUri: string;
+  readonly sentRequestUri: string;
   /** Undefined unless the caller has `dialing`. */
-  numbers: CallNumbers | undefined;
+  readonly numbers: CallNumbers | undefined;
   /** Reason phrase of the callee's final response to that INVITE; '' if it is the usual one. */
-  reasonPhrase: string;
+  readonly reasonPhrase: string;
   /** That INVITE was too large for a datagram, and has gone over TCP although its leg uses UDP. */
-  wasSentOverTcp: boolean;
+  readonly wasSentOverTcp: boolean;
   /** Name of the target that the route led to, '' for an endpoint of another call. */
-  target: string;
+  readonly target: string;
   /** Key of the route, by which its calls are counted; '' for none. */
-  route: string;
+  readonly route: string;
   /** What chose the target: the route, and the row or answer that decided; '' for none. */
-  chosenBy: string;
+  readonly chosenBy: string;
   /** Calls with the same key go to the same server of the target; '' if its choice does not depend on other calls. */
-  balanceKey: string;
+  readonly balanceKey: string;
   /** How messages to the callee are changed, as the route and the target had it at the start of the call. */
-  rewrites: readonly Rewrite[];
+  readonly rewrites: readonly Rewrite[];
   /** The pods that acted for the call before the current one. */
-  formerPods: string[];
+  readonly formerPods: readonly string[];
   /** The shards that the call was in before the current one, in order. */
-  formerShards: string[];
-  hangUp: HangUp | undefined;
-  media: MediaSession | undefined;
+  readonly formerShards: readonly string[];
+  readonly hangUp: HangUp | undefined;
+  readonly media: MediaSession | undefined;
   /** Undefined if the session at the relay is named after the call. */
-  mediaName: MediaName | undefined;
+  readonly mediaName: MediaName | undefined;
   /** Whether the caller itself has restricted the direction of the media, and not only agreed to a hold of the callee. */
-  callerHolds: boolean;
-  calleeHolds: boolean;
-  continuedSession: ContinuedSession | undefined;
+  readonly callerHolds: boolean;
+  readonly calleeHolds: boolean;
+  readonly continuedSession: ContinuedSession | undefined;
   /** The CSeq numbers of the last REFERs, whose NOTIFYs may still come. */
-  refers: ReferNumbers[];
+  readonly refers: readonly ReferNumbers[];
   /** Set if the dialog is a subscription instead of a call. */
-  subscription: Subscription | undefined;
+  readonly subscription: Subscription | undefined;
   /** Set if a server has said whether it may be replaced, or its target replaces servers. */
-  replacement: Replacement | undefined;
+  readonly replacement: Replacement | undefined;
   /** The same for the caller's leg. Pods of 0.3 skip it, and so never take it for the callee's. */
-  callerReplacement: Replacement | undefined;
-  transfer: Transfer | undefined;
+  readonly callerReplacement: Replacement | undefined;
+  readonly transfer: Transfer | undefined;
   /** What the call had with the referrer, from the commit of its transfer until the remaining party has responded. */
-  beforeTransfer: Attachments | undefined;
+  readonly beforeTransfer: Attachments | undefined;
   /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
-  clock: ClockReading | undefined;
+  readonly clock: ClockReading | undefined;
 }
 
-/** A record for those who only read it. */
-export interface RecordView extends Readonly<Omit<DialogRecord, 'legs'>> {
-  readonly legs: [Readonly<Leg>, Readonly<Leg>];
-}
+export type EditableRecord = Editable<DialogRecord>;
+export type EditableLeg = Editable<Leg>;
 
 /** The users of a call as it came in: in E.164 if they are public numbers. */
 export interface CallNumbers {

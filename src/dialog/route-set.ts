@@ -4,7 +4,7 @@ import type { Leg } from './record.ts';
 /** Request-URI and Route values of an in-dialog request. */
 export interface RoutedTarget {
   requestUri: string;
-  routes: string[];
+  routes: readonly string[];
 }
 
 /** Request-URI and Route values of a request to a leg's endpoint (RFC 3261 §12.2.1.1). */

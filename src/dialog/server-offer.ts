@@ -1,5 +1,5 @@
 import { asOffer, audioStreamOf, directionOf, withoutHold } from '../sip/index.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from './record.ts';
+import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from './record.ts';
 
 /** SRTP, DTLS and ICE: a new server has neither the packet counters nor the handshakes of the old one. */
 const BOUND_TO_SERVER = /^a=(?:crypto|fingerprint|ice-ufrag):/m;
@@ -24,13 +24,13 @@ export function asWantedBy(record: DialogRecord, leg: LegIndex, sdp: string): st
 }
 
 /** Notes whether an accepted offer of an endpoint holds the call. One that repeats its last direction only refreshes the session. */
-export function noteHoldInOffer(record: DialogRecord, leg: LegIndex, offer: string): void {
+export function noteHoldInOffer(record: EditableRecord, leg: LegIndex, offer: string): void {
   const direction = directionOf(offer);
   if (direction === 'sendrecv') record[HOLDS[leg]] = false;
   else record[HOLDS[leg]] ||= direction !== directionOf(record.legs[leg].sdpReceived);
 }
 
 /** An endpoint may also hold and resume in its answer, after an INVITE without an offer. Only an unrestricted offer leaves it the choice. */
-export function noteHoldInAnswer(record: DialogRecord, leg: LegIndex, offer: string, answer: string): void {
+export function noteHoldInAnswer(record: EditableRecord, leg: LegIndex, offer: string, answer: string): void {
   if (directionOf(offer) === 'sendrecv') record[HOLDS[leg]] = directionOf(answer) !== 'sendrecv';
 }

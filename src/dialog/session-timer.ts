@@ -6,7 +6,15 @@ import {
   type SipMessage,
 } from '../sip/index.ts';
 import { changesOf } from './either-leg.ts';
-import { otherLeg, type DialogRecord, type Leg, type LegIndex, type SessionTimer } from './record.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type EditableLeg,
+  type EditableRecord,
+  type Leg,
+  type LegIndex,
+  type SessionTimer,
+} from './record.ts';
 
 /** An endpoint that gets no refresh hangs up this long before the session expires (RFC 4028 §10). */
 const MARGIN_SECONDS = 32;
@@ -19,7 +27,7 @@ const SHORTEST_SECONDS = 90;
  * Session-Expires ends the timer (RFC 4028 §7.2).
  */
 export function noteSessionTimer(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   success: SipMessage,
   nowMs: number,
@@ -38,7 +46,7 @@ export function hasSeparateTimers(record: DialogRecord): boolean {
 
 /** Stores what a relayed INVITE or UPDATE from the endpoint of leg `from` and its 2xx mean for the timers of both legs. */
 export function noteRelayedRefresh(
-  record: DialogRecord,
+  record: EditableRecord,
   from: LegIndex,
   { request, response }: { request: SipMessage; response: SipMessage },
   nowMs: number,
@@ -66,7 +74,7 @@ export function grantedTimer({ session }: Leg, request: SipMessage): SessionExpi
  * Stores the session timer in a 2xx to the pod's own request to this leg. Without Session-Expires the old one restarts, and the
  * pod refreshes it from now on: the endpoint has not said that it will.
  */
-export function noteOwnRefresh(leg: Leg, success: SipMessage, nowMs: number): void {
+export function noteOwnRefresh(leg: EditableLeg, success: SipMessage, nowMs: number): void {
   if (success.get(H.SessionExpires) !== undefined) leg.session = sessionTimer(success, 'pod', nowMs);
   else if (leg.session !== undefined)
     leg.session = { ...leg.session, refresher: 'pod', refreshedAtMs: nowMs };

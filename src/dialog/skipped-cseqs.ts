@@ -1,4 +1,4 @@
-import type { Leg } from './record.ts';
+import type { EditableLeg, Leg } from './record.ts';
 
 /** More requests than an endpoint has pending at a time. The bits fit into a small integer of V8. */
 const WINDOW = 30;
@@ -8,7 +8,7 @@ const ALL = 2 ** WINDOW - 1;
  * Notes a request of a leg's endpoint that is passed on. RFC 3261 §12.2.2 rejects lower CSeq numbers, but a request may wait at one pod
  * while the next one reaches another. So the numbers in between are kept, and each is accepted once. A callee may begin with any number.
  */
-export function noteRemoteCSeq(leg: Leg, cseq: number): void {
+export function noteRemoteCSeq(leg: EditableLeg, cseq: number): void {
   const ahead = cseq - leg.remoteCSeq;
   if (ahead <= 0) {
     leg.skippedCSeqs &= ~bitOf(leg, cseq);
@@ -25,7 +25,7 @@ export function isSkipped(leg: Leg, cseq: number): boolean {
 }
 
 /** Accepts a number once more, because its request may not have reached the other endpoint. */
-export function skipAgain(leg: Leg, cseq: number): void {
+export function skipAgain(leg: EditableLeg, cseq: number): void {
   leg.skippedCSeqs |= bitOf(leg, cseq);
 }
 

@@ -36,6 +36,8 @@ import type {
   Consent,
   ContinuedSession,
   DialogRecord,
+  EditableLeg,
+  EditableRecord,
   FormerServer,
   HangUp,
   Home,
@@ -55,6 +57,9 @@ import type {
 import type { Rewrite } from './rewrite.ts';
 import type { AddressRewrite } from './address-rewrite.ts';
 import type { DialledLeg, Dialling, MediaName, Transfer } from './transfer-record.ts';
+
+/** The members of a part, without the one that exists only for the compiler. */
+type Stored<Part> = Omit<Part, symbol>;
 
 const peer: FieldType<PeerAddress> = struct<PeerAddress>({ address: [1, text], port: [2, uint] }, emptyPeer);
 
@@ -104,7 +109,7 @@ const rewrite: FieldType<Rewrite> = struct<Omit<Rewrite, 'firstHeaders'>>({
 });
 
 /** The two legs share many strings: what one shows as local is often remote on the other. */
-const legFields: Fields<Leg> = {
+const legFields: Fields<Stored<Leg>> = {
   callId: [1, sharedText],
   local: [2, sharedText],
   localTag: [3, sharedText],
@@ -173,7 +178,7 @@ const legFields: Fields<Leg> = {
   lastInvite: [58, optional(struct<AcceptedInvite>({ cseq: [1, uint], atMs: [2, uint] }))],
 };
 
-const openRequestFields: Fields<OpenRequest> = {
+const openRequestFields: Fields<Stored<OpenRequest>> = {
   method: [1, oneOf('INVITE', 'UPDATE')],
   from: [2, oneOf(0, 1)],
   cseqIn: [3, uint],
@@ -229,7 +234,7 @@ const calling: FieldType<Calling> = struct<Calling>({
   cancel: [3, text],
 });
 
-const switched: FieldType<Switched> = struct<Switched>({
+const switched: FieldType<Switched> = struct<Stored<Switched>>({
   cause: [1, cause],
   ack: [2, text],
   callerSdp: [3, sharedText],
@@ -237,7 +242,7 @@ const switched: FieldType<Switched> = struct<Switched>({
   former: [
     4,
     optional(
-      struct<FormerServer>({
+      struct<Stored<FormerServer>>({
         leg: [1, leg],
         callerSecret: [2, text],
         consent: [3, consent],
@@ -274,7 +279,7 @@ const attachments: FieldType<Attachments> = struct<Attachments>({
   received: [5, text],
 });
 
-const transfer: FieldType<Transfer> = struct<Transfer>({
+const transfer: FieldType<Transfer> = struct<Stored<Transfer>>({
   leg: [1, oneOf(0, 1)],
   callId: [2, text],
   cseq: [3, uint],
@@ -287,7 +292,7 @@ const transfer: FieldType<Transfer> = struct<Transfer>({
   status: [10, uint],
 });
 
-const replacement: FieldType<Replacement> = struct<Replacement>({
+const replacement: FieldType<Replacement> = struct<Stored<Replacement>>({
   consent: [1, consent],
   keptHeaders: [2, list(struct<KeptHeader>({ name: [1, text], value: [2, text] }))],
   firstCallId: [3, text],
@@ -304,7 +309,7 @@ const replacement: FieldType<Replacement> = struct<Replacement>({
   isOtherWithheld: [14, optional(flag)],
 });
 
-const recordFields: Fields<DialogRecord> = {
+const recordFields: Fields<Stored<DialogRecord>> = {
   id: [1, text],
   shard: [2, text],
   epoch: [3, uint],
@@ -337,7 +342,7 @@ const recordFields: Fields<DialogRecord> = {
   refers: [
     18,
     list(
-      struct<ReferNumbers>({
+      struct<Stored<ReferNumbers>>({
         from: [1, oneOf(0, 1)],
         cseqIn: [2, uint],
         cseqOut: [3, uint],
@@ -360,7 +365,7 @@ const recordFields: Fields<DialogRecord> = {
 };
 
 const dialogRecord: MessageType<DialogRecord> = record(recordFields, () =>
-  emptyRecord([] as Leg[] as DialogRecord['legs']),
+  emptyRecord([] as EditableLeg[] as EditableRecord['legs']),
 );
 
 function readonlyList<T>(item: FieldType<T>): FieldType<readonly T[]> {
@@ -373,9 +378,13 @@ export function encodeRecord(value: DialogRecord): Uint8Array {
 }
 
 /** Decodes a record; undefined if the bytes are malformed or of another version. */
-export function decodeRecord(bytes: Uint8Array): DialogRecord | undefined {
+export function decodeRecord(bytes: Uint8Array): EditableRecord | undefined {
   const value = decode(dialogRecord, bytes);
-  if (typeof value === 'string') return undefined;
-  const legs: readonly Leg[] = value.legs;
-  return value.id === '' || legs.length !== 2 ? undefined : value;
+  return typeof value !== 'string' && isComplete(value) ? value : undefined;
+}
+
+/** Nobody else has a record that was just decoded, so a complete one may be edited. */
+function isComplete(decoded: DialogRecord): decoded is EditableRecord {
+  const legs: readonly Leg[] = decoded.legs;
+  return decoded.id !== '' && legs.length === 2;
 }

@@ -1,6 +1,6 @@
 import { flat, H, headerParam, parseDeltaSeconds, type HeaderLine, type SipMessage } from '../sip/index.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
-import type { DialogRecord, Subscription } from './record.ts';
+import type { EditableRecord, Subscription } from './record.ts';
 
 /** Used if neither side names an interval, in seconds. */
 const DEFAULT_SECONDS = 3_600;
@@ -30,7 +30,7 @@ export function newSubscription(subscribe: SipMessage, nowMs: number): Subscript
  * The first NOTIFY, or the 2xx to the SUBSCRIBE if that is sooner, creates the dialog (RFC 6665 §4.4.1). Later ones of other
  * notifiers belong to none. False for any other request.
  */
-export function confirmSubscription(record: DialogRecord, message: SipMessage): boolean {
+export function confirmSubscription(record: EditableRecord, message: SipMessage): boolean {
   const { isRequest } = message;
   if (isRequest && message.method !== 'NOTIFY') return false;
   const [subscriber, notifier] = record.legs;
@@ -51,22 +51,21 @@ export function isLastNotify(request: SipMessage): boolean {
   return request.method === 'NOTIFY' && /^terminated\b/i.test(request.get(H.SubscriptionState) ?? '');
 }
 
-/** Notes how long a subscription lasts after a SUBSCRIBE or NOTIFY that was accepted; false if it is over. */
-export function noteInterval(
+/** A subscription as it lasts after a SUBSCRIBE or NOTIFY that was accepted; undefined if it is over. */
+export function renewed(
   subscription: Subscription,
   { request, response }: { request: SipMessage; response: SipMessage },
   nowMs: number,
-): boolean {
+): Subscription | undefined {
   const state = request.get(H.SubscriptionState) ?? '';
-  if (isLastNotify(request)) return false;
+  if (isLastNotify(request)) return undefined;
   const seconds =
     request.method === 'NOTIFY'
       ? parseDeltaSeconds(headerParam(state, 'expires') ?? '')
       : (secondsOf(response) ?? secondsOf(request) ?? DEFAULT_SECONDS);
-  if (seconds === undefined) return true;
-  subscription.untilMs = nowMs + seconds * 1_000;
-  if (request.method === 'SUBSCRIBE') subscription.seconds = seconds;
-  return true;
+  if (seconds === undefined) return subscription;
+  const granted = request.method === 'SUBSCRIBE' ? seconds : subscription.seconds;
+  return { ...subscription, seconds: granted, untilMs: nowMs + seconds * 1_000 };
 }
 
 /** Whether a subscription has ended without a last NOTIFY. */

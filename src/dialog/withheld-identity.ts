@@ -12,7 +12,7 @@ import {
 import { anonymousFrom, type Withheld } from './anonymous-message.ts';
 import { rewritesTo } from './either-leg.ts';
 import { WITHHELD_USER, type LegHop } from './hop.ts';
-import { otherLeg, type DialogRecord, type Leg, type LegIndex } from './record.ts';
+import { otherLeg, type EditableRecord, type Leg, type LegIndex } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
 
 /** Headers with the identity of a caller, or of someone who diverted the call. */
@@ -36,7 +36,7 @@ type Party = Pick<
  * The leg notes it for the rest of the call, since endpoints do not repeat Privacy in each message.
  */
 export function noteWithheld(
-  record: DialogRecord,
+  record: EditableRecord,
   to: LegIndex,
   hop: LegHop,
   message?: SipMessage,

@@ -1,6 +1,13 @@
+import type { Editable } from '../dialog/editable.ts';
 import { emptyOpenRequest } from '../dialog/empty-record.ts';
 import { isBusy } from '../dialog/open-request.ts';
-import { otherLeg, type DialogRecord, type LegIndex, type OpenRequest } from '../dialog/record.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type EditableRecord,
+  type LegIndex,
+  type OpenRequest,
+} from '../dialog/record.ts';
 import { transactionLifeMs, type RehomePolicy } from './policy.ts';
 
 /**
@@ -12,7 +19,7 @@ import { transactionLifeMs, type RehomePolicy } from './policy.ts';
  */
 export interface Inherited {
   kind: 'answer' | 'refusal' | 'ack';
-  open: OpenRequest;
+  open: Editable<OpenRequest>;
   /** When its message is sent next. */
   nextMs: number;
   intervalMs: number;
@@ -30,7 +37,7 @@ const REFUSALS = 3;
 const ACKS_FOR = 3;
 
 /** The unfinished exchanges in a confirmed record. */
-export function inheritedOf(record: DialogRecord, policy: RehomePolicy, nowMs: number): Inherited[] {
+export function inheritedOf(record: EditableRecord, policy: RehomePolicy, nowMs: number): Inherited[] {
   if (record.state !== 'confirmed' || !isBusy(record)) return [];
   const untilMs = nowMs + transactionLifeMs(policy);
   const start = { nextMs: nowMs, intervalMs: policy.t1Ms };

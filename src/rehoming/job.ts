@@ -4,6 +4,7 @@ import { allows } from '../dialog/peer-capabilities.ts';
 import type {
   AcceptedInvite,
   DialogRecord,
+  EditableRecord,
   Leg,
   LegIndex,
   OpenRequest,
@@ -91,7 +92,7 @@ export interface LegProgress {
 
 /** The re-homing of one dialog. */
 export interface RehomeJob {
-  readonly record: DialogRecord;
+  readonly record: EditableRecord;
   readonly owner: NewOwner;
   readonly policy: RehomePolicy;
   readonly legs: [LegProgress, LegProgress];
@@ -125,7 +126,7 @@ const RELAY_WAIT_MS = 3_000;
 
 /** Creates the job for a confirmed dialog whose shard this pod has taken over, and moves the record to the new epoch. */
 export function createJob(
-  record: DialogRecord,
+  record: EditableRecord,
   owner: NewOwner,
   policy: RehomePolicy,
   nowMs: number,

@@ -195,10 +195,10 @@ function requestedWait(
 /** RFC 4028 §7.3: raises the session interval to the Min-SE of the response; the next attempt carries Min-SE too. */
 function longerInterval(job: RehomeJob, progress: LegProgress, response: SipMessage): boolean {
   const least = parseDeltaSeconds(response.get(H.MinSE) ?? '') ?? 0;
-  const { session } = job.record.legs[progress.leg];
+  const leg = job.record.legs[progress.leg];
   if (progress.minSeconds > 0 || least === 0) return false;
   progress.minSeconds = least;
-  if (session) session.intervalSeconds = Math.max(session.intervalSeconds, least);
+  leg.session &&= { ...leg.session, intervalSeconds: Math.max(leg.session.intervalSeconds, least) };
   return true;
 }
 

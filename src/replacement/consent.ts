@@ -1,3 +1,4 @@
+import type { Editable } from '../dialog/editable.ts';
 import { replacementAt } from '../dialog/either-leg.ts';
 import type { Consent, DialogRecord, LegIndex, Replacement } from '../dialog/record.ts';
 import { flat, type SipMessage } from '../sip/index.ts';
@@ -18,7 +19,7 @@ export function consentIn(message: SipMessage): Consent | undefined {
 }
 
 /** Stores what an INFO says, unless a later one has overtaken it. */
-export function noteConsent(replacement: Replacement, info: SipMessage): void {
+export function noteConsent(replacement: Editable<Replacement>, info: SipMessage): void {
   if (info.cseq >= (replacement.consent?.cseq ?? 0)) replacement.consent = consentIn(info);
 }
 
@@ -44,6 +45,6 @@ export function hasConsent(replacement: Replacement | undefined, rule: ConsentRu
 }
 
 /** Takes back the consent in a copy that may be outdated: its server may have withdrawn it since. */
-export function doubtConsent(replacement: Replacement): void {
+export function doubtConsent(replacement: Editable<Replacement>): void {
   if (replacement.consent) replacement.consent = { ...replacement.consent, key: '' };
 }

@@ -9,6 +9,8 @@ import { noteCapabilities } from '../dialog/peer-capabilities.ts';
 import {
   otherLeg,
   type DialogRecord,
+  type EditableLeg,
+  type EditableRecord,
   type Leg,
   type LegIndex,
   type ReplacementCause,
@@ -34,7 +36,7 @@ export interface Invitation {
   /** The leg that the server is to get. */
   readonly leg: LegIndex;
   /** The call as it would be with that server as its callee. The real record stays as it is until the server has answered. */
-  readonly draft: DialogRecord;
+  readonly draft: EditableRecord;
   readonly offer: string;
   /** What the server gets instead, if the call is to get another media relay with it. */
   readonly relayedOffer?: string | undefined;
@@ -62,7 +64,7 @@ export interface InvitationStart {
 }
 
 /** Begins the next attempt of a call. It has a new Call-ID, tag and token, so that nothing of the old dialog fits it. */
-export function newInvitation(record: DialogRecord, start: InvitationStart): Invitation {
+export function newInvitation(record: EditableRecord, start: InvitationStart): Invitation {
   const { cause, hex, leg, nowMs, offer } = start;
   const replacement = replacementOf(record, leg);
   const [caller, old] = [record.legs[otherLeg(leg)], record.legs[leg]];
@@ -83,7 +85,7 @@ export function newInvitation(record: DialogRecord, start: InvitationStart): Inv
     .filter((tag) => !EARLY_EXTENSIONS.has(tag.toLowerCase()))
     .join(', ');
   const shownCaller = { ...caller, secret: hex(SECRET_DIGITS), supported };
-  const draft: DialogRecord = {
+  const draft: EditableRecord = {
     ...record,
     legs: [shownCaller, newLeg(record, start)],
     open: [],
@@ -104,7 +106,7 @@ export function newInvitation(record: DialogRecord, start: InvitationStart): Inv
 }
 
 /** The caller's token for the callee keeps its secret, because the caller may never get another one. */
-function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): Leg {
+function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): EditableLeg {
   const { hex, nowMs, pod, server } = start;
   const old = legs[start.leg];
   const leg = Object.assign(emptyLeg(), {
@@ -126,10 +128,10 @@ function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): Leg {
     stableContact: old.stableContact,
     listenerContact: old.listenerContact,
     localCSeqEpoch: epoch,
-    session: old.session && { ...old.session },
+    session: old.session,
     home: { pod, epoch },
   } satisfies Partial<Leg>);
-  leg.rehomeResult.sinceMs = nowMs;
+  leg.rehomeResult = { ...leg.rehomeResult, sinceMs: nowMs };
   return leg;
 }
 
@@ -152,21 +154,22 @@ export function writeInvite(invitation: Invitation, hop: Hop): SipMessage | unde
 /** Takes the longer session interval that a 422 requires (RFC 4028 §7.3); false if the INVITE is not worth another try. */
 export function raiseInterval(invitation: Invitation, response: SipMessage): boolean {
   const least = parseDeltaSeconds(response.get(H.MinSE) ?? '') ?? 0;
-  const { session } = invitation.draft.legs[1];
+  const [, leg] = invitation.draft.legs;
+  const { session } = leg;
   if (response.status !== 422 || least === 0 || invitation.minSeconds > 0 || !session) return false;
   invitation.minSeconds = least;
-  session.intervalSeconds = Math.max(session.intervalSeconds, least);
+  leg.session = { ...session, intervalSeconds: Math.max(session.intervalSeconds, least) };
   return true;
 }
 
 /** The ACK of the 2xx, with the credentials of the INVITE (RFC 3261 §13.2.2.4). */
-export function writeAck(answered: DialogRecord, credentials: readonly HeaderLine[], hop: Hop): string {
+export function writeAck(answered: EditableRecord, credentials: readonly HeaderLine[], hop: Hop): string {
   const cseq = answered.legs[1].localCSeq;
   return buildLegRequest(answered, 1, { method: 'ACK', hop, cseq, extraHeaders: credentials });
 }
 
 /** The call with the dialog that the 2xx of the new server creates. */
-export function answeredDraft(draft: DialogRecord, success: SipMessage, nowMs: number): DialogRecord {
+export function answeredDraft(draft: EditableRecord, success: SipMessage, nowMs: number): EditableRecord {
   const answered = forkOf(draft, success);
   const [, leg] = answered.legs;
   noteCapabilities(leg, success);

@@ -1,6 +1,7 @@
 import { flat } from '../common/flat.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import type { Rewritten } from '../dialog/address-rewrite.ts';
+import type { Editable } from '../dialog/editable.ts';
 import { firstCallerOf, replacementAt, rewritesTo } from '../dialog/either-leg.ts';
 import { WITHHELD_USER } from '../dialog/hop.ts';
 import { removes, valueSetBy } from '../dialog/lasting-privacy.ts';
@@ -37,7 +38,7 @@ const PASSED = /^(?:replaces|subject|user-to-user|x-[\w-]+)$/i;
 const PRINTABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 /** The transfer that a REFER asks for, or the status that refuses it (RFC 3515 §2.4.2). */
-export function transferIn(refer: SipMessage, leg: LegIndex): Transfer | number {
+export function transferIn(refer: SipMessage, leg: LegIndex): Editable<Transfer> | number {
   const [given, second] = refer.list(H.ReferTo);
   const referredBy = refer.get(H.ReferredBy) ?? '';
   if (given === undefined || second !== undefined || given.length + referredBy.length > MAX_BYTES) return 400;

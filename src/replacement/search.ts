@@ -2,7 +2,13 @@ import { formatHostPort } from '../common/host-port.ts';
 import type { CalleeStart } from '../dialog/call-start.ts';
 import { replacementAt, replacementOf } from '../dialog/either-leg.ts';
 import { isBusy } from '../dialog/open-request.ts';
-import type { DialogRecord, LegIndex, PeerAddress, ReplacementCause } from '../dialog/record.ts';
+import type {
+  DialogRecord,
+  EditableRecord,
+  LegIndex,
+  PeerAddress,
+  ReplacementCause,
+} from '../dialog/record.ts';
 import { offerForNewServer } from '../dialog/server-offer.ts';
 import type { Invitation } from './invite.ts';
 import { obstacleTo, type Failure, type ReplacementPolicy } from './policy.ts';
@@ -124,7 +130,7 @@ function untriedServer(search: Search, { nowMs, servers }: Situation): CalleeSta
  */
 export function noteFailure(
   search: Search,
-  record: DialogRecord,
+  record: EditableRecord,
   { failure, nowMs, server }: { failure: AttemptFailure; nowMs: number; server: PeerAddress },
 ): void {
   const isFirst = !search.barredUntilMs.has(keyOf(server));

@@ -1,6 +1,7 @@
 import { formatHostPort } from '../common/host-port.ts';
 import type { CalleeStart } from '../dialog/call-start.ts';
 import { noteUsedVersion } from '../dialog/continued-session.ts';
+import type { Editable } from '../dialog/editable.ts';
 import { bareLeg, replacementAt, replacementOf } from '../dialog/either-leg.ts';
 import { emptyRehomeResult } from '../dialog/empty-record.ts';
 import { nextCSeq } from '../dialog/epoch-cseq.ts';
@@ -9,6 +10,8 @@ import {
   otherLeg,
   type Consent,
   type DialogRecord,
+  type EditableLeg,
+  type EditableRecord,
   type Leg,
   type LegIndex,
   type MediaSession,
@@ -29,7 +32,7 @@ const MAX_LEAVING = 4;
 /** A new server that has answered. */
 export interface NewServer {
   /** Its leg, with the session descriptions. */
-  readonly leg: Leg;
+  readonly leg: EditableLeg;
   /** End of the token that it has got for the other endpoint. */
   readonly callerSecret: string;
   readonly consent: Consent | undefined;
@@ -43,7 +46,7 @@ export interface NewServer {
 
 /** The first step: a server is chosen. */
 export function noteCalling(
-  record: DialogRecord,
+  record: EditableRecord,
   leg: LegIndex,
   server: CalleeStart,
   cause: ReplacementCause,
@@ -58,7 +61,7 @@ export function noteCalling(
 
 /** The commit: the new server gets the leg. The old one is kept for a return, unless it is known to be lost. */
 export function switchServer(
-  record: DialogRecord,
+  record: EditableRecord,
   leg: LegIndex,
   server: NewServer,
   cause: ReplacementCause,
@@ -76,7 +79,7 @@ export function switchServer(
   replacement.switched = { cause, ack: server.ack, callerSdp: other.sdpSent, callerCSeq, former };
   replacement.consent = server.consent;
   if (cause !== 'move') replacement.serversUsed++;
-  noteFormerServer(replacement.formerServers, old);
+  replacement.formerServers = withServer(replacement.formerServers, old);
   if (cause === 'lost' && server.isOldInDoubt !== true) releaseFormer(replacement);
   record.legs[leg] = server.leg;
   // What is left of earlier exchanges has the CSeq numbers of the old dialog.
@@ -89,10 +92,9 @@ export function switchServer(
   other.sdpReceived = server.leg.sdpSent;
 }
 
-function noteFormerServer(servers: string[], { peer, server = peer }: Leg): void {
-  const { address, port } = server;
-  if (servers.length === MAX_FORMER_SERVERS) servers.splice(1, 1);
-  servers.push(formatHostPort(address, port));
+function withServer(servers: readonly string[], { peer, server = peer }: Leg): string[] {
+  const kept = servers.length === MAX_FORMER_SERVERS ? servers.toSpliced(1, 1) : servers;
+  return [...kept, formatHostPort(server.address, server.port)];
 }
 
 /** Whether the other endpoint has to accept another session description before it hears the new server. */
@@ -102,14 +104,14 @@ export function needsReoffer(record: DialogRecord, leg: LegIndex): boolean {
 }
 
 /** The last step: the call stays with the new server, and the old one is due for its BYE. */
-export function confirmSwitch(record: DialogRecord, leg: LegIndex): void {
+export function confirmSwitch(record: EditableRecord, leg: LegIndex): void {
   const replacement = replacementOf(record, leg);
   releaseFormer(replacement);
   replacement.switched = undefined;
 }
 
 /** The other endpoint has refused the new server: the old one has the leg again, and the new one is due for its BYE. False if the old one is gone. */
-export function switchBack(record: DialogRecord, leg: LegIndex): boolean {
+export function switchBack(record: EditableRecord, leg: LegIndex): boolean {
   const replacement = replacementOf(record, leg);
   const { callerSdp = '', former } = replacement.switched ?? {};
   if (!former) return false;
@@ -125,12 +127,12 @@ export function switchBack(record: DialogRecord, leg: LegIndex): boolean {
   }
   other.rehomeResult = emptyRehomeResult();
   replacement.consent = former.consent;
-  replacement.formerServers.pop();
+  replacement.formerServers = replacement.formerServers.slice(0, -1);
   replacement.switched = undefined;
   return true;
 }
 
-function releaseFormer(replacement: Replacement): void {
+function releaseFormer(replacement: Editable<Replacement>): void {
   const { switched } = replacement;
   if (!switched?.former) return;
   leave(replacement, switched.former.leg);
@@ -138,18 +140,20 @@ function releaseFormer(replacement: Replacement): void {
 }
 
 /** A BYE needs no session descriptions. */
-function leave(replacement: Replacement, leg: Leg): void {
+function leave(replacement: Editable<Replacement>, leg: Leg): void {
   replacement.leaving = [...replacement.leaving.slice(1 - MAX_LEAVING), bareLeg(leg)];
 }
 
 /** The legs of replaced servers that may still have their dialogs. */
+export function formerLegsOf(record: EditableRecord, leg: LegIndex): readonly EditableLeg[];
+export function formerLegsOf(record: DialogRecord, leg: LegIndex): readonly Leg[];
 export function formerLegsOf(record: DialogRecord, leg: LegIndex): readonly Leg[] {
   const { leaving = [], switched } = replacementAt(record, leg) ?? {};
   return switched?.former ? [switched.former.leg, ...leaving] : leaving;
 }
 
 /** The dialog with a replaced server has ended. */
-export function forgetLeg(replacement: Replacement, { callId }: Pick<Leg, 'callId'>): void {
+export function forgetLeg(replacement: Editable<Replacement>, { callId }: Pick<Leg, 'callId'>): void {
   replacement.leaving = replacement.leaving.filter((leg) => leg.callId !== callId);
   if (replacement.switched?.former?.leg.callId === callId) replacement.switched.former = undefined;
 }
@@ -161,7 +165,7 @@ interface OwedAck {
 }
 
 /** Closes the INVITEs of a lost server that the other endpoint has accepted. Returns the ACKs that the pod has to send in its place. */
-export function takeOwedAcks(record: DialogRecord, leg: LegIndex): OwedAck[] {
+export function takeOwedAcks(record: EditableRecord, leg: LegIndex): OwedAck[] {
   const other = record.legs[otherLeg(leg)];
   const owed = record.open.filter(({ answer, from }) => from === leg && answer !== '');
   return owed.map((open) => {

@@ -1,7 +1,16 @@
+import type { Editable } from '../dialog/editable.ts';
 import { bareLeg, replacementOf, rewritesTo } from '../dialog/either-leg.ts';
 import { WITHHELD_USER } from '../dialog/hop.ts';
 import { inheritedRewrites } from '../dialog/lasting-privacy.ts';
-import { otherLeg, type Attachments, type DialogRecord, type Leg, type LegIndex } from '../dialog/record.ts';
+import {
+  otherLeg,
+  type Attachments,
+  type DialogRecord,
+  type EditableLeg,
+  type EditableRecord,
+  type Leg,
+  type LegIndex,
+} from '../dialog/record.ts';
 import { encodeRecord } from '../dialog/snapshot.ts';
 import { publicPartOf } from '../dialog/token.ts';
 import type { Transfer } from '../dialog/transfer-record.ts';
@@ -11,6 +20,8 @@ import { formerLegsOf } from './steps.ts';
 /* What a transfer changes in the record of a call, besides the steps of a replacement. */
 
 /** The leg of the referrer, before or after the commit; undefined if the call has forgotten it. */
+export function referrerOf(record: EditableRecord, transfer: Transfer): EditableLeg | undefined;
+export function referrerOf(record: DialogRecord, transfer: Transfer): Leg | undefined;
 export function referrerOf(record: DialogRecord, { callId, leg }: Transfer): Leg | undefined {
   return [record.legs[leg], ...formerLegsOf(record, leg)].find((each) => each.callId === callId);
 }
@@ -21,7 +32,11 @@ export function storedCall(party: DialogRecord): Uint8Array {
 }
 
 /** Before the commit: the call takes over the media session, rules and limits of the answered call to the new party. */
-export function attachParty(record: DialogRecord, transfer: Transfer, party: DialogRecord): void {
+export function attachParty(
+  record: EditableRecord,
+  transfer: Editable<Transfer>,
+  party: EditableRecord,
+): void {
   const { leg } = transfer;
   const { id, legs, media, route, sentRequestUri, target } = party;
   const rewrites = inheritedRewrites(rewritesTo(record, leg), party.rewrites);
@@ -48,14 +63,14 @@ export function attachParty(record: DialogRecord, transfer: Transfer, party: Dia
 }
 
 /** The identity of a party that was withheld in the call which it leaves is withheld from the remaining one, too. */
-function withholdParty(record: DialogRecord, leg: LegIndex, { legs: [, party] }: DialogRecord): void {
+function withholdParty(record: EditableRecord, leg: LegIndex, { legs: [, party] }: EditableRecord): void {
   record.legs[otherLeg(leg)].contactUser = WITHHELD_USER;
   if (!isWithheld('', party.privacy)) party.privacy = 'id';
 }
 
 /** The remaining party has accepted the new one, or refused it. Returns what the call no longer uses. */
 export function settleParty(
-  record: DialogRecord,
+  record: EditableRecord,
   leg: LegIndex,
   isAccepted: boolean,
 ): Attachments | undefined {
@@ -72,7 +87,7 @@ export function settleParty(
   return before;
 }
 
-function exchange(record: DialogRecord, leg: LegIndex, next: Attachments): Attachments {
+function exchange(record: EditableRecord, leg: LegIndex, next: Attachments): Attachments {
   const replacement = replacementOf(record, leg);
   const other = record.legs[otherLeg(leg)];
   const { media, mediaName } = record;

@@ -1,17 +1,17 @@
 import type { MemoryAccount, MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { CallTable } from '../calls/call-table.ts';
+import type { Calls } from '../calls/call-table.ts';
 
 type RoomConfig = Pick<ProxyConfig, 'limits' | 'replication'>;
 
 /** The room that this pod has for calls and subscriptions. */
 export class CallRoom {
   readonly #config: RoomConfig;
-  readonly #calls: CallTable;
+  readonly #calls: Calls;
   readonly #memory: MemoryAccount;
   readonly #copyShare: number;
 
-  constructor(config: RoomConfig, calls: CallTable, memory: MemoryBudget) {
+  constructor(config: RoomConfig, calls: Calls, memory: MemoryBudget) {
     this.#config = config;
     this.#calls = calls;
     this.#memory = memory.open(

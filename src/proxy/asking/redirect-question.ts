@@ -2,7 +2,7 @@ import { startCall, type CalleeStart } from '../../dialog/call-start.ts';
 import { forkOf } from '../../dialog/early-dialogs.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { AdmissionLayer } from '../admission/layer.ts';
@@ -36,7 +36,7 @@ export interface QuestionStart extends AskedCall {
 interface Attempt {
   readonly address: CalleeStart;
   readonly logIn: LogIn;
-  readonly record: DialogRecord;
+  readonly record: EditableRecord;
 }
 
 /** Asks the redirect server of a route about one call, at one address after the other. The caller sees none of its responses. */
@@ -92,7 +92,7 @@ export class RedirectQuestion {
   }
 
   /** The From tag is new, or else a server that also gets the call would take that for a loop (RFC 3261 §8.2.2.2). */
-  #newRecord(destination: Destination, address: CalleeStart): DialogRecord {
+  #newRecord(destination: Destination, address: CalleeStart): EditableRecord {
     const { config, mesh } = this.#parts;
     const { decisions, random, wallMs } = this.#runtime;
     const invite = this.#invite;
@@ -172,7 +172,7 @@ export class RedirectQuestion {
   }
 
   /** Returns what ends the dialog of a service that wrongly answers the call. A repeated 2xx gets only its ACK. */
-  #hangUpOf(record: DialogRecord): (success: SipMessage) => void {
+  #hangUpOf(record: EditableRecord): (success: SipMessage) => void {
     const { requests } = this.#parts;
     let isEnded = false;
     return (success) => {

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import type { ClockReading } from '../../common/clock-reading.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { shiftTimes } from '../../dialog/shift-times.ts';
 
 /** A smaller change of the system clock is taken for an error of reading it, in ms. */
@@ -91,7 +91,7 @@ export class PodClock {
   }
 
   /** Makes a record count by this pod's clock. */
-  adopt(record: DialogRecord): void {
+  adopt(record: EditableRecord): void {
     if (record.clock === this.#stamp) return;
     const { answeredMs, clock, createdMs } = record;
     // No call began in the future, whatever two system clocks say.

@@ -1,5 +1,6 @@
-import type { Leg, LegIndex } from '../../dialog/record.ts';
+import type { EditableLeg, Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { EDIT, editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { keyOf } from '../cluster/reconnections.ts';
 import { RECONNECT_CHECK_MS, ABSENT_MS } from '../cluster/shared-connections.ts';
@@ -42,7 +43,7 @@ export class AbsentEndpoints {
   readonly #lost = new Map<Call, Map<LegIndex, LostEndpoint>>();
   /** Ended connections to other pods that have been opened again since the last check. */
   readonly #reopened = new Set<string>();
-  readonly #unsent = new Map<Leg, UnsentRequests>();
+  readonly #unsent = new Map<EditableLeg, UnsentRequests>();
   #unsentBytes = 0;
   readonly #checks: RepeatedTask;
 
@@ -90,7 +91,8 @@ export class AbsentEndpoints {
   }
 
   /** Keeps a request until its receiver has connected again; false if others can connect to it, its time is over, or there is no room. */
-  hold(to: Leg, request: UnsentRequest): boolean {
+  hold(dialog: Dialog, leg: LegIndex, request: UnsentRequest): boolean {
+    const to = editableOf(dialog).legs[leg];
     if (this.#unsentBytes >= MAX_UNSENT_BYTES || !this.#parts.nextHops.isAwaited(to)) return false;
     if (request.untilMs <= this.#runtime.monotonicMs()) return false;
     const unsent = this.#unsent.get(to) ?? { connection: request.connection, requests: [] };
@@ -107,11 +109,11 @@ export class AbsentEndpoints {
   }
 
   /** Whether requests to this endpoint wait. Those that follow have higher CSeq numbers, and must not overtake them. */
-  isHolding(to: Leg): boolean {
-    return this.#unsent.has(to);
+  isHolding(call: Call, leg: LegIndex): boolean {
+    return this.#unsent.has(call[EDIT].legs[leg]);
   }
 
-  #checkUnsent(to: Leg, { connection, requests }: UnsentRequests): void {
+  #checkUnsent(to: EditableLeg, { connection, requests }: UnsentRequests): void {
     const isBack = this.#isBack(to, connection);
     const nowMs = this.#runtime.monotonicMs();
     const waiting = isBack ? [] : requests.filter(({ untilMs }) => untilMs > nowMs);
@@ -125,7 +127,7 @@ export class AbsentEndpoints {
   }
 
   #check(call: Call, leg: LegIndex, { connection, over }: LostEndpoint): void {
-    const side = call.record.legs[leg];
+    const side = call[EDIT].legs[leg];
     if (!this.#parts.mesh.mayAct(call.record.shard) || !this.has(call, leg)) return;
     const isConnected = this.#isBack(side, connection);
     const { sinceMs, state } = side.rehomeResult;
@@ -139,7 +141,7 @@ export class AbsentEndpoints {
   }
 
   /** Whether an endpoint has another connection, or has opened the same one again: from the same port to the same pod. */
-  #isBack(leg: Leg, connection: string): boolean {
+  #isBack(leg: EditableLeg, connection: string): boolean {
     this.#parts.reconnections.follow(leg);
     return connectionOf(leg) !== connection || this.#reopened.has(connection) || this.#isConnected(leg);
   }

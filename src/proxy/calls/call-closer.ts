@@ -1,6 +1,15 @@
+import { noteHangUp } from '../../dialog/hang-up.ts';
 import { lastAliveOf } from '../../dialog/last-alive.ts';
-import { otherLeg, type DialogRecord, type HangUp, type LegIndex } from '../../dialog/record.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type EditableRecord,
+  type HangUp,
+  type LegIndex,
+} from '../../dialog/record.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
+import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { CallWriter } from './call-writer.ts';
@@ -11,6 +20,7 @@ import type { CallEnd } from './cdr/cdr.ts';
 import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
+import { RecordEnds } from './record-ends.ts';
 import type { Transfers } from './transfers.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
@@ -63,28 +73,35 @@ export interface CallCloserParts extends MediaLayer {
 export class CallCloser {
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
-  readonly #listeners: ((record: DialogRecord, end: CallEnd) => void)[] = [];
+  readonly #ends: RecordEnds;
+  readonly #listeners: ((record: EditableRecord, end: CallEnd) => void)[] = [];
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#ends = new RecordEnds(parts);
   }
 
   /** Calls `listener` for each answered call that ends here. */
-  onClosed(listener: (record: DialogRecord, end: CallEnd) => void): void {
+  onClosed(listener: (record: EditableRecord, end: CallEnd) => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** An endpoint has sent a BYE or CANCEL, or has refused the call. */
+  noteHangUp(call: Call, by: LegIndex, message: SipMessage): void {
+    noteHangUp(call[EDIT], by, message, this.#runtime.wallMs());
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */
   beginEnd(call: Call): void {
-    if (call.phase.name === 'up') call.enter({ name: 'ending' });
+    if (call.phase.name === 'up') call[ENTER]({ name: 'ending' });
   }
 
   /** That BYE was challenged or postponed, so the call goes on. */
   cancelEnd(call: Call): void {
     if (call.phase.name !== 'ending') return;
-    const record: DialogRecord = call.record;
-    call.enter({ name: 'up' });
+    const record = call[EDIT];
+    call[ENTER]({ name: 'up' });
     record.hangUp = undefined;
   }
 
@@ -98,14 +115,14 @@ export class CallCloser {
   hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
     call.outbox.add(() => {
       for (const leg of legs)
-        this.#parts.requests.hangUp(call.record, leg, { reason, tried: () => answered?.(leg) });
+        this.#parts.requests.hangUp(call, leg, { reason, tried: () => answered?.(leg) });
     });
     this.close(call, cause, reason);
   }
 
   /** Passes on the BYE of an endpoint that could not leave when it came. */
   finishHangUp(call: Call, hangUp: HangUp): void {
-    const record: DialogRecord = call.record;
+    const record = call[EDIT];
     record.hangUp = hangUp;
     this.hangUp(call, { cause: 'bye', legs: [otherLeg(hangUp.by)], reason: hangUp.reason });
   }
@@ -134,13 +151,23 @@ export class CallCloser {
     this.#parts.calls.remove(call);
   }
 
+  /** Makes the standbys of a shard forget a call that ends, or has ended, with a CDR from elsewhere. */
+  endCopies(shard: string, record: DialogRecord): void {
+    this.#ends.end(shard, record);
+  }
+
+  /** The same for a call that this pod does not carry: no copy of it that turns up later counts. */
+  discard({ id, shard }: Pick<DialogRecord, 'id' | 'shard'>): void {
+    this.#parts.mesh[EDIT].end(shard, id, 0);
+  }
+
   /** Ends a call for all pods. `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. */
   close(call: Call, cause: EndCause, reason = ''): void {
-    const { calls, cdrs, ends, lateByes, media, transfers } = this.#parts;
-    const record: DialogRecord = call.record;
+    const { calls, cdrs, lateByes, media, transfers } = this.#parts;
+    const record = call[EDIT];
     if (!calls.end(call)) return;
     if (record.subscription) {
-      ends.end(record.shard, record);
+      this.#ends.end(record.shard, record);
       return;
     }
     if (record.answeredMs === 0) {
@@ -149,8 +176,7 @@ export class CallCloser {
       cdrs.unanswered(record, { cause: 'cancelled', status: 487 });
       return;
     }
-    ends.end(record.shard, record);
-
+    this.#ends.end(record.shard, record);
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
     const end = this.#endOf(call, knownCause(record, cause), reason);

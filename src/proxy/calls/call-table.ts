@@ -2,14 +2,18 @@ import { Tally } from '../../common/tally.ts';
 import { TransientMap } from '../../common/transient-map.ts';
 import { endCall } from '../../dialog/apply.ts';
 import { isInDialog, type DialogId } from '../../dialog/in-dialog-check.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { isSameUri, parseReplaces, uriOf, uriParams, type SipMessage } from '../../sip/index.ts';
+import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Call, type CallEvents } from './call.ts';
 import type { CallPhase, PhaseName } from './call-phase.ts';
 import type { ServerCalls } from './server-calls.ts';
+
+/** The table for all but the writer and the closer, which alone change and remove calls. */
+export type Calls = Omit<CallTable, 'end' | 'remove' | 'update'>;
 
 /** The calls on this pod, by token and by Call-ID. */
 export class CallTable {
@@ -23,7 +27,7 @@ export class CallTable {
   /** The same for those among them that do not count towards limits. */
   readonly #exemptCounts = new Tally();
   readonly #events: CallEvents;
-  readonly #listeners: ((record: DialogRecord) => void)[] = [];
+  readonly #listeners: ((record: EditableRecord) => void)[] = [];
   #bytes = 0;
   #copyBytes = 0;
 
@@ -110,11 +114,11 @@ export class CallTable {
   }
 
   /** Calls `listener` whenever a call is added, or changes its target. */
-  onAdded(listener: (record: DialogRecord) => void): void {
+  onAdded(listener: (record: EditableRecord) => void): void {
     this.#listeners.push(listener);
   }
 
-  add(record: DialogRecord, phase: CallPhase): Call {
+  add(record: EditableRecord, phase: CallPhase): Call {
     this.#runtime.clock.adopt(record);
     const call = new Call(record, phase, this.#events, this.#runtime);
     const { id, legs } = record;
@@ -132,7 +136,7 @@ export class CallTable {
   /** Counts an unanswered call with another target from now on. */
   retarget(call: Call, target: string): void {
     const { phase } = call;
-    const record: DialogRecord = call.record;
+    const record = call[EDIT];
     const change = Number(isCounted(phase.name));
     this.#count(record, -change);
     record.target = target;
@@ -141,10 +145,10 @@ export class CallTable {
   }
 
   /** Edits a record, which may give its call another endpoint. */
-  update(call: Call, edit: (record: DialogRecord) => void): void {
+  update(call: Call, edit: (record: EditableRecord) => void): void {
     const [{ callId: callers }, { callId: callees }] = call.record.legs;
     const keys = limitKeysOf(call.record);
-    edit(call.record);
+    edit(call[EDIT]);
     const { id, legs } = call.record;
     if ((legs[0].callId === callers && legs[1].callId === callees) || this.#byId.get(id) !== call) return;
     if (isCounted(call.phase.name)) {
@@ -169,8 +173,8 @@ export class CallTable {
 
   /** Removes a call that is over; false if it was not in the table. */
   end(call: Call): boolean {
-    endCall(call.record);
-    call.enter({ name: 'ended' });
+    endCall(call[EDIT]);
+    call[ENTER]({ name: 'ended' });
     return this.remove(call);
   }
 

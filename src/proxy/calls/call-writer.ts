@@ -1,11 +1,14 @@
+import type { Applied } from '../../dialog/apply.ts';
 import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
-import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import { EDIT, ENTER, type RecordHolder } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { CallPhase } from './call-phase.ts';
 import type { CallTable } from './call-table.ts';
 import type { Call, CopiedCSeqs } from './call.ts';
 import { protectTimeoutMs, type CopyWaits } from './copy-waits.ts';
@@ -46,7 +49,7 @@ const COPY_TIMEOUT_MS = 4_000;
 /** Methods that never wait for a CSeq: an ACK has that of its INVITE, and no request follows a BYE. */
 const NEVER_HELD: ReadonlySet<string> = new Set(['ACK', 'BYE']);
 
-/** The only one that changes answered calls. It sends the changes to the standbys, and holds messages back until they have them (promise 2). */
+/** Changes calls, whose records are read-only for all others. It sends the changes to the standbys, and holds messages back until they have them (promise 2). */
 export class CallWriter {
   readonly #runtime: Runtime;
   readonly #parts: CallWriterParts;
@@ -59,7 +62,7 @@ export class CallWriter {
   /** Edits the record of a call, and saves it. */
   change(
     call: Call,
-    edit: (record: DialogRecord) => void,
+    edit: (record: EditableRecord) => void,
     durability?: Durability,
     then?: AfterChange,
   ): void {
@@ -67,7 +70,22 @@ export class CallWriter {
     this.save(call, durability, then);
   }
 
-  /** Saves a record to which a message has been applied. Until `then` runs, later messages of the call wait. */
+  /** Applies a message to a record, or notes what the standbys need only with the next change. The endpoints of the call stay the same. */
+  edit<Result>(call: Call, edit: (record: EditableRecord) => Result): Result {
+    return edit(call[EDIT]);
+  }
+
+  /** Saves what a message has changed, and delivers it: after the acknowledgement, if it completes an offer and answer. */
+  saveApplied(call: Call, applied: Applied, deliver: () => void): void {
+    if (applied.completesOfferAnswer) {
+      this.save(call, 'answer', deliver);
+      return;
+    }
+    if (applied.changed) this.save(call);
+    deliver();
+  }
+
+  /** Gives the standbys the record as it is. Until `then` runs, later messages of the call wait. */
   save(call: Call, durability: Durability = 'soon', then?: AfterChange): void {
     if (durability === 'local' || call.phase.name === 'ringing') {
       call.measure();
@@ -84,31 +102,50 @@ export class CallWriter {
 
   /** The callee has answered. The answer goes on when a standby has the call, or the wait is over. */
   answered(call: Call, then: AfterChange): void {
-    call.enter({ name: 'up' });
+    call[ENTER]({ name: 'up' });
     this.save(call, 'answer', then);
   }
 
+  /** This pod acts for a call that has come from another one, or waits for that pod first. False if its phase does not allow that. */
+  enter(call: Call, phase: CallPhase & { name: 'up' | 'awaited' }): boolean {
+    return call[ENTER](phase);
+  }
+
   /** Goes on with a record that another pod has written. What this pod was doing with its own one ends. */
-  adopt(call: Call, record: DialogRecord): void {
+  adopt(call: Call, record: EditableRecord): void {
     this.#runtime.clock.adopt(record);
     this.#parts.routes.completeRewrites(record);
     this.#parts.calls.update(call, () => {
-      call.record = record;
+      Object.assign(call, { record, [EDIT]: record } satisfies RecordHolder);
     });
     call.slot.clear();
   }
 
   /** Saves a call with a version above that of a copy which the standbys must forget. */
   supersede(call: Call, version: number): void {
-    const record: DialogRecord = call.record;
+    const record = call[EDIT];
     record.version = Math.max(record.version, version);
     this.save(call, 'now');
+  }
+
+  /** Has the standbys of a shard store where a call goes from there. Returns the sequence; undefined if another pod owns the shard. */
+  saveDeparture(
+    shard: string,
+    { id, version }: Pick<DialogRecord, 'id' | 'version'>,
+    prompt: boolean,
+  ): number | undefined {
+    return this.#parts.mesh[EDIT].put({ shard, key: id, version, prompt }) || undefined;
+  }
+
+  /** Gives the standbys a call that has come from another shard, in the version that the former one has. */
+  saveArrival({ record: { id, shard, version } }: Call): void {
+    this.#parts.mesh[EDIT].put({ shard, key: id, version, prompt: true });
   }
 
   /** Makes the next version of a record. Returns its sequence, or undefined if another pod owns the shard and gets the call. */
   #write(call: Call, prompt: boolean): number | undefined {
     const { mesh } = this.#parts;
-    const record: DialogRecord = call.record;
+    const record = call[EDIT];
     const owner = mesh.ownerOf(record.shard);
     record.version++;
     call.measure();
@@ -126,7 +163,8 @@ export class CallWriter {
         broken,
       });
     record.epoch = owner.epoch;
-    const sequence = mesh.put(record.shard, record.id, record.version, prompt);
+    const sequence =
+      mesh[EDIT].put({ shard: record.shard, key: record.id, version: record.version, prompt }) || undefined;
     if (sequence !== undefined) call.replication.sent ??= { sequence, cseqs: copiedCSeqs(record) };
     return sequence;
   }

@@ -1,5 +1,6 @@
-import type { DialogRecord, HangUp, LegIndex, RecordView } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord, HangUp, LegIndex } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
+import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
 import type { Server } from '../routes/server.ts';
@@ -62,8 +63,9 @@ export interface CallEvents {
 
 /** A call on this pod: the record that other pods have copies of, and what only this pod knows. */
 export class Call implements MediaCall {
-  /** `CallWriter` changes it. */
-  record: RecordView;
+  /** `CallWriter` changes it, and replaces it by that of another pod. */
+  readonly record: DialogRecord;
+  readonly [EDIT]: EditableRecord;
   readonly outbox: Outbox;
   readonly slot: OperationSlot = new OperationSlot();
   readonly replication: ReplicationState = { acknowledged: undefined, sent: undefined };
@@ -110,9 +112,10 @@ export class Call implements MediaCall {
   #bytes = 0;
   #copyBytes = 0;
 
-  constructor(record: DialogRecord, phase: CallPhase, events: CallEvents, runtime: Runtime) {
+  constructor(record: EditableRecord, phase: CallPhase, events: CallEvents, runtime: Runtime) {
     this.outbox = new Outbox(runtime);
     this.record = record;
+    this[EDIT] = record;
     this.#phase = phase;
     this.#events = events;
   }
@@ -148,7 +151,7 @@ export class Call implements MediaCall {
   }
 
   /** Changes the phase; false if the table of phases does not allow it, and the call stays in its phase. */
-  enter(phase: CallPhase): boolean {
+  [ENTER](phase: CallPhase): boolean {
     const { name: from } = this.#phase;
     if (!mayFollow(from, phase.name)) {
       this.#events.rejected(this, phase.name);

@@ -1,6 +1,6 @@
 import { forkOf } from '../../dialog/early-dialogs.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
 import { flat, type SipMessage } from '../../sip/index.ts';
+import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { OwnRequests } from './own-requests.ts';
 
 /** More phones than answer one call. A callee that invents them would have the pod repeat a BYE to each. */
@@ -17,7 +17,8 @@ export class Forks {
   }
 
   /** Ends the dialog of a 2xx that no caller waits for (RFC 3261 §13.2.2.4). A repeated one gets its ACK. */
-  end(record: DialogRecord, success: SipMessage): void {
+  end(dialog: Dialog, success: SipMessage): void {
+    const record = editableOf(dialog);
     const { cseq, toTag } = success;
     if (this.#ended.includes(toTag)) {
       this.#requests.acknowledge(forkOf(record, success), 1, { cseq });

@@ -1,4 +1,5 @@
 import { isBusy } from '../../dialog/open-request.ts';
+import { ENTER } from '../base/edit-key.ts';
 import type { Call } from './call.ts';
 
 /** How long a former owner forwards late messages and keeps its records, in ms (protocol §5). */
@@ -20,7 +21,7 @@ export class FormerCalls {
 
   /** Keeps these calls, and those added to the shard before, for another 32 s. */
   add(shard: string, calls: readonly Call[], nowMs: number): void {
-    for (const call of calls) call.enter({ name: isFinishedHere(call) ? 'finishing' : 'relayed' });
+    for (const call of calls) call[ENTER]({ name: isFinishedHere(call) ? 'finishing' : 'relayed' });
     const relayed = this.#byShard.get(shard)?.calls ?? new Set();
     for (const call of calls) relayed.add(call);
     this.#byShard.set(shard, { calls: relayed, untilMs: nowMs + FORMER_OWNER_MS });
@@ -31,7 +32,7 @@ export class FormerCalls {
   addMoved(call: Call): void {
     call.left?.();
     call.left = undefined;
-    call.enter({ name: 'relayed' });
+    call[ENTER]({ name: 'relayed' });
   }
 
   /** Calls of the shard with an exchange that this pod still finishes. */

@@ -3,7 +3,7 @@ import { shownTagOf } from '../../dialog/early-dialogs.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { transportParameter } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
-import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
 import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
@@ -44,14 +44,14 @@ export class InheritedCallee {
   /** The CANCEL has reached the endpoint that rang, and not a proxy with further branches. */
   isCancelled = false;
   readonly #parts: InheritedCalleeParts;
-  readonly #record: DialogRecord;
+  readonly #record: EditableRecord;
   readonly #cancel: SipMessage | undefined;
   /** The tags of the dialogs that the callee may have. The copy may lack one, and a proxy answers a CANCEL with its own. */
   readonly #tags = new Set<string>();
   #state: 'open' | 'left' | 'ended' = 'open';
 
   /** Leg 1 of the record is that of the callee, and gets the dialog that the CANCEL shows. `cancel` is '' if no INVITE was sent. */
-  constructor(parts: InheritedCalleeParts, record: DialogRecord, cancel: string) {
+  constructor(parts: InheritedCalleeParts, record: EditableRecord, cancel: string) {
     const [, { remoteTag }] = record.legs;
     const parsed = cancel === '' ? undefined : parseMessage(cancel);
     this.#parts = parts;
@@ -120,7 +120,7 @@ export class InheritedCallee {
     this.#tags.clear();
     if (open.size === 0) done?.();
     for (const tag of [...open]) {
-      const fork: DialogRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
+      const fork: EditableRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
       this.#parts.requests.endFork(fork, this.#firstCSeq, () => {
         if (open.delete(tag) && open.size === 0) done?.();
       });
@@ -181,7 +181,7 @@ export class InheritedCallee {
 }
 
 /** The callee of another pod's INVITE, as if it had answered with this tag. Without its Contact, requests go the way of the INVITE. */
-export function answeredLeg(callee: Leg, remoteTag: string): Leg {
+export function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg {
   const { peer, transport } = callee;
   const firstHop = `<sip:${formatHostPort(peer.address, peer.port)}${transportParameter(transport)};lr>`;
   return { ...callee, remoteTag, routeSet: callee.remoteTag === '' ? [firstHop] : callee.routeSet };

@@ -2,7 +2,7 @@ import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import { AbsentEndpoints } from './absent-endpoints.ts';
 import { CallCloser } from './call-closer.ts';
-import { CallTable } from './call-table.ts';
+import { CallTable, type Calls } from './call-table.ts';
 import { CdrQueue } from './cdr/cdr-queue.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
 import { HistoryHandover } from './cdr/history-handover.ts';
@@ -47,7 +47,7 @@ export interface CallsLayer extends MediaLayer {
   readonly requests: OwnRequests;
   readonly ringing: RingingCopies;
   readonly serverCalls: ServerCalls;
-  readonly calls: CallTable;
+  readonly calls: Calls;
   readonly transfers: Transfers;
 }
 

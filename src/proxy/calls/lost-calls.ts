@@ -2,6 +2,7 @@ import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
+import { EDIT } from '../base/edit-key.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { CallCloser, Ending } from './call-closer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
@@ -109,7 +110,7 @@ export class LostCalls {
     const ending: Ending = { cause: 'server_lost', legs, reason: reasonOf(cause, detail) };
     if (!closer.mayHangUp(call, ending)) return 'later';
     // The call was up for as long as its server answered probes.
-    if (cause === 'silent') for (const each of call.record.legs) noteUnattended(each, server.answeredMs);
+    if (cause === 'silent') for (const each of call[EDIT].legs) noteUnattended(each, server.answeredMs);
     closer.hangUp(call, ending);
     return 'sent';
   }

@@ -49,7 +49,7 @@ export class OwedAnswers {
     // A relay must not get its description a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);
     if (isKnown && (isAcked || !this.#mayMissAck(record, from, server))) return !isAcked;
-    requests.acknowledgeInstead(record, otherLeg(from), success);
+    requests.acknowledgeInstead(call, otherLeg(from), success);
     this.repeat(call);
     return true;
   }

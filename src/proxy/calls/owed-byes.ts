@@ -1,14 +1,20 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { bareLeg } from '../../dialog/either-leg.ts';
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
-import { otherLeg, type DialogRecord, type HangUp, type Leg, type LegIndex } from '../../dialog/record.ts';
+import {
+  otherLeg,
+  type EditableLeg,
+  type EditableRecord,
+  type HangUp,
+  type LegIndex,
+} from '../../dialog/record.ts';
 import { recordBytes } from '../../dialog/record-bytes.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
-import { LONGEST_OUTAGE_MS, type ReplicatedRecord } from '../../mesh/protocol/index.ts';
+import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { RecentIds } from '../base/recent-ids.ts';
-import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { KindKey, KindRecord, RecordKind } from '../cluster/record-kinds.ts';
 import { ABSENT_MS } from '../cluster/shared-connections.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
@@ -39,7 +45,7 @@ export interface ByeOptions {
 }
 
 /** The dialog that a BYE ends. `hangUp` names the other leg. Earlier releases ignore such a copy, since its state is `ended`. */
-export type EndedDialog = DialogRecord & { hangUp: HangUp };
+export type EndedDialog = EditableRecord & { hangUp: HangUp };
 
 /** Dependencies of `OwedByes`. */
 export interface OwedByeParts extends MediaLayer {
@@ -51,9 +57,9 @@ export interface OwedByeParts extends MediaLayer {
 type SendBye = (dialog: EndedDialog, isPrivate: boolean, done: (failure?: ByeFailure) => void) => void;
 
 interface OwedBye {
-  readonly key: string;
+  readonly key: KindKey;
   readonly dialog: EndedDialog;
-  readonly leg: Leg;
+  readonly leg: EditableLeg;
   readonly bytes: number;
   readonly isPrivate: boolean;
   settled?: (() => void) | undefined;
@@ -88,11 +94,11 @@ export class OwedByes implements RecordKind {
   }
 
   /** Ends the dialog of a leg, unless that has had its BYE. */
-  add(record: DialogRecord, to: LegIndex, options: ByeOptions): void {
+  add(record: EditableRecord, to: LegIndex, options: ByeOptions): void {
     const { isPrivate = false, reason = '', settled, tried } = options;
     const { runtime } = this.#parts;
     const dialog = endedDialog(record, { by: otherLeg(to), atMs: runtime.wallMs(), reason });
-    const key = isPrivate ? String(this.#privateByes++) : this.#keyOf(dialog);
+    const key = isPrivate ? (`private:${this.#privateByes++}` as const) : this.#keyOf(dialog);
     const bye = this.#keep(key, dialog, isPrivate);
     const kept = this.#owed.get(key);
     if (kept) kept.settled ??= settled;
@@ -114,7 +120,7 @@ export class OwedByes implements RecordKind {
     return bye && encodeRecord(bye.dialog);
   }
 
-  takeOver(shard: string, { bytes, key }: ReplicatedRecord): void {
+  takeOver(shard: string, { bytes, key }: KindRecord): void {
     this.adopt(bytes);
     if (!this.#owed.has(key)) this.#parts.mesh.end(shard, key);
   }
@@ -139,12 +145,12 @@ export class OwedByes implements RecordKind {
   }
 
   /** A call that moves may leave a BYE in both shards, each of which has to end its own record. */
-  #keyOf({ hangUp: { by }, id, legs, shard }: EndedDialog): string {
+  #keyOf({ hangUp: { by }, id, legs, shard }: EndedDialog): KindKey {
     return `${this.keyPrefix}${shard}:${id}:${String(by)}:${String(fnv1a(legs[otherLeg(by)].callId))}`;
   }
 
   /** Undefined if the BYE is known. Without room it is not kept, and gets one attempt at most. */
-  #keep(key: string, dialog: EndedDialog, isPrivate: boolean): OwedBye | undefined {
+  #keep(key: KindKey, dialog: EndedDialog, isPrivate: boolean): OwedBye | undefined {
     const { mesh, runtime } = this.#parts;
     if (this.#owed.has(key) || this.#over.has(key) || mesh.hasEnded(dialog.shard, key)) return undefined;
     const leg = dialog.legs[otherLeg(dialog.hangUp.by)];
@@ -211,7 +217,7 @@ export class OwedByes implements RecordKind {
 
   #failed(bye: OwedBye, failure: ByeFailure, connection: string): void {
     const { absent, monotonicMs } = this.#parts;
-    const { bytes, leg } = bye;
+    const { bytes, dialog, leg } = bye;
     const over = (isBack: boolean): void => {
       bye.isBusy = false;
       if (isBack) this.#check(bye);
@@ -220,7 +226,11 @@ export class OwedByes implements RecordKind {
     const untilMs = monotonicMs() + ABSENT_MS - this.#ageOf(bye);
     const awaitsConnection = absent.isAway(leg, failure) && !this.#isInDoubt(bye);
     bye.isBusy = true;
-    if (!awaitsConnection || !absent.hold(leg, { bytes, connection, untilMs, over })) over(false);
+    if (
+      !awaitsConnection ||
+      !absent.hold(dialog, otherLeg(dialog.hangUp.by), { bytes, connection, untilMs, over })
+    )
+      over(false);
   }
 
   /** Whether the cluster may be to blame for a failure. */
@@ -245,7 +255,7 @@ export class OwedByes implements RecordKind {
 }
 
 /** What a BYE needs of a record. */
-function endedDialog(record: DialogRecord, hangUp: HangUp): EndedDialog {
-  const legs: DialogRecord['legs'] = [bareLeg(record.legs[0]), bareLeg(record.legs[1])];
+function endedDialog(record: EditableRecord, hangUp: HangUp): EndedDialog {
+  const legs: EditableRecord['legs'] = [bareLeg(record.legs[0]), bareLeg(record.legs[1])];
   return { ...record, state: 'ended', hangUp, legs, open: [] };
 }

@@ -1,8 +1,9 @@
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { viaOver, type Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
+import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
@@ -48,7 +49,8 @@ export class OwnRequests {
   }
 
   /** Sends a finished request to a leg's endpoint, and retransmits it only while the pod may act for the call. */
-  open(record: DialogRecord, leg: LegIndex, request: OwnRequest, user: OwnRequestUser): void {
+  open(dialog: Dialog, leg: LegIndex, request: OwnRequest, user: OwnRequestUser): void {
+    const record = editableOf(dialog);
     const { branch, isPrivate, method, text } = request;
     this.#parts.nextHops.ofLeg(record, leg, (flow) => {
       this.#openAt(flow, record, { method, text: viaOver(text, flow.transport), branch, isPrivate }, user);
@@ -56,7 +58,8 @@ export class OwnRequests {
   }
 
   /** Sends an ACK to a leg's endpoint: one that is written already, or a new one. */
-  acknowledge(record: DialogRecord, leg: LegIndex, ack: string | { cseq: number; sdp?: string }): void {
+  acknowledge(dialog: Dialog, leg: LegIndex, ack: string | { cseq: number; sdp?: string }): void {
+    const record = editableOf(dialog);
     if (typeof ack === 'string') {
       this.#parts.nextHops.ofLeg(record, leg, (flow) => {
         this.#parts.send(flow, viaOver(ack, flow.transport));
@@ -72,19 +75,21 @@ export class OwnRequests {
   }
 
   /** Acknowledges a 2xx in place of the other endpoint, unless that still has to answer the offer in it. */
-  acknowledgeInstead(record: DialogRecord, leg: LegIndex, { cseq }: SipMessage): void {
+  acknowledgeInstead(dialog: Dialog, leg: LegIndex, { cseq }: SipMessage): void {
+    const record = editableOf(dialog);
     const open = record.open.find(({ cseqOut, from }) => from !== leg && cseqOut === cseq);
     if (open?.lateOffer !== true) this.acknowledge(record, leg, { cseq });
     else if (open.settled) this.acknowledge(record, leg, { cseq, sdp: record.legs[leg].sdpSent });
   }
 
   /** Answers each further 2xx to the INVITE with this branch with the same ACK, instead of reporting it (RFC 3261 §13.2.2.4). */
-  acknowledgeRepeats(record: DialogRecord, leg: LegIndex, branch: string, ack: string): void {
-    this.#parts.transactions.handOn(branch, new RepeatedAck(this, record, leg, ack));
+  acknowledgeRepeats(dialog: Dialog, leg: LegIndex, branch: string, ack: string): void {
+    this.#parts.transactions.handOn(branch, new RepeatedAck(this, editableOf(dialog), leg, ack));
   }
 
   /** Ends one leg, by a BYE that is kept until it is answered. */
-  hangUp(record: DialogRecord, leg: LegIndex, options: ByeOptions = {}): void {
+  hangUp(dialog: Dialog, leg: LegIndex, options: ByeOptions = {}): void {
+    const record = editableOf(dialog);
     this.#byes.add(record, leg, options);
     // The BYE counts on in a copy of the leg.
     takeCSeq(record.legs[leg], record.epoch);
@@ -120,12 +125,8 @@ export class OwnRequests {
   }
 
   /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
-  ping(
-    record: DialogRecord,
-    leg: LegIndex,
-    done: (status: number) => void,
-    method: PingMethod = 'OPTIONS',
-  ): void {
+  ping(dialog: Dialog, leg: LegIndex, done: (status: number) => void, method: PingMethod = 'OPTIONS'): void {
+    const record = editableOf(dialog);
     const cseq = takeCSeq(record.legs[leg], record.epoch);
     const failed = (): void => {
       done(408);
@@ -145,7 +146,7 @@ export class OwnRequests {
   }
 
   /** Accepts a 2xx that no caller waits for, and ends its dialog at once (RFC 3261 §13.2.2.4). */
-  endFork(fork: DialogRecord, inviteCSeq: number, done: () => void = () => undefined): void {
+  endFork(fork: EditableRecord, inviteCSeq: number, done: () => void = () => undefined): void {
     this.acknowledge(fork, 1, { cseq: inviteCSeq });
     this.hangUp(fork, 1, { tried: done, isPrivate: true });
   }
@@ -173,7 +174,7 @@ export class OwnRequests {
 
   /** `unreachable` is called if this pod has no such listener. */
   #withHop(
-    record: DialogRecord,
+    record: EditableRecord,
     leg: LegIndex,
     use: (hop: Hop, flow: Flow) => void,
     unreachable?: () => void,
@@ -189,11 +190,11 @@ export class OwnRequests {
 /** Sends an ACK again for each 2xx. It is a class because it stays for 32 s, and closures take several times the memory. */
 class RepeatedAck implements ClientUser {
   readonly #requests: OwnRequests;
-  readonly #record: DialogRecord;
+  readonly #record: EditableRecord;
   readonly #leg: LegIndex;
   readonly #ack: string;
 
-  constructor(requests: OwnRequests, record: DialogRecord, leg: LegIndex, ack: string) {
+  constructor(requests: OwnRequests, record: EditableRecord, leg: LegIndex, ack: string) {
     this.#requests = requests;
     this.#record = record;
     this.#leg = leg;

@@ -12,12 +12,12 @@ import {
   type HeaderId,
 } from '../../sip/index.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { CallTable } from './call-table.ts';
+import type { Calls } from './call-table.ts';
 
 /** Dependencies of `ReplacedCalls`. */
 export interface ReplacedCallParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
-  readonly calls: CallTable;
+  readonly calls: Calls;
   readonly peers: Peers;
 }
 

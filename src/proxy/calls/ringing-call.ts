@@ -11,8 +11,9 @@ import {
   type FieldType,
   type MessageType,
 } from '../../common/codec.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
+import type { KindKey } from '../cluster/record-kinds.ts';
 import type { CallEnd } from './cdr/cdr.ts';
 import { flowType } from '../cluster/pod-message.ts';
 import { triedServer, type TriedServer } from '../cluster/server-messages.ts';
@@ -22,13 +23,13 @@ import type { Flow } from '../transport/flow.ts';
 export const RINGING_KEY_PREFIX = 'ringing:';
 
 /** The key of the copy that the owner of this epoch makes of a call. */
-export function ringingKey(id: string, epoch: number): string {
+export function ringingKey(id: string, epoch: number): KindKey {
   return `${RINGING_KEY_PREFIX}${id}:${String(epoch)}`;
 }
 
 /** The key whose end says that the next owner has answered a call. */
-export function resumedKey(id: string): string {
-  return RINGING_KEY_PREFIX + id;
+export function resumedKey(id: string): KindKey {
+  return `${RINGING_KEY_PREFIX}${id}`;
 }
 
 /** A final response that is no answer, until its ACK. */
@@ -40,13 +41,13 @@ export interface CopiedRefusal {
 }
 
 /** What another pod needs to go on with a call that nobody has answered yet. */
-export interface RingingCall {
+export interface RingingCall<Record extends DialogRecord = DialogRecord> {
   /** The caller's INVITE, with its source in the top Via, and where the responses to it go. */
   invite: string;
   caller: Flow;
   /** The CANCEL of the INVITE to the callee; '' while the call waits for its target or a relay. */
   cancel: string;
-  record: DialogRecord;
+  record: Record;
   /** With `timeouts`, the servers that have got the INVITE. The limits of the last one count from the start of the call. */
   tried?: TriedServer[] | undefined;
   refusal?: CopiedRefusal | undefined;
@@ -96,7 +97,7 @@ export function encodeRingingCall(call: RingingCall): Uint8Array {
 }
 
 /** Decodes the copy of a ringing call; undefined if it is malformed. */
-export function decodeRingingCall(copy: Uint8Array): RingingCall | undefined {
+export function decodeRingingCall(copy: Uint8Array): RingingCall<EditableRecord> | undefined {
   const value = decode(ringingCall, copy);
   const dialog = typeof value === 'string' ? undefined : decodeRecord(value.record);
   if (typeof value === 'string' || dialog === undefined) return undefined;

@@ -1,5 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey } from '../../sip/index.ts';
+import type { KindKey } from '../cluster/record-kinds.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Call } from './call.ts';
@@ -30,7 +31,7 @@ export interface RingingCopy {
   /** Undefined while the call waits for the choice of its target, and after the end. */
   call: Call | undefined;
   /** '' while the mesh has no copy from this pod. */
-  key: string;
+  key: KindKey | '';
   version: number;
   /** The version of the call's set-up that was copied last. */
   setupVersion: number;
@@ -50,7 +51,7 @@ export class RingingCopies {
   readonly #parts: RingingCopyParts;
   readonly #rounds: RepeatedTask;
   readonly #byServer = new Map<ServerHandle, RingingCopy>();
-  readonly #byKey = new Map<string, RingingCopy>();
+  readonly #byKey = new Map<KindKey, RingingCopy>();
 
   constructor(parts: RingingCopyParts) {
     this.#parts = parts;
@@ -105,7 +106,7 @@ export class RingingCopies {
   }
 
   /** The copy of a call that still rings here, for the mesh to send. */
-  read(key: string): Uint8Array | undefined {
+  read(key: KindKey): Uint8Array | undefined {
     const ringing = this.#byKey.get(key)?.ringing;
     return ringing && encodeRingingCall(ringing);
   }
@@ -113,7 +114,7 @@ export class RingingCopies {
   /** No other pod has anything left to do for the INVITE. */
   end(copy: RingingCopy): void {
     if (this.#byServer.get(copy.server) === copy) this.#byServer.delete(copy.server);
-    if (this.#byKey.delete(copy.key)) this.#parts.mesh.end(copy.shard, copy.key);
+    if (copy.key !== '' && this.#byKey.delete(copy.key)) this.#parts.mesh.end(copy.shard, copy.key);
     copy.key = '';
     copy.ringing = undefined;
     copy.call = undefined;
@@ -176,17 +177,18 @@ export class RingingCopies {
     if (!mesh.isReady(shard) || isInVain) return undefined;
     copy.ringing = ringing;
     copy.setupVersion = call?.phase.name === 'ringing' ? call.phase.setup.version : 0;
-    if (key === '') this.#share(copy, ringing);
+    const sharedKey = key === '' ? this.#share(copy, ringing) : key;
     if (copy.reach === 'none' && mesh.mayAct(shard)) copy.reach = 'shared';
-    return mesh.put(shard, copy.key, ++copy.version, isPrompt);
+    return mesh.put(shard, sharedKey, ++copy.version, isPrompt);
   }
 
   /** A pod that has forwarded the INVITE learns of the copy. Without one, it would start the call again if this pod died. */
-  #share(copy: RingingCopy, { record }: RingingCall): void {
+  #share(copy: RingingCopy, { record }: RingingCall): KindKey {
     const { mesh, peers } = this.#parts;
     const { flow, request } = copy.server;
     copy.key = ringingKey(record.id, mesh.ownerOf(copy.shard)?.epoch ?? 0);
     this.#byKey.set(copy.key, copy);
     if (flow.via !== undefined) peers.send(flow.via, { kind: 'copied', key: clientKey(request) ?? '' });
+    return copy.key;
   }
 }

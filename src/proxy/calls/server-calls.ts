@@ -2,9 +2,10 @@ import { hostPortKey } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
 import { TransientMap } from '../../common/transient-map.ts';
 import { defaultPort } from '../../common/transport.ts';
-import type { DialogRecord, Leg, LegIndex, PeerAddress, Replacement } from '../../dialog/record.ts';
+import type { EditableRecord, Leg, LegIndex, PeerAddress, Replacement } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri } from '../../sip/index.ts';
+import { EDIT } from '../base/edit-key.ts';
 import type { Server, ServerPath } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
@@ -59,8 +60,8 @@ export class ServerCalls {
     if (server) this.#servers.noteAlive(server);
   }
 
-  #serverOf({ record, servers }: Call, index: LegIndex): Server | undefined {
-    const leg: Leg = record.legs[index];
+  #serverOf({ [EDIT]: record, servers }: Call, index: LegIndex): Server | undefined {
+    const leg = record.legs[index];
     // Pods of 35dc2ae6 write the target of the callee only into the record itself.
     if (index === 1 && !record.replacement?.dialled) leg.target ||= record.target;
     if (leg.target === '') return undefined;
@@ -80,7 +81,7 @@ export class ServerCalls {
   }
 
   /** The server of a leg that does not name it: the caller of a new call, or either endpoint in a record of 35dc2ae6. */
-  #find({ legs, state, target }: DialogRecord, index: LegIndex): PeerAddress | undefined {
+  #find({ legs, state, target }: EditableRecord, index: LegIndex): PeerAddress | undefined {
     const leg = legs[index];
     const source = leg.firstPeer ?? leg.peer;
     if (index === 1 && target !== '') return state === 'confirmed' ? source : undefined;

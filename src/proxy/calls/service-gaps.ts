@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { hasStableContact } from '../../dialog/hop.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { EditableLeg } from '../../dialog/record.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -38,7 +38,7 @@ export class ServiceGaps {
   }
 
   /** The endpoint of a leg hangs up. Notes on the leg if the first copy of its BYE may have reached no pod, or has waited at one. */
-  noteBye(leg: Leg, { via }: Flow): void {
+  noteBye(leg: EditableLeg, { via }: Flow): void {
     const { lag, monotonicMs, wallMs } = this.#parts.runtime;
     const nowMs = monotonicMs();
     const stall = lag.lastStall;

@@ -72,7 +72,7 @@ export function withOutline(
     ageMs: Math.round(nowMs - record.createdMs),
     isAnswered: record.answeredMs > 0,
     isHungUp: record.hangUp !== undefined,
-    formerPods: record.formerPods,
+    formerPods: [...record.formerPods],
     legs: [legOutline(record.legs[0]), legOutline(record.legs[1])],
   };
   return { code, text, callIds: callIdsOf(record), outline, facts: factsOf(record) };

@@ -4,7 +4,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn } from '../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
-import type { CallTable } from '../calls/call-table.ts';
+import type { Calls } from '../calls/call-table.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { MessageTap } from '../transport/wire.ts';
 import { AcceptedIds } from './accepted-ids.ts';
@@ -32,7 +32,7 @@ interface Message {
 /** Copies messages and decisions into the buffer, each to its kind of traffic. A message is searched only if neither the parser nor the event before it tells its Call-ID. */
 export class RecentEvents implements MessageTap, DecisionTap {
   readonly buffer = new EventBuffer();
-  readonly #calls: CallTable;
+  readonly #calls: Calls;
   readonly #wallMs: () => number;
   readonly #accepted = new AcceptedIds();
   /** The last message that has arrived. It waits for the next event, since a decision about it may change its kind. */
@@ -42,7 +42,7 @@ export class RecentEvents implements MessageTap, DecisionTap {
   /** The Call-ID of the last event, its key, and its header line unless that event was noise. */
   #last = { callId: '', key: fnv1a(''), line: '' };
 
-  constructor(calls: CallTable, wallMs: () => number) {
+  constructor(calls: Calls, wallMs: () => number) {
     this.#calls = calls;
     this.#wallMs = wallMs;
   }

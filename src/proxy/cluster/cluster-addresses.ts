@@ -1,6 +1,6 @@
 import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
 import type { PeerParts } from './peers.ts';
@@ -117,7 +117,7 @@ export class ClusterAddresses {
    * Brings a call to the listeners of this pod, which the former owner may have known by other names. Legs whose endpoint is another call of this
    * cluster are directed to this pod: the one they name may be gone.
    */
-  redirect({ id, legs }: DialogRecord): void {
+  redirect({ id, legs }: EditableRecord): void {
     const { listeners } = this.#parts;
     for (const leg of legs) {
       leg.listener = listeners.nameOf(leg.listener);

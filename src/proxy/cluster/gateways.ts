@@ -1,5 +1,5 @@
 import type { LegStart } from '../../dialog/call-start.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { EditableLeg, Leg } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { Sites } from '../base/sites.ts';
@@ -58,7 +58,7 @@ export class Gateways {
   }
 
   /** Gives the leg of a callee its site and its gateway, and returns the flow of the first request to it. */
-  toCallee(leg: Leg): Flow {
+  toCallee(leg: EditableLeg): Flow {
     const flow = this.route(flowTo(leg), leg);
     leg.site = this.#siteOf(flow);
     leg.gateway = this.of(flow);
@@ -86,7 +86,7 @@ export class Gateways {
   }
 
   /** The endpoint of a leg has sent a request along this flow. To be called before the leg takes its address. */
-  noteRequest(leg: Leg, flow: Flow): void {
+  noteRequest(leg: EditableLeg, flow: Flow): void {
     if (!this.#parts.sites.exist || flow.address === leg.peer.address) return;
     const site = this.#siteOf(flow);
     // A server belongs to its site, from whichever address it sends.
@@ -95,7 +95,7 @@ export class Gateways {
   }
 
   /** A response has come from the endpoint of a leg, or goes to it, along this flow. */
-  noteResponse(leg: Leg, flow: Flow, { method, status }: SipMessage): void {
+  noteResponse(leg: EditableLeg, flow: Flow, { method, status }: SipMessage): void {
     if (status >= 200 && status < 300 && REFRESH_TARGET.has(method)) leg.gateway = this.of(flow);
   }
 

@@ -9,7 +9,6 @@ import { Peers, type PeerParts } from './peers.ts';
 import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
 import { Reconnections } from './reconnections.ts';
-import { RecordEnds } from './record-ends.ts';
 import { RecordKinds } from './record-kinds.ts';
 import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
@@ -21,7 +20,6 @@ import { Ways } from './ways.ts';
 /** The other pods: who owns which shard, and messages and records between them. */
 export interface ClusterLayer extends PeerParts {
   readonly addresses: ClusterAddresses;
-  readonly ends: RecordEnds;
   readonly gateways: Gateways;
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
@@ -55,7 +53,6 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
   const layer: ClusterLayer = {
     ...parts,
     addresses: new ClusterAddresses(parts),
-    ends: new RecordEnds(parts),
     gateways,
     inbox: new PodInbox(runtime),
     leaving,

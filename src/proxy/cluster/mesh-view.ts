@@ -1,6 +1,8 @@
 import type { MeshNode, ProgramEffect } from '../../mesh/node/mesh-node.ts';
 import type { MeshReport, Owner, RemoteCopies } from '../../mesh/protocol/index.ts';
+import { EDIT } from '../base/edit-key.ts';
 import type { RecordCopy } from './pod-message.ts';
+import type { KindKey } from './record-kinds.ts';
 
 /** The part of the mesh that the view reads and writes. */
 export type ViewedMesh = Pick<
@@ -25,6 +27,8 @@ export type ViewedMesh = Pick<
 export class MeshView {
   /** This pod. */
   readonly pod: string;
+  /** For the records of calls, whose keys have no prefix. */
+  readonly [EDIT]: Pick<ViewedMesh, 'end' | 'put'>;
   readonly #mesh: ViewedMesh;
   readonly #ready = new Set<string>();
   readonly #standbys = new Map<string, number>();
@@ -43,6 +47,7 @@ export class MeshView {
 
   constructor(pod: string, mesh: ViewedMesh) {
     this.pod = pod;
+    this[EDIT] = mesh;
     this.#mesh = mesh;
     this.removed = new Promise((resolve) => {
       this.#resolveRemoved = resolve;
@@ -92,13 +97,13 @@ export class MeshView {
   }
 
   /** Replicates the next version of a record; returns its sequence, or undefined if the shard is not this pod's. */
-  put(shard: string, key: string, version: number, prompt: boolean): number | undefined {
+  put(shard: string, key: KindKey, version: number, prompt: boolean): number | undefined {
     return this.#mesh.put({ shard, key, version, prompt }) || undefined;
   }
 
-  /** Ends a record for all pods. `longerMs` extends the time for which they remember the end. */
-  end(shard: string, key: string, longerMs = 0): void {
-    this.#mesh.end(shard, key, longerMs);
+  /** Ends a record for all pods. */
+  end(shard: string, key: KindKey): void {
+    this.#mesh.end(shard, key, 0);
   }
 
   /** Stores a record of another pod; true if it is newer than the one that the mesh had. */

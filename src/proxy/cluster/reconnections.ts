@@ -1,5 +1,5 @@
 import { Tally } from '../../common/tally.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { EditableLeg, Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Gateways } from './gateways.ts';
@@ -60,7 +60,7 @@ export class Reconnections {
   }
 
   /** Directs a leg to the current connection of its phone; false if it was there already. */
-  follow(leg: Leg): boolean {
+  follow(leg: EditableLeg): boolean {
     for (let changes = 0; changes < MAX_CHANGES; changes++) {
       const next = this.#nextOf(leg);
       if (next === undefined) return changes > 0;

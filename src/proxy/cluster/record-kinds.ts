@@ -1,5 +1,11 @@
 import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
 
+/** The key of any record but a call, which only its writer replicates and only its closer ends. */
+export type KindKey = `${string}:${string}`;
+
+/** The copy of such a record. */
+export type KindRecord = ReplicatedRecord & { readonly key: KindKey };
+
 /** One kind of the records that the mesh copies to standbys, such as calls or bindings, and what a change of owner means for it. */
 export interface RecordKind {
   /** How its keys start. One kind has '', and gets the keys that no other has. */

@@ -1,5 +1,5 @@
 import { cseqOrder, legOfRequest } from '../../dialog/in-dialog-check.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { LegIndex } from '../../dialog/record.ts';
 import { isSkipped, skipAgain } from '../../dialog/skipped-cseqs.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -56,15 +56,21 @@ export class CallRequests {
     if (!mayFollowAnswer(call, request)) return false;
     const { held, marks } = this.#parts;
     if (held.waitedMs(request, this.#runtime.monotonicMs()) >= LATE_ANSWER_MS) return false;
-    return request.method === 'BYE' || marks.isResumed(request) || !entersDialog(call, 1, request);
+    return (
+      request.method === 'BYE' ||
+      marks.isResumed(request) ||
+      !entersDialog(this.#parts.writer, call, 1, request)
+    );
   }
 
   #pass(call: Call, request: SipMessage, flow: Flow): void {
-    const { claims, inDialog, marks } = this.#parts;
+    const { claims, inDialog, marks, writer } = this.#parts;
     const leg = this.#legThatHad(call, request);
-    if (leg && marks.isResumed(request)) {
-      skipAgain(leg, request.cseq);
-    } else if (leg && call.record.formerPods.length > 0 && !this.#claimed.has(request)) {
+    if (leg !== undefined && marks.isResumed(request)) {
+      writer.edit(call, ({ legs }) => {
+        skipAgain(legs[leg], request.cseq);
+      });
+    } else if (leg !== undefined && call.record.formerPods.length > 0 && !this.#claimed.has(request)) {
       this.#claim(request, flow);
       return;
     }
@@ -76,10 +82,10 @@ export class CallRequests {
   }
 
   /** The leg of a request whose CSeq has been used before; undefined for a new one. */
-  #legThatHad({ record }: Call, request: SipMessage): Leg | undefined {
+  #legThatHad({ record }: Call, request: SipMessage): LegIndex | undefined {
     const from = request.method === 'ACK' ? undefined : legOfRequest(record, request);
     const leg = from === undefined ? undefined : record.legs[from];
-    return leg && cseqOrder(leg, request) !== 'new' && !isSkipped(leg, request.cseq) ? leg : undefined;
+    return leg && cseqOrder(leg, request) !== 'new' && !isSkipped(leg, request.cseq) ? from : undefined;
   }
 
   /** A former owner may have the transaction of a retransmission that a Service has led elsewhere. */

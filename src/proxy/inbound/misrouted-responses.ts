@@ -54,7 +54,7 @@ export class MisroutedResponses {
       if (flow.via === undefined) peers.broadcast({ kind: 'handle', flow, text });
       return false;
     }
-    requests.acknowledgeInstead(call.record, call.record.legs[0].remoteTag === toTag ? 0 : 1, success);
+    requests.acknowledgeInstead(call, call.record.legs[0].remoteTag === toTag ? 0 : 1, success);
     return true;
   }
 

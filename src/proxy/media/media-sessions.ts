@@ -11,6 +11,7 @@ import {
   type KeyPress,
   type SipMessage,
 } from '../../sip/index.ts';
+import { EDIT } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type { Description } from './engines/relay-engine.ts';
@@ -72,7 +73,7 @@ export class MediaSessions {
   ): void {
     const { metrics } = this.#runtime;
     const { relays } = this.#parts;
-    const { record } = call;
+    const record = call[EDIT];
     const offer: Description = { from: 0, role: 'offer', sdp: streamsIn(invite) };
     const attempts = relays
       .forCall(target, record)
@@ -161,7 +162,7 @@ export class MediaSessions {
     message: SipMessage,
     use: (message: SipMessage) => void,
   ): void {
-    const { outbox, record } = call;
+    const { outbox, [EDIT]: record } = call;
     const { legs, media } = record;
     const leg = legs[from];
     const far = otherLeg(from);
@@ -316,7 +317,7 @@ export class MediaSessions {
       call.relayedOffer = { from, request: message.isRequest ? nameOf(message) : undefined, original };
       return;
     }
-    const { legs } = call.record;
+    const { legs } = call[EDIT];
     const offer = call.relayedOffer;
     call.relayedOffer = undefined;
     if (offer) legs[offer.from].sdpOriginal = flat(offer.original);

@@ -8,6 +8,7 @@ import {
 } from '../../dialog/record.ts';
 import { asWantedBy, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike } from '../../sip/index.ts';
+import { EDIT } from '../base/edit-key.ts';
 import type { Place } from '../cluster/ways.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
@@ -79,7 +80,7 @@ export class NewServers {
    * offer. `name` is unique within the call.
    */
   shutOut(call: MediaCall, leg: LegIndex, name: string, done: () => void): void {
-    const { record } = call;
+    const record = call[EDIT];
     const other = record.legs[otherLeg(leg)];
     const offer: Description = {
       from: otherLeg(leg),
@@ -133,7 +134,7 @@ export class NewServers {
     { given, leg, next }: { given: string; leg: LegIndex; next?: NextRelay | undefined },
     use: (descriptions: ServerDescriptions | undefined) => void,
   ): void {
-    const { record } = call;
+    const record = call[EDIT];
     const offer = offerForNewServer(record, leg);
     if (offer === undefined || !isUsableAnswer(record, given)) {
       use(undefined);

@@ -1,7 +1,7 @@
 import { SetMap } from '../../common/set-map.ts';
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { KindKey, RecordKind } from '../cluster/record-kinds.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
 import {
   bindingBytes,
@@ -205,6 +205,6 @@ export class Registrations implements RecordKind {
 }
 
 /** The key of a binding's record. */
-export function bindingKey({ id }: Pick<Binding, 'id'>): string {
-  return KEY_PREFIX + id;
+export function bindingKey({ id }: Pick<Binding, 'id'>): KindKey {
+  return `${KEY_PREFIX}${id}`;
 }

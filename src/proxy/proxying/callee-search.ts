@@ -1,15 +1,16 @@
 import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyRequest } from '../../dialog/apply.ts';
 import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { skipCalleeCSeq } from '../../dialog/epoch-cseq.ts';
 import { MAX_PHRASE } from '../../dialog/final-response.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { Hop } from '../../dialog/hop.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { flat, H, type SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
+import type { Calls } from '../calls/call-table.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
@@ -131,9 +132,7 @@ export class CalleeSearch {
       user.giveUp(CANCELLED);
       return;
     }
-    const { record } = call;
-    if (this.#current)
-      this.#current.formerRecord ??= { ...record, legs: [record.legs[0], { ...record.legs[1] }] };
+    if (this.#current) this.#current.formerRecord ??= this.#parts.writer.edit(call, withOwnCallee);
     countWithTarget(this.#parts.calls, call, targets);
     // Nobody has answered, and nobody should have to hear the same call ring again.
     if (end.status === 408 && targets.hasRung) this.#try(undefined, end);
@@ -220,7 +219,7 @@ export class CalleeSearch {
         this.#failed(attempt, cause);
       },
       unusable: (success) => {
-        forks.end(attempt.formerRecord ?? call.record, success);
+        forks.end(attempt.formerRecord ?? call, success);
         this.#failed(attempt, 'transport');
         attempt.isAbandoned = true;
       },
@@ -252,21 +251,24 @@ export class CalleeSearch {
 
   #writeInvite(address: CalleeStart, hop: Hop): ClientRequest {
     const { call, invite, targets } = this.#start;
-    const { record } = call;
+    const { gateways, writer } = this.#parts;
     const { mayRepeat, replaces } = targets.current;
-    this.#parts.writer.change(call, (changed) => {
-      changed.open = [];
-      retargetCall(changed, targets.current, address);
+    writer.change(call, (record) => {
+      record.open = [];
+      retargetCall(record, targets.current, address);
     });
     hop.mayRepeat = mayRepeat;
-    const forwarded = forwardInvite(record, invite, hop);
-    applyRequest(record, 0, invite, { ...forwarded, vias: invite.vias, peer: record.legs[0].peer });
+    const { flow, forwarded } = writer.edit(call, (record) => {
+      const written = forwardInvite(record, invite, hop);
+      applyRequest(record, 0, invite, { ...written, vias: invite.vias, peer: record.legs[0].peer });
+      return { flow: gateways.toCallee(record.legs[1]), forwarded: written };
+    });
     const text = handlesTransfers(call, 1) ? withTransfersAllowed(forwarded.text) : forwarded.text;
     return {
       text: replaces === undefined ? text : withHeader(text, H.Replaces, replaces),
       method: 'INVITE',
       branch: forwarded.branch,
-      flow: this.#parts.gateways.toCallee(record.legs[1]),
+      flow,
     };
   }
 
@@ -284,7 +286,7 @@ export class CalleeSearch {
     const { call, forks, user } = this.#start;
     const { status } = response;
     if (attempt.isAbandoned) {
-      if (status < 300 && !attempt.isLeft) forks.end(attempt.formerRecord ?? call.record, response);
+      if (status < 300 && !attempt.isLeft) forks.end(attempt.formerRecord ?? call, response);
     } else if (status < 300) {
       user.progressed(response);
     } else {
@@ -303,7 +305,7 @@ export class CalleeSearch {
       this.#tryNext(CREDENTIALS_REJECTED);
     } else {
       // RFC 3261 §22.2: with the next CSeq number.
-      takeCSeq(call.record.legs[1], call.record.epoch);
+      this.#parts.writer.edit(call, skipCalleeCSeq);
       this.#notes.loggingIn(address);
       this.#send(address, logIn, CREDENTIALS_REJECTED, limits);
     }
@@ -322,7 +324,7 @@ export class CalleeSearch {
     } else {
       const status = targets.after(response);
       // A server that redirects to itself would take the same number for a loop (RFC 3261 §8.2.2.2).
-      if (status !== undefined && isRedirect) takeCSeq(call.record.legs[1], call.record.epoch);
+      if (status !== undefined && isRedirect) this.#parts.writer.edit(call, skipCalleeCSeq);
       if (status === undefined) user.refused(response);
       else this.#tryNext({ status, cause: 'rejected' });
     }
@@ -337,12 +339,17 @@ export class CalleeSearch {
   }
 }
 
+/** A record that keeps the present callee when the call gets another one. */
+function withOwnCallee(record: EditableRecord): EditableRecord {
+  return { ...record, legs: [record.legs[0], { ...record.legs[1] }] };
+}
+
 /** Whether the caller has sent a CANCEL, or a BYE in an early dialog. */
 export function isHungUp({ record }: Call): boolean {
   return record.hangUp?.by === 0;
 }
 
 /** Counts a call with the target that it is sent to. */
-export function countWithTarget(calls: CallTable, call: Call, { current }: RequestTargets): void {
+export function countWithTarget(calls: Calls, call: Call, { current }: RequestTargets): void {
   if (current.target !== call.record.target) calls.retarget(call, current.target);
 }

@@ -3,9 +3,9 @@ import { replacementAt } from '../../dialog/either-leg.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
-import { viaOver, type LegHop } from '../../dialog/hop.ts';
+import { viaOver, type Hop, type LegHop } from '../../dialog/hop.ts';
 import { isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
-import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -21,7 +21,7 @@ import { acceptsInvite } from '../transactions/responses.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
-import { awaitOwner, needsCopy, saveChanges } from './save-changes.ts';
+import { awaitOwner, needsCopy } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
 import { judgeUnknown, mayFollowAnswer } from './unknown-dialog.ts';
 
@@ -84,7 +84,7 @@ export class InDialogExchange implements WaitingRequest {
     const { call, from } = this.#start;
     const { nextHops, stalled, transactions } = this.#parts;
     const { connectedTo } = call.record.legs[otherLeg(from)];
-    const find = nextHops.ofLeg.bind(nextHops, call.record, otherLeg(from));
+    const find = nextHops.ofCall.bind(nextHops, call, otherLeg(from));
     // Over a new connection, this request would overtake one that waits at the pod with the old one.
     if (stalled.has(connectedTo) && transactions.waitsAt(connectedTo, call.transactions))
       call.outbox.after<Flow>((done) => {
@@ -107,7 +107,7 @@ export class InDialogExchange implements WaitingRequest {
 
   #forward(onward: Flow): void {
     const { call, from, request, server } = this.#start;
-    const { listeners, mesh } = this.#parts;
+    const { listeners, writer } = this.#parts;
     const hop = listeners.newHop(onward.listener, onward.transport);
     if (!hop || server.isCancelled) {
       this.#parts.media.refused(call, request);
@@ -115,25 +115,31 @@ export class InDialogExchange implements WaitingRequest {
       return;
     }
     // Another phone may have rung while the next hop was looked up.
-    entersDialog(call, from, request);
+    entersDialog(this.#parts.writer, call, from, request);
     hop.credentials = this.#logIn.credentials;
-    const forwarded = forwardRequest(call.record, from, request, hop);
+    const { applied, forwarded } = writer.edit(call, (record) => this.#applyRequest(record, hop));
     this.#cseqOut = forwarded.cseqOut;
     this.#sendings++;
-    if (request.method === 'BYE') {
-      noteHangUp(call.record, from, request, this.#runtime.wallMs());
-      this.#parts.gaps.noteBye(call.record.legs[from], server.flow);
-    }
-    this.#parts.gateways.noteRequest(call.record.legs[from], server.flow);
-    const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh);
-    const vias = request.vias;
-    const context = { ...forwarded, vias, connectedTo, peer, transport };
-    const applied = applyRequest(call.record, from, request, context);
     const referTo = this.#referTo;
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
     const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
-    if (needsCopy(call, server)) this.#parts.writer.save(call, 'request', deliver);
-    else saveChanges(this.#parts.writer, call, applied, deliver);
+    if (needsCopy(call, server)) writer.save(call, 'request', deliver);
+    else writer.saveApplied(call, applied, deliver);
+  }
+
+  #applyRequest(record: EditableRecord, hop: Hop): { applied: Applied; forwarded: ForwardedRequest } {
+    const { from, request, server } = this.#start;
+    const { gaps, gateways, mesh } = this.#parts;
+    const sender = record.legs[from];
+    const forwarded = forwardRequest(record, from, request, hop);
+    if (request.method === 'BYE') {
+      noteHangUp(record, from, request, this.#runtime.wallMs());
+      gaps.noteBye(sender, server.flow);
+    }
+    gateways.noteRequest(sender, server.flow);
+    const { connectedTo, peer, transport } = sourceOf(server.flow, sender, mesh);
+    const context = { ...forwarded, vias: request.vias, connectedTo, peer, transport };
+    return { applied: applyRequest(record, from, request, context), forwarded };
   }
 
   #open(sent: Written, flow: Flow): void {
@@ -183,7 +189,7 @@ export class InDialogExchange implements WaitingRequest {
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
     if (isOffer && !this.#mayOffer()) return;
     if (server.isCancelled) this.#failed('transport');
-    else if (absent.isHolding(call.record.legs[otherLeg(from)])) user.failed('transport');
+    else if (absent.isHolding(call, otherLeg(from))) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);
   }
@@ -216,7 +222,7 @@ export class InDialogExchange implements WaitingRequest {
     };
     const bytes = call.bytes + sent.text.length;
     const untilMs = this.#runtime.monotonicMs() + PHONE_WAIT_MS;
-    return absent.hold(call.record.legs[to], { bytes, connection, untilMs, over });
+    return absent.hold(call, to, { bytes, connection, untilMs, over });
   }
 
   #receiveUnknown(response: SipMessage, sent: SentRequest): void {
@@ -267,10 +273,13 @@ export class InDialogExchange implements WaitingRequest {
 
   #passOn(response: SipMessage, onward: Flow): void {
     const { call, from, server } = this.#start;
-    this.#parts.gateways.noteResponse(call.record.legs[from], server.flow, response);
-    this.#parts.gateways.noteResponse(call.record.legs[otherLeg(from)], onward, response);
+    const { gateways, writer } = this.#parts;
+    writer.edit(call, ({ legs }) => {
+      gateways.noteResponse(legs[from], server.flow, response);
+      gateways.noteResponse(legs[otherLeg(from)], onward, response);
+    });
     // Another phone may have rung since the request was sent.
-    entersDialog(call, from, server.request);
+    entersDialog(this.#parts.writer, call, from, server.request);
     this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
       this.#deliver(asRelayed(translated));
     });
@@ -288,10 +297,10 @@ export class InDialogExchange implements WaitingRequest {
       step === 'repeat' &&
       !server.isCancelled &&
       call.phase.name !== 'ended' &&
-      entersDialog(call, from, request)
+      entersDialog(this.#parts.writer, call, from, request)
     ) {
       // The repeated request is another one to its receiver.
-      applyNoResponse(call.record, from, request);
+      this.#parts.writer.edit(call, (record) => applyNoResponse(record, from, request));
       this.#sendAgain();
     } else if (request.method === 'BYE') {
       this.#failed('transport');
@@ -305,7 +314,7 @@ export class InDialogExchange implements WaitingRequest {
   #acceptLate(response: SipMessage): void {
     const { call, from } = this.#start;
     if (isReplaced(call.record, otherLeg(from), response)) return;
-    if (acceptsInvite(response)) this.#parts.requests.acknowledge(call.record, otherLeg(from), response);
+    if (acceptsInvite(response)) this.#parts.requests.acknowledge(call, otherLeg(from), response);
   }
 
   #deliver(response: SipMessage): void {
@@ -325,7 +334,7 @@ export class InDialogExchange implements WaitingRequest {
     } else if (call.phase.name === 'ringing') {
       deliver();
     } else {
-      saveChanges(this.#parts.writer, call, applied, deliver);
+      this.#parts.writer.saveApplied(call, applied, deliver);
       if (acceptsInvite(response) && applied.completesOfferAnswer)
         this.#parts.owedAnswers.sent(call, this.#start.from, server.flow);
     }
@@ -334,7 +343,9 @@ export class InDialogExchange implements WaitingRequest {
   #noteRefusal(): void {
     const { call, from, request } = this.#start;
     this.#parts.media.refused(call, request);
-    noteFailedRefer(call.record, from, request);
+    this.#parts.writer.edit(call, (record) => {
+      noteFailedRefer(record, from, request);
+    });
   }
 
   #sendAgain(): void {
@@ -381,9 +392,11 @@ export class InDialogExchange implements WaitingRequest {
   #translate(response: SipMessage): { text: string; applied: Applied } {
     const { call, from, request, back } = this.#start;
     const exchange = { response, request, vias: request.vias };
-    const text = forwardResponse(call.record, otherLeg(from), exchange, back);
     const nowMs = this.#runtime.wallMs();
-    return { text, applied: applyResponse(call.record, otherLeg(from), exchange, { text, nowMs }) };
+    return this.#parts.writer.edit(call, (record) => {
+      const text = forwardResponse(record, otherLeg(from), exchange, back);
+      return { text, applied: applyResponse(record, otherLeg(from), exchange, { text, nowMs }) };
+    });
   }
 
   #failed(cause: 'timeout' | 'transport'): void {
@@ -409,7 +422,7 @@ export class InDialogExchange implements WaitingRequest {
   #endUnusable({ cseq }: SipMessage): void {
     const { call, from, server } = this.#start;
     const { requests, responder } = this.#parts;
-    requests.acknowledge(call.record, otherLeg(from), { cseq });
+    requests.acknowledge(call, otherLeg(from), { cseq });
     responder.respond(server, 502);
     if (call.phase.name !== 'ended') this.#parts.closer.hangUp(call, { cause: 'lost', reason: UNUSABLE });
   }
@@ -422,7 +435,9 @@ export class InDialogExchange implements WaitingRequest {
   /** The other endpoint will not answer this request. */
   #giveUp(): void {
     const { call, from, server } = this.#start;
-    const { changed } = applyNoResponse(call.record, from, server.request);
+    const { changed } = this.#parts.writer.edit(call, (record) =>
+      applyNoResponse(record, from, server.request),
+    );
     call.waitingRequests?.delete(this);
     this.#parts.media.refused(call, server.request);
     if (changed) this.#parts.writer.save(call);

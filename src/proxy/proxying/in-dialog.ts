@@ -3,7 +3,6 @@ import { forwardRequest } from '../../dialog/forward-request.ts';
 import { withBranch } from '../../dialog/hop.ts';
 import { ANY_REFER, legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
-import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
@@ -15,7 +14,6 @@ import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { playKey } from './played-keys.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import type { Responder } from './responder.ts';
-import { saveChanges } from './save-changes.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 import type { UndeliveredByeParts } from './undelivered-bye.ts';
 
@@ -77,15 +75,14 @@ export class InDialogRequests {
       this.#runtime.wheel.set(TRYING_MS, sayTrying.bind(undefined, responder, server));
       this.#parts.reconnected.watch(call, from, server);
     }
-    const refusal = statusOfRefusal(call, from, request) ?? call.slot.refusal(from, request);
+    const refusal =
+      statusOfRefusal(this.#parts.writer, call, from, request) ?? call.slot.refusal(from, request);
     if (refusal !== undefined) {
       responder.respond(server, refusal);
       return;
     }
     call.slot.offers?.reached(from, request);
-    const leg = call.record.legs[from];
     if (consents.isConsent(call, from, request)) {
-      noteRemoteCSeq(leg, request.cseq);
       consents.receive(call, from, request, (status) => {
         responder.respond(server, status);
       });
@@ -113,19 +110,21 @@ export class InDialogRequests {
   #acknowledge(call: Call, from: LegIndex, given: SipMessage, flow: Flow): void {
     const { listeners, media, mesh, nextHops, writer, send } = this.#parts;
     media.translate(call, from, given, (ack) => {
-      call.outbox.after<Flow>(nextHops.ofLeg.bind(nextHops, call.record, otherLeg(from)), (onward) => {
+      call.outbox.after<Flow>(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), (onward) => {
         const hop = listeners.hop(onward.listener, onward.transport);
         if (!hop) return;
         // So that its receiver recognises a repeat (RFC 3261 §16.11).
         const branch = MAGIC_COOKIE + requestHash(given);
-        const forwarded = forwardRequest(call.record, from, ack, withBranch(hop, branch));
-        this.#parts.gateways.noteRequest(call.record.legs[from], flow);
-        const { connectedTo, peer, transport } = sourceOf(flow, call.record.legs[from], mesh);
-        const context = { ...forwarded, vias: [], connectedTo, peer, transport };
-        const applied = applyRequest(call.record, from, ack, context);
+        const { applied, text } = writer.edit(call, (record) => {
+          const forwarded = forwardRequest(record, from, ack, withBranch(hop, branch));
+          this.#parts.gateways.noteRequest(record.legs[from], flow);
+          const { connectedTo, peer, transport } = sourceOf(flow, record.legs[from], mesh);
+          const context = { ...forwarded, vias: [], connectedTo, peer, transport };
+          return { applied: applyRequest(record, from, ack, context), text: forwarded.text };
+        });
         call.slot.offers?.reached(from, ack);
-        saveChanges(writer, call, applied, () => {
-          send(onward, forwarded.text);
+        writer.saveApplied(call, applied, () => {
+          send(onward, text);
           if (call.repeats) this.#parts.owedAnswers.review(call);
         });
       });

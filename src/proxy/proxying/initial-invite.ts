@@ -1,9 +1,6 @@
-import { withTransfersAllowed } from '../../dialog/allow.ts';
-import { applyResponse, type Applied } from '../../dialog/apply.ts';
+import type { Applied } from '../../dialog/apply.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
 import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
-import { forwardResponse } from '../../dialog/forward-response.ts';
-import { noteHangUp } from '../../dialog/hang-up.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import { findOpen } from '../../dialog/open-request.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
@@ -16,10 +13,10 @@ import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
-import { handlesTransfers } from '../calls/transfers.ts';
 import type { ClientRequest, ServerHandle } from '../transactions/handles.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
 import type { CalleeChanges } from './callee-changes.ts';
+import { applyCalleeResponse } from './callee-response.ts';
 import { CalleeSearch, countWithTarget, isHungUp, type SearchUser } from './callee-search.ts';
 import { ExclusiveInvite } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
@@ -198,13 +195,13 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** Another pod goes on with the INVITE, answers the caller and writes the CDR. */
   withdraw(): void {
-    const { closer, mesh, media, ringing, transactions } = this.#parts;
+    const { closer, media, ringing, transactions } = this.#parts;
     const { phase, record } = this.#call;
     const attempt = this.#search?.current;
     // The next owner goes on with the record, the relay and a callee that has picked up, or ends them.
     const isInherited = attempt !== undefined && ringing.mayBeTakenOver(this.#copy);
     // Standbys may have the answer that the caller has not got.
-    if (phase.name !== 'ringing' && !isInherited) mesh.end(record.shard, record.id);
+    if (phase.name !== 'ringing' && !isInherited) closer.discard(record);
     closer.forget(this.#call);
     if (!isInherited) media.end(record);
     ringing.end(this.#copy);
@@ -238,7 +235,8 @@ export class InitialInvite implements SearchUser, Setup {
   }
 
   #provisional(response: SipMessage): void {
-    if (!noteEarlyDialog(this.early, this.#call.record, response)) return;
+    if (!this.#parts.writer.edit(this.#call, (record) => noteEarlyDialog(this.early, record, response)))
+      return;
     if (response.toTag !== '') this.#targets.noteRinging();
     this.#call.measure();
     this.#parts.media.translate(this.#call, 1, response, (translated) => {
@@ -249,8 +247,8 @@ export class InitialInvite implements SearchUser, Setup {
 
   #success(response: SipMessage): void {
     const call = this.#call;
-    if (confirmCallee(this.early, call.record, response) === 'fork') {
-      this.#forks.end(this.#call.record, response);
+    if (this.#parts.writer.edit(call, (record) => confirmCallee(this.early, record, response)) === 'fork') {
+      this.#forks.end(this.#call, response);
       return;
     }
     const isRepeat = this.#server.tx.state === 'accepted';
@@ -266,8 +264,8 @@ export class InitialInvite implements SearchUser, Setup {
     const call = this.#call;
     if (call.phase.name === 'ended') {
       // The caller may have cancelled while the answer waited for a relay. Otherwise only its ACK no longer finds the call.
-      if (this.#search?.current?.isAbandoned === true) this.#forks.end(call.record, response);
-      else this.#parts.requests.acknowledge(call.record, 1, { cseq: response.cseq });
+      if (this.#search?.current?.isAbandoned === true) this.#forks.end(call, response);
+      else this.#parts.requests.acknowledge(call, 1, { cseq: response.cseq });
       return;
     }
     const { text, applied } = this.#translate(response);
@@ -316,24 +314,18 @@ export class InitialInvite implements SearchUser, Setup {
     const response = asRelayed(given);
     const isCancelled = isHungUp(this.#call);
     const { text } = this.#translate(response);
-    if (!isCancelled) noteHangUp(this.#call.record, 1, response, this.#runtime.wallMs());
+    if (!isCancelled) this.#parts.closer.noteHangUp(this.#call, 1, response);
     this.#end({ status: response.status, cause: isCancelled ? 'cancelled' : 'rejected' }, text);
   }
 
-  /** Makes a callee's response into the caller's, and applies it to the record. */
   #translate(response: SipMessage): { text: string; applied: Applied } {
-    const { record } = this.#call;
-    const request = this.#invite;
-    const exchange = { response, request, vias: request.vias };
-    const relayed = forwardResponse(record, 1, exchange, this.#callerHop);
-    const text = handlesTransfers(this.#call, 0) ? withTransfersAllowed(relayed) : relayed;
-    return { text, applied: applyResponse(record, 1, exchange, { text, nowMs: this.#runtime.wallMs() }) };
+    return applyCalleeResponse(this.#parts, this.#call, { response, request: this.#invite }, this.#callerHop);
   }
 
   /** RFC 3261 §9.2. A target that has not responded at all cannot be cancelled yet, so the caller gets 487 at once. */
   #cancel(cancel: SipMessage): void {
     if (this.#call.phase.name !== 'ringing') return;
-    noteHangUp(this.#call.record, 0, cancel, this.#runtime.wallMs());
+    this.#parts.closer.noteHangUp(this.#call, 0, cancel);
     // The next owner must not call again.
     if (this.#search?.current?.invite.cancel(cancel.all(H.Reason)) === true) this.#save();
     else this.giveUp(CANCELLED);

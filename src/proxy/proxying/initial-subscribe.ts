@@ -1,6 +1,6 @@
 import { applyRequest, applyResponse } from '../../dialog/apply.ts';
 import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { skipCalleeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { confirmSubscription, newSubscription } from '../../dialog/subscription.ts';
@@ -72,18 +72,18 @@ export class InitialSubscribe {
       this.#tryNext();
       return;
     }
-    const { record } = this.#call;
     const { request } = this.#server;
     const { targets } = this.#start;
-    retargetCall(record, targets.current, target);
-    const forwarded = forwardInvite(record, request, {
-      ...hop,
-      credentials: logIn.credentials,
-      mayRepeat: targets.current.mayRepeat,
+    const { branch, flow, text } = this.#parts.writer.edit(this.#call, (record) => {
+      retargetCall(record, targets.current, target);
+      const forwarded = forwardInvite(record, request, {
+        ...hop,
+        credentials: logIn.credentials,
+        mayRepeat: targets.current.mayRepeat,
+      });
+      applyRequest(record, 0, request, { ...forwarded, vias: [], peer: record.legs[0].peer });
+      return { ...forwarded, flow: this.#parts.gateways.toCallee(record.legs[1]) };
     });
-    applyRequest(record, 0, request, { ...forwarded, vias: [], peer: record.legs[0].peer });
-    const { branch, text } = forwarded;
-    const flow = this.#parts.gateways.toCallee(record.legs[1]);
     this.#parts.transactions.openClient(
       { text, method: request.method, branch, flow, hasNext: targets.hasNext },
       {
@@ -103,10 +103,9 @@ export class InitialSubscribe {
     sent: SentRequest,
     { logIn, target }: { logIn: LogIn; target: CalleeStart },
   ): void {
-    const { record } = this.#call;
     const step = logIn.next(response, sent);
     if (step === 'repeat') {
-      takeCSeq(record.legs[1], record.epoch);
+      this.#parts.writer.edit(this.#call, skipCalleeCSeq);
       this.#send(target, logIn);
     } else if (step === 'refused') {
       this.#tryNext(403);
@@ -116,9 +115,8 @@ export class InitialSubscribe {
   }
 
   #goOnAfter(response: SipMessage): void {
-    const { record } = this.#call;
     const status = this.#mayGoOn ? this.#start.targets.after(response) : undefined;
-    if (status !== undefined && response.status < 400) takeCSeq(record.legs[1], record.epoch);
+    if (status !== undefined && response.status < 400) this.#parts.writer.edit(this.#call, skipCalleeCSeq);
     if (status === undefined) this.#answer(asRelayed(response));
     else this.#tryNext(status);
   }
@@ -133,19 +131,20 @@ export class InitialSubscribe {
   #answer(response: SipMessage): void {
     const { writer, transactions } = this.#parts;
     const call = this.#call;
-    const { record } = call;
     const { request } = this.#server;
     const isAccepted = response.status < 300;
-    if (isAccepted && record.state === 'early') confirmSubscription(record, response);
     const exchange = { request, response, vias: request.vias };
-    const text = forwardResponse(record, 1, exchange, this.#start.callerHop);
+    const text = writer.edit(call, (record) => {
+      if (isAccepted && record.state === 'early') confirmSubscription(record, response);
+      return forwardResponse(record, 1, exchange, this.#start.callerHop);
+    });
     // RFC 4488 §4: no NOTIFY follows.
     const isWithoutNotify = /^false\b/i.test(response.get(H.ReferSub) ?? '');
     if (!isAccepted || isWithoutNotify) {
       this.#end();
     } else if (call.phase.name !== 'ended') {
-      applyResponse(record, 1, exchange, { text, nowMs: this.#runtime.wallMs() });
-      writer.save(call);
+      const nowMs = this.#runtime.wallMs();
+      writer.change(call, (record) => applyResponse(record, 1, exchange, { text, nowMs }));
     }
     transactions.respond(this.#server, response.status, text);
   }

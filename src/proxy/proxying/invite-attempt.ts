@@ -1,5 +1,5 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
@@ -37,7 +37,7 @@ export class InviteAttempt {
   /** It has its final response, has failed, or is abandoned. */
   isFinished = false;
   /** The record as it was for this address, once the call has gone on. A late answer from there is ended by it. */
-  formerRecord: DialogRecord | undefined;
+  formerRecord: EditableRecord | undefined;
   /** The limits in `timeouts` that the address has yet to meet, by the monotonic clock. */
   limits: TimeLimits | undefined;
   readonly #runtime: Runtime;

@@ -1,6 +1,6 @@
 import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
@@ -41,7 +41,7 @@ export function newRecord(
   { config, gateways, knownTargets, listeners, mesh, routes }: AskingLayer,
   { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
   { epoch, id, shard, targets, isResumed }: RecordStart,
-): DialogRecord {
+): EditableRecord {
   const destination = targets.current;
   const callerLeg = legAt(flow, mesh.pod);
   callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
@@ -73,7 +73,10 @@ export function newRecord(
 }
 
 /** A call that is begun again keeps the past that its CDR tells. */
-export function continueRecord({ createdMs, formerPods, ringMs }: DialogRecord, record: DialogRecord): void {
+export function continueRecord(
+  { createdMs, formerPods, ringMs }: DialogRecord,
+  record: EditableRecord,
+): void {
   record.createdMs = createdMs;
   record.ringMs = ringMs;
   record.formerPods = formerPods;

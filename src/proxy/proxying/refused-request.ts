@@ -4,15 +4,21 @@ import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { isSkipped } from '../../dialog/skipped-cseqs.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import { entersDialog } from './enter-dialog.ts';
 
 /** The status of the response to a request that its call cannot take, at least not now; undefined if it can. */
-export function statusOfRefusal(call: Call, from: LegIndex, request: SipMessage): number | undefined {
+export function statusOfRefusal(
+  writer: CallWriter,
+  call: Call,
+  from: LegIndex,
+  request: SipMessage,
+): number | undefined {
   const outOfOrder = refusalOf(call.record.legs[from], request);
   if (outOfOrder && !isSkipped(call.record.legs[from], request.cseq)) return outOfOrder.status;
   if (outOfOrder && makesOffer(request)) return 491;
   if (request.method === 'INVITE' && wasRefused(call.record, from, request)) return 491;
-  if (!entersDialog(call, from, request)) return 481;
+  if (!entersDialog(writer, call, from, request)) return 481;
   // RFC 3261 §14.1: no second INVITE before the first one has its final response.
   if (request.method === 'INVITE' && call.phase.name === 'ringing') return 491;
 

@@ -1,18 +1,6 @@
-import type { Applied } from '../../dialog/apply.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallWriter } from '../calls/call-writer.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-
-/** Replicates what a message changed and delivers it: after the acknowledgement, if it completes an offer and answer. */
-export function saveChanges(writer: CallWriter, call: Call, applied: Applied, deliver: () => void): void {
-  if (applied.completesOfferAnswer) {
-    writer.save(call, 'answer', deliver);
-    return;
-  }
-  if (applied.changed) writer.save(call);
-  deliver();
-}
 
 /** Requests that would do harm twice, such as digits or the result of a transfer. */
 const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'REFER']);

@@ -43,6 +43,6 @@ export function finishUndelivered(
     closer.finishUnderLease(call);
     return;
   }
-  requests.hangUp(record, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
+  requests.hangUp(call, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
   closer.close(call, 'unreachable');
 }

@@ -183,7 +183,7 @@ export class CallOffers implements OwnOffers {
         this.#send(effect);
         return;
       case 'ack':
-        requests.acknowledge(call.record, effect.leg, effect.text);
+        requests.acknowledge(call, effect.leg, effect.text);
         return;
       case 'reply':
         this.#reply(effect);
@@ -245,12 +245,14 @@ export class CallOffers implements OwnOffers {
     const call = this.#call;
     const sentOn = call.record.legs[leg];
 
-    requests.open(call.record, leg, effect, {
+    requests.open(call, leg, effect, {
       response: (message, flow, credentials) => {
         if (isReplaced(call.record, leg, sentOn)) return;
         reached.add(flow, monotonicMs());
-        gateways.noteResponse(call.record.legs[leg], flow, message);
-        this.#parts.nextHops.noteResponse(call.record.legs[leg]);
+        this.#parts.writer.edit(call, ({ legs }) => {
+          gateways.noteResponse(legs[leg], flow, message);
+          this.#parts.nextHops.noteResponse(legs[leg]);
+        });
         const othersReached = this.#reachesOthers(flow);
         const translate = bringsOffer(this.#job.legs[leg], message) ? 'answerOffer' : 'translate';
         media[translate](call, leg, message, (translated) => {
@@ -258,7 +260,7 @@ export class CallOffers implements OwnOffers {
           // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
           const { ack } = this.#job.legs[leg];
           if (method === 'INVITE' && ack?.cseq === cseq)
-            requests.acknowledgeRepeats(call.record, leg, effect.branch, ack.text);
+            requests.acknowledgeRepeats(call, leg, effect.branch, ack.text);
         });
       },
       failed: (flow, cause) => {

@@ -1,5 +1,5 @@
 import { isBusy } from '../../dialog/open-request.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import type { LegIndex } from '../../dialog/record.ts';
 import {
   createJob,
   legsAway,
@@ -7,6 +7,7 @@ import {
   type RehomeJob,
   type RehomePolicy,
 } from '../../rehoming/index.ts';
+import { EDIT } from '../base/edit-key.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import { CallOffers, offersOf, type CallOfferParts } from './call-offers.ts';
@@ -35,7 +36,7 @@ export class Rehoming {
   /** Starts re-homing a call that has no offers under way; false if both endpoints send here already. */
   begin(call: Call, owner: Omit<NewOwner, 'hops'>, observer: RehomeObserver): boolean {
     const { record } = call;
-    const job = this.#newJob(record, owner);
+    const job = this.#newJob(call, owner);
     if (!job || (legsAway(record, job.owner).length === 0 && !isBusy(record))) return false;
     const offers = new CallOffers(this.#parts, call, job, observer);
     // The former owner may have given the media relay an offer that is refused now.
@@ -53,7 +54,7 @@ export class Rehoming {
 
   /** Sends these legs a re-INVITE, because what they are offered has changed. */
   reoffer(call: Call, legs: readonly LegIndex[], observer: RehomeObserver = {}): void {
-    const job = call.slot.offers ? undefined : this.#newJob(call.record, this.#sameOwner(call));
+    const job = call.slot.offers ? undefined : this.#newJob(call, this.#sameOwner(call));
     const offers = job ? new CallOffers(this.#parts, call, job, {}) : offersOf(call);
     offers?.reoffer(legs, observer);
   }
@@ -63,7 +64,7 @@ export class Rehoming {
   }
 
   /** Undefined if this pod lacks a listener of the call. */
-  #newJob(record: DialogRecord, owner: Omit<NewOwner, 'hops'>): RehomeJob | undefined {
+  #newJob({ [EDIT]: record }: Call, owner: Omit<NewOwner, 'hops'>): RehomeJob | undefined {
     const { listeners, runtime } = this.#parts;
     const [caller, callee] = record.legs.map(({ listener, transport }) => listeners.hop(listener, transport));
     return (

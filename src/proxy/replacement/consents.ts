@@ -1,6 +1,7 @@
 import { replacementOf } from '../../dialog/either-leg.ts';
 import { noteAliases } from '../../dialog/peer-capabilities.ts';
-import type { Consent, DialogRecord, LegIndex } from '../../dialog/record.ts';
+import type { Consent, EditableRecord, LegIndex } from '../../dialog/record.ts';
+import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import { consentIn, hasLongKey, hasToWait, noteConsent, STATE_HEADER } from '../../replacement/consent.ts';
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
@@ -21,27 +22,31 @@ export class Consents {
   /** A server has answered the INVITE of a new call. The record gets no more than it had unless the call may be replaced. */
   answered(call: Call, invite: SipMessage, success: SipMessage): void {
     const [caller, callee] = call.servers;
-    if (caller?.settings) this.#placedByServer(call, invite, success);
-    const settings = callee?.settings;
-    if (!settings) return;
-    if (settings.transfers === 'Handle')
-      replacementOf(call.record, 1).isOtherWithheld = withholdsIdentity(invite);
-    const consent = consentIn(success);
-    if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
-    if (call.record.replacement) noteAliases(call.record.legs[0], invite);
+    this.#parts.writer.edit(call, (record) => {
+      if (caller?.settings) this.#placedByServer(call, record, invite, success);
+      const settings = callee?.settings;
+      if (!settings) return;
+      if (settings.transfers === 'Handle')
+        replacementOf(record, 1).isOtherWithheld = withholdsIdentity(invite);
+      const consent = consentIn(success);
+      if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
+      if (record.replacement) noteAliases(record.legs[0], invite);
+    });
   }
 
-  #placedByServer(call: Call, invite: SipMessage, success: SipMessage): void {
+  #placedByServer(call: Call, record: EditableRecord, invite: SipMessage, success: SipMessage): void {
     const ofCaller = consentIn(invite);
     // A transfer has to know the versions of all offers.
-    if (handlesTransfers(call, 0)) replacementOf(call.record, 0);
+    if (handlesTransfers(call, 0)) replacementOf(record, 0);
     if (ofCaller) this.#keep(call, 0, invite, ofCaller);
-    if (call.record.callerReplacement) noteAliases(call.record.legs[1], success);
+    if (record.callerReplacement) noteAliases(record.legs[1], success);
   }
 
   #keep(call: Call, leg: LegIndex, invite: SipMessage, consent: Consent | undefined): void {
     const keptHeaders = keptHeadersOf(invite, policyOf(call, leg).keepHeaders);
-    Object.assign(replacementOf(call.record, leg), { consent, keptHeaders });
+    this.#parts.writer.edit(call, (record) =>
+      Object.assign(replacementOf(record, leg), { consent, keptHeaders }),
+    );
     if (consent) this.#parts.notes.consent(call.record, leg);
   }
 
@@ -56,12 +61,14 @@ export class Consents {
 
   /** Takes such a request. It gets 200 only if the next owner of the call would know of it, also a remote one that has a copy. */
   receive(call: Call, from: LegIndex, info: SipMessage, respond: (status: number) => void): void {
-    const { record } = call;
-    if (hasToWait(record, from, info)) {
+    this.#parts.writer.edit(call, ({ legs }) => {
+      noteRemoteCSeq(legs[from], info.cseq);
+    });
+    if (hasToWait(call.record, from, info)) {
       respond(500);
       return;
     }
-    const note = (changed: DialogRecord): void => {
+    const note = (changed: EditableRecord): void => {
       noteConsent(replacementOf(changed, from), info);
       this.#parts.notes.consent(changed, from);
     };

@@ -1,6 +1,6 @@
 import { changesOf, replacementAt, replacementOf, withLeg } from '../../dialog/either-leg.ts';
 import { isInDialog, statusOfWait } from '../../dialog/in-dialog-check.ts';
-import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
+import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { forgetLeg, formerLegsOf } from '../../replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
@@ -20,29 +20,30 @@ export class FormerLegs {
 
   /** Sends a BYE to each server that is due for one. A referrer gets its last NOTIFY first. */
   end(call: Call, index: LegIndex): void {
-    const replacement = replacementAt(call.record, index);
-    const { transfer } = call.record;
-    for (const leg of replacement?.leaving ?? [])
-      if (transfer?.callId !== leg.callId)
-        this.#hangUp(call.record, index, leg, {
-          reason: GOES_ON,
-          settled: this.#forget.bind(this, call, index, leg),
-        });
+    this.#parts.writer.edit(call, (record) => {
+      for (const leg of replacementAt(record, index)?.leaving ?? [])
+        if (record.transfer?.callId !== leg.callId)
+          this.#hangUp(record, index, leg, {
+            reason: GOES_ON,
+            settled: this.#forget.bind(this, call, index, leg),
+          });
+    });
   }
 
   /** A call has ended, maybe before its former servers had their BYE. */
-  callEnded(record: DialogRecord): void {
+  callEnded(record: EditableRecord): void {
     if (!record.replacement && !record.callerReplacement) return;
     for (const index of BOTH_LEGS)
       for (const leg of formerLegsOf(record, index)) this.#hangUp(record, index, leg, {});
   }
 
   /** Another pod has ended a call. If it has missed a replacement, its BYE has gone to the old server. */
-  endedElsewhere({ phase, record }: Call): void {
+  endedElsewhere(call: Call): void {
+    const { phase, record } = call;
     if (phase.name !== 'up') return;
     const changed = BOTH_LEGS.filter((leg) => changesOf(record, leg) > 0);
-    for (const leg of changed) this.#parts.requests.hangUp(record, leg);
-    if (changed.length > 0) this.callEnded(record);
+    for (const leg of changed) this.#parts.requests.hangUp(call, leg);
+    if (changed.length > 0) this.#parts.writer.edit(call, this.callEnded.bind(this));
   }
 
   /** The status for a request that belongs to neither leg of a call. The BYE of a replaced server ends only its own dialog. */
@@ -59,7 +60,7 @@ export class FormerLegs {
     return 481;
   }
 
-  #hangUp(record: DialogRecord, index: LegIndex, leg: Leg, options: ByeOptions): void {
+  #hangUp(record: EditableRecord, index: LegIndex, leg: EditableLeg, options: ByeOptions): void {
     this.#parts.requests.hangUp(withLeg(record, index, leg), index, options);
   }
 

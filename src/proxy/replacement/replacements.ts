@@ -1,6 +1,6 @@
-import { replacementAt } from '../../dialog/either-leg.ts';
+import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { emptyLeg } from '../../dialog/empty-record.ts';
-import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type EditableLeg, type LegIndex } from '../../dialog/record.ts';
 import { doubtConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
@@ -107,7 +107,14 @@ export class Replacements implements Rescuer {
     for (const leg of BOTH_LEGS) {
       const replacement = replacementAt(call.record, leg);
       if (!replacement) continue;
-      if (isDoubtful) this.#parts.writer.change(call, doubtConsent.bind(undefined, replacement), 'local');
+      if (isDoubtful)
+        this.#parts.writer.change(
+          call,
+          (record) => {
+            doubtConsent(replacementOf(record, leg));
+          },
+          'local',
+        );
       this.#cancelInherited(call, leg);
       const { switched } = replacement;
       // The switch may be that of a transfer.
@@ -123,7 +130,7 @@ export class Replacements implements Rescuer {
     const replacement = replacementAt(call.record, leg);
     if (!replacement?.calling) return;
     const { cancel: text, server } = replacement.calling;
-    writer.change(call, () => (replacement.calling = undefined));
+    writer.change(call, (record) => (replacementOf(record, leg).calling = undefined));
     // A former owner that is only cut off may be using that server.
     const isOrphan = mesh.silentPods().length === 0;
     sendInheritedCancel(transactions, text, flowTo(server), (toTag, cancel) => {
@@ -133,21 +140,17 @@ export class Replacements implements Rescuer {
         { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch - 1 },
         toTag,
       );
-      requests.endFork(
-        {
-          ...call.record,
-          legs: [call.record.legs[otherLeg(leg)], callee],
-          rewrites: leg === 1 ? call.record.rewrites : [],
-        },
-        cancel.cseq,
-      );
+      writer.edit(call, (record) => {
+        const rewrites = leg === 1 ? record.rewrites : [];
+        requests.endFork({ ...record, legs: [record.legs[otherLeg(leg)], callee], rewrites }, cancel.cseq);
+      });
     });
     media.restore(call);
   }
 }
 
 /** The leg that the INVITE of a CANCEL has begun. Its From has the tag. */
-function calleeOf({ callId, cseq, from, requestUri, to }: SipMessage): Leg {
+function calleeOf({ callId, cseq, from, requestUri, to }: SipMessage): EditableLeg {
   return {
     ...emptyLeg(),
     local: from,

@@ -1,8 +1,9 @@
 import { withTransfersAllowed } from '../../dialog/allow.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
-import { replacementAt } from '../../dialog/either-leg.ts';
+import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { isReplaced } from '../../dialog/in-dialog-check.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../replacement/invite.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
@@ -68,8 +69,8 @@ export class ServerInvite {
       this.start.failed('unusable');
       return;
     }
-    const noteCancel = (): void => {
-      calling.cancel = buildCancel(invite, []);
+    const noteCancel = (record: EditableRecord): void => {
+      replacementOf(record, invitation.leg).calling = { ...calling, cancel: buildCancel(invite, []) };
     };
     this.#parts.writer.change(call, noteCancel, 'request', () => {
       const text = handlesTransfers(call, invitation.leg) ? withTransfersAllowed(invite.text) : invite.text;
@@ -151,7 +152,7 @@ export class ServerInvite {
     const isOrphaned = phase.name === 'relayed' && !isReplaced(record, leg, success);
     if (this.#acknowledge) this.#acknowledge();
     else if (isOrphaned && ++this.#orphanedRepeats > MAX_ORPHANED_REPEATS)
-      this.#forks.end({ ...draft, legs: [draft.legs[0], record.legs[leg]] }, success);
+      this.#forks.end({ ...draft, legs: [draft.legs[0], { ...record.legs[leg] }] }, success);
   }
 
   #refused(response: SipMessage, sent: SentRequest): void {

@@ -1,9 +1,9 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
-import { replacementAt } from '../../dialog/either-leg.ts';
+import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { consentIn } from '../../replacement/consent.ts';
-import { answeredDraft, newInvitation, writeAck } from '../../replacement/invite.ts';
+import { answeredDraft, newInvitation, writeAck, type InvitationStart } from '../../replacement/invite.ts';
 import type { Failure } from '../../replacement/policy.ts';
 import {
   nextStep,
@@ -93,7 +93,11 @@ export class ServerSearch {
     this.search.phase = 'waiting';
     this.search.invitation = undefined;
     if (!replacement?.calling || !this.#hasCall()) return;
-    this.#parts.writer.change(call, () => (replacement.calling = undefined), wasStored ? 'soon' : 'local');
+    this.#parts.writer.change(
+      call,
+      (record) => (replacementOf(record, this.#leg).calling = undefined),
+      wasStored ? 'soon' : 'local',
+    );
   }
 
   #hasCall(): boolean {
@@ -230,7 +234,7 @@ export class ServerSearch {
   #call(server: CalleeStart): void {
     const { call } = this.#start;
     const { random, wallMs } = this.#parts.runtime;
-    const invitation = newInvitation(call.record, {
+    const start: InvitationStart = {
       leg: this.#leg,
       server,
       cause: this.search.cause,
@@ -239,7 +243,8 @@ export class ServerSearch {
       pod: this.#parts.mesh.pod,
       nowMs: wallMs(),
       hex: (digits) => random.hex(digits),
-    });
+    };
+    const invitation = this.#parts.writer.edit(call, (record) => newInvitation(record, start));
     this.search.phase = 'calling';
     this.search.invitation = invitation;
     this.#parts.notes.calling(invitation.draft, this.search.cause);
@@ -262,10 +267,9 @@ export class ServerSearch {
   #failed(failure: AttemptFailure): void {
     if (!this.#invite) return;
     const { invitation, server } = this.#invite.start;
-    noteFailure(this.search, this.#record, {
-      failure,
-      nowMs: this.#parts.monotonicMs(),
-      server: server.peer,
+    const failed = { failure, nowMs: this.#parts.monotonicMs(), server: server.peer };
+    this.#parts.writer.edit(this.#start.call, (record) => {
+      noteFailure(this.search, record, failed);
     });
     this.#parts.notes.notTaken(invitation.draft, failure);
     this.stop();

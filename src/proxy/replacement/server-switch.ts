@@ -1,7 +1,7 @@
 import { replacementAt } from '../../dialog/either-leg.ts';
 import {
   otherLeg,
-  type DialogRecord,
+  type EditableRecord,
   type LegIndex,
   type MediaSession,
   type ReplacementCause,
@@ -37,7 +37,10 @@ export interface SwitchStart {
   /** How long the other endpoint may refuse for a reason that passes, if the call cannot return. */
   readonly patienceMs: number;
   /** Further edits of the record: with the commit, and with the step that ends the switch. */
-  readonly edits?: { commit: () => void; finish: (isAccepted: boolean) => void };
+  readonly edits?: {
+    commit: (record: EditableRecord) => void;
+    finish: (record: EditableRecord, isAccepted: boolean) => void;
+  };
   /** `isStranded`: the other endpoint has refused, and the old server is gone. */
   readonly done: (failure?: Failure, isStranded?: boolean) => void;
 }
@@ -71,15 +74,18 @@ export class ServerSwitch {
       this.#relays = [record.media, server.media];
       call.hasLostMedia = false;
     }
-    const edit = (changed: DialogRecord): void => {
-      this.#start.edits?.commit();
+    const edit = (changed: EditableRecord): void => {
+      this.#start.edits?.commit(changed);
       switchServer(changed, leg, server, this.#start.cause);
     };
     writer.change(call, edit, 'local');
     this.#parts.serverCalls.answered(call, leg);
     call.unknownSince = undefined;
     call.keepAlive = undefined;
-    const answered = { ...record, legs: [...record.legs] } satisfies typeof record;
+    const answered = writer.edit(call, (switched): EditableRecord => ({
+      ...switched,
+      legs: [...switched.legs],
+    }));
     this.#acknowledge = accept.bind(undefined, () => {
       requests.acknowledge(answered, leg, server.ack);
     });
@@ -89,11 +95,11 @@ export class ServerSwitch {
   /** Goes on with a commit of the former owner, which may have acknowledged neither 2xx. An ACK that belongs to no INVITE is ignored. */
   resume({ ack, callerCSeq, former }: Switched): void {
     const { requests } = this.#parts;
-    const { record } = this.#start.call;
-    const { leg } = this.#start;
+    const { call, leg } = this.#start;
+    const { record } = call;
     if (former?.media) this.#relays = [former.media, record.media];
-    requests.acknowledge(record, leg, ack);
-    if (needsReoffer(record, leg)) requests.acknowledge(record, otherLeg(leg), { cseq: callerCSeq });
+    requests.acknowledge(call, leg, ack);
+    if (needsReoffer(record, leg)) requests.acknowledge(call, otherLeg(leg), { cseq: callerCSeq });
     this.#state = 'copied';
     this.advance();
   }
@@ -180,12 +186,12 @@ export class ServerSwitch {
     rehoming.reoffer(call, isHome ? [] : [leg]);
   }
 
-  #finish(step: (record: DialogRecord, leg: LegIndex) => void): void {
+  #finish(step: (record: EditableRecord, leg: LegIndex) => void): void {
     const { call, leg } = this.#start;
     this.#state = 'over';
-    const edit = (record: DialogRecord): void => {
+    const edit = (record: EditableRecord): void => {
       step(record, leg);
-      this.#start.edits?.finish(step === confirmSwitch);
+      this.#start.edits?.finish(record, step === confirmSwitch);
     };
     this.#parts.writer.change(call, edit, 'request', () => {
       this.#parts.formerLegs.end(call, leg);

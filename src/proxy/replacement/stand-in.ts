@@ -8,11 +8,16 @@ import type { RehomingLayer } from '../rehoming/layer.ts';
  * Finishes the exchanges that the lost server of a call has left open, so that the other endpoint can take another offer. To be called repeatedly
  * while the call has no server.
  */
-export function standIn({ mesh, owedAnswers, requests }: RehomingLayer, call: Call, leg: LegIndex): void {
+export function standIn(
+  { mesh, owedAnswers, requests, writer }: RehomingLayer,
+  call: Call,
+  leg: LegIndex,
+): void {
   const { outbox, phase, record } = call;
   if (outbox.isWaiting || (phase.name !== 'up' && phase.name !== 'ending')) return;
   if (mesh.mayAct(record.shard))
-    for (const ack of takeOwedAcks(record, leg)) requests.acknowledge(record, otherLeg(leg), ack);
+    for (const ack of writer.edit(call, (open) => takeOwedAcks(open, leg)))
+      requests.acknowledge(call, otherLeg(leg), ack);
   owedAnswers.repeat(call);
   offersOf(call)?.notify({ type: 'gone', leg });
   for (const request of [...(call.waitingRequests ?? [])]) request.interrupt();

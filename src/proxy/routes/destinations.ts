@@ -1,7 +1,7 @@
 import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
-import { rewritesTo } from '../../dialog/either-leg.ts';
+import { rewritesTo, withOwnLegs } from '../../dialog/either-leg.ts';
 import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
 import { rewriteUri, unrewritablePart, type Rewrite } from '../../dialog/rewrite.ts';
@@ -238,7 +238,8 @@ export class Destinations {
     request: SipMessage,
     use: (destination: Destination) => void,
   ): void {
-    const { leg, record } = addressee;
+    const { leg } = addressee;
+    const record = withOwnLegs(addressee.record);
     const rewrites = rewritesFor(addressee);
     const { remoteTarget, server, stableContact } = record.legs[leg];
     const called = rewriteUri(withOwnNumber(request.requestUri, addressee), rewrites, 'requestUri') ?? '';

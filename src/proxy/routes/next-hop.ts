@@ -3,11 +3,19 @@ import type { HostPort } from '../../common/host-port.ts';
 import { canonicalHost, isPrivateAddress, scopeOf } from '../../common/ip-address.ts';
 import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
 import type { CalleeStart, TargetStart } from '../../dialog/call-start.ts';
-import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
+import type {
+  DialogRecord,
+  EditableLeg,
+  EditableRecord,
+  Leg,
+  LegIndex,
+  PeerAddress,
+} from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
+import { EDIT, type RecordHolder } from '../base/edit-key.ts';
 import type { PhonesLayer } from '../phones/layer.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import { usesTransport } from '../transport/known-targets.ts';
@@ -51,6 +59,9 @@ export interface Destination extends TargetStart {
   replaces?: string;
 }
 
+/** A record whose legs follow their endpoints to other connections. */
+type Addressed = Omit<DialogRecord, 'legs'> & Pick<EditableRecord, 'legs'>;
+
 /** Finds where a request to a leg's endpoint is sent (design §5). */
 export class NextHops {
   readonly #parts: PhonesLayer;
@@ -64,7 +75,7 @@ export class NextHops {
    * connection that the endpoint opened, to whichever pod, the first Route, the source of its requests, or its remote
    * target. A pod of this cluster is a next hop only for another call; otherwise the flow leads nowhere, and sending fails.
    */
-  ofLeg(record: DialogRecord, index: LegIndex, use: (flow: Flow) => void): void {
+  ofLeg(record: Addressed, index: LegIndex, use: (flow: Flow) => void): void {
     const { mesh, reconnections } = this.#parts;
     const { legs, target } = record;
     const leg = legs[index];
@@ -85,6 +96,11 @@ export class NextHops {
       else otherwise = this.isAwaited(leg) ? { ...flow, address: '' } : this.#wayTo(flow, record, leg);
       use(isBound && mesh.isAlive(via) ? { ...connection, otherwise } : otherwise);
     });
+  }
+
+  /** The same for a call of this pod. */
+  ofCall(call: RecordHolder, index: LegIndex, use: (flow: Flow) => void): void {
+    this.ofLeg(call[EDIT], index, use);
   }
 
   /** A connection of this pod to an address that is beyond its reach leads to another host. */
@@ -151,7 +167,7 @@ export class NextHops {
   }
 
   /** An endpoint has answered a request. If it had lost its connection with a pod, it takes new ones, and need not be waited for. */
-  noteResponse(leg: Leg): void {
+  noteResponse(leg: EditableLeg): void {
     if (leg.transport !== 'UDP' && this.hasLostPod(leg)) leg.connectedTo = '';
   }
 

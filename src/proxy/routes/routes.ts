@@ -1,7 +1,7 @@
 import type { Dialing } from '../../common/phone-number.ts';
 import { finish, type Steps } from '../../common/steps.ts';
 import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import type { DialledLeg } from '../../dialog/transfer-record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
@@ -210,9 +210,11 @@ export class RouteTable {
   }
 
   /** Completes the rules in a record that has come from a copy. */
-  completeRewrites(record: DialogRecord): void {
-    for (const ruled of [record, record.replacement?.dialled, record.callerReplacement?.dialled])
-      if (ruled && ruled.rewrites.length > 0) ruled.rewrites = this.rewritesOf(ruled);
+  completeRewrites(record: EditableRecord): void {
+    if (record.rewrites.length > 0) record.rewrites = this.rewritesOf(record);
+    for (const each of [record.replacement, record.callerReplacement])
+      if (each?.dialled && each.dialled.rewrites.length > 0)
+        each.dialled = { ...each.dialled, rewrites: this.rewritesOf(each.dialled) };
   }
 
   /** Undefined if no route matches. */

@@ -1,5 +1,5 @@
 import { hostPortKey } from '../../common/host-port.ts';
-import type { Leg, PeerAddress } from '../../dialog/record.ts';
+import type { EditableLeg, Leg, PeerAddress } from '../../dialog/record.ts';
 import type { ServerState } from '../../schema/reports/pod-report.ts';
 import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
@@ -97,7 +97,7 @@ export class Server implements PeerAddress {
   }
 
   /** Has a leg name this server. */
-  assignTo(leg: Leg): void {
+  assignTo(leg: EditableLeg): void {
     leg.server = { address: this.address, port: this.port };
     leg.site ||= this.site;
   }

@@ -1,5 +1,5 @@
 import { allows } from '../../dialog/peer-capabilities.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import type { EditableRecord, LegIndex } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { OwnRequests, PingMethod } from '../calls/own-requests.ts';
 import type { Server } from '../routes/server.ts';
@@ -46,7 +46,7 @@ export class CheckMethod {
   }
 
   /** Makes a trial if one is due, along the route of this leg. `changed` is called if it finds another method. */
-  review(record: DialogRecord, leg: LegIndex, changed: () => void): void {
+  review(record: EditableRecord, leg: LegIndex, changed: () => void): void {
     const nowMs = this.#runtime.monotonicMs();
     if (nowMs < this.#trialDueMs) return;
     this.#trialDueMs = nowMs + TRIAL_MS;
@@ -71,9 +71,9 @@ export class CheckMethod {
     attempt('OPTIONS');
   }
 
-  #invented(record: DialogRecord, leg: LegIndex): DialogRecord {
+  #invented(record: EditableRecord, leg: LegIndex): EditableRecord {
     const { random } = this.#runtime;
-    const legs: DialogRecord['legs'] = [...record.legs];
+    const legs: EditableRecord['legs'] = [...record.legs];
     legs[leg] = { ...legs[leg], callId: random.hex(32), localTag: random.hex(16), remoteTag: random.hex(16) };
     return { ...record, legs };
   }

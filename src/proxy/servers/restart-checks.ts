@@ -104,9 +104,9 @@ export class RestartChecks {
       if (status === 481 && checks.method.isProven(name)) this.#unknown(call, leg, asked, forgotten);
       else this.#asked.delete(asked);
     };
-    requests.ping(call.record, leg, responded, name);
-    checks.method.review(call.record, leg, () => {
-      checks.dueMs = 0;
+    requests.ping(call, leg, responded, name);
+    writer.edit(call, (record) => {
+      checks.method.review(record, leg, () => (checks.dueMs = 0));
     });
     return 'sent';
   }

@@ -52,11 +52,11 @@ export class CallMoves {
       settled('failed', 'the call has been in all shards of the pod before');
       return;
     }
-    const next = changeShard(record, to, mesh.ownerOf(to)?.epoch ?? 0);
+    const next = writer.edit(call, (own) => changeShard(own, to, mesh.ownerOf(to)?.epoch ?? 0));
     const operation: Operation = { kind: 'podMove' };
     call.slot.begin('podMove', operation);
     moved.offer(shard, next);
-    const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
+    const sequence = writer.saveDeparture(shard, next, true) ?? Infinity;
     const isRemote = this.#parts.ways.mayHaveRemoteCopy(record);
     copies.hold(call, { sequence, isRemote }, (outcome) => {
       const isOffered = moved.withdraw(shard, id);

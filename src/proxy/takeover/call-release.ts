@@ -29,7 +29,7 @@ export class CallRelease {
     for (const { phase, record } of this.#parts.calls.values()) {
       if (phase.name !== 'ending' || record.shard !== shard) continue;
       this.#parts.cdrs.draft(record);
-      this.#parts.ends.end(shard, record);
+      this.#parts.closer.endCopies(shard, record);
     }
   }
 

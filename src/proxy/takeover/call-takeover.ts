@@ -2,7 +2,7 @@ import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import { noteFormerPods } from '../../dialog/former-pods.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
 import { isBusy } from '../../dialog/open-request.ts';
-import type { DialogRecord, Leg, OpenRequest } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord, Leg, OpenRequest } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { isNewer, type ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
@@ -82,16 +82,17 @@ export class CallTakeover {
       }
       waiting.delete(record.id);
       if (copy && isNewer(copy, record)) this.takeOver(shard, copy);
-      else {
-        takeOverRecord(record, this.#epochOf(record), true);
-        this.#parts.addresses.redirect(record);
-      }
+      else
+        this.#parts.writer.edit(call, (own) => {
+          takeOverRecord(own, this.#epochOf(own), true);
+          this.#parts.addresses.redirect(own);
+        });
     }
   }
 
   /** It is the turn of a call that has come back to this pod. */
   takeOverReturned(call: Call, copy: MeshCopy | undefined, owned: OwnedShard): void {
-    call.enter({ name: 'up' });
+    this.#parts.writer.enter(call, { name: 'up' });
     if (!(copy && this.takeOver(call.record.shard, copy))) this.#judgeUnknown(call, owned);
   }
 
@@ -110,7 +111,7 @@ export class CallTakeover {
   }
 
   /** Goes on with a call that a cut-off pod has changed. `merged` has what both pods know, and `carried` what that one has reported. */
-  renew(call: Call, merged: DialogRecord, { epoch, version }: DialogRecord): void {
+  renew(call: Call, merged: EditableRecord, { epoch, version }: DialogRecord): void {
     const { addresses, owned, writer } = this.#parts;
 
     this.#callWith(merged, call);
@@ -201,7 +202,7 @@ export class CallTakeover {
   }
 
   /** What is open in a known call continues with its newest record. */
-  #callWith(record: DialogRecord, known: Call | undefined): Call {
+  #callWith(record: EditableRecord, known: Call | undefined): Call {
     if (known === undefined) return this.#parts.calls.add(record, { name: 'up' });
     this.#parts.writer.adopt(known, record);
     return known;
@@ -211,18 +212,22 @@ export class CallTakeover {
   #enter(call: Call, owned: OwnedShard, how: { doubtful: boolean; formerOwner: string | undefined }): void {
     const { record } = call;
     const { addresses, mesh, writer } = this.#parts;
-    if (call.phase.name === 'relayed' || call.phase.name === 'finishing') call.enter({ name: 'up' });
+    if (call.phase.name === 'relayed' || call.phase.name === 'finishing')
+      this.#parts.writer.enter(call, { name: 'up' });
     writer.reset(call);
-    noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
-    this.#noteUnattended(record, owned, how.doubtful);
-    this.#runtime.decisions.aboutCall(record, 'takeover', takeoverText(record, owned));
-    takeOverRecord(record, this.#epochOf(record), owned.inSync && !this.#wasLeftAlone(record, owned));
-    addresses.redirect(record);
+    writer.edit(call, (taken) => {
+      noteFormerPods(taken, { pod: mesh.pod, previous: owned.previous });
+      this.#noteUnattended(taken, owned, how.doubtful);
+      this.#runtime.decisions.aboutCall(taken, 'takeover', takeoverText(taken, owned));
+      takeOverRecord(taken, this.#epochOf(taken), owned.inSync && !this.#wasLeftAlone(taken, owned));
+      addresses.redirect(taken);
+    });
     const { formerOwner } = how;
     if (this.#unfinished.has(call)) return;
     if (formerOwner !== undefined && isBusy(record) && mesh.isAlive(formerOwner)) {
       const untilMs = this.#runtime.monotonicMs() + FORMER_OWNER_MS;
-      if (call.enter({ name: 'awaited', pod: formerOwner, untilMs })) this.#awaited.add(call);
+      if (this.#parts.writer.enter(call, { name: 'awaited', pod: formerOwner, untilMs }))
+        this.#awaited.add(call);
       this.#expiry.wake();
       return;
     }
@@ -231,7 +236,7 @@ export class CallTakeover {
     this.#rehome(call, how.doubtful);
   }
 
-  #noteUnattended(record: DialogRecord, owned: OwnedShard, doubtful: boolean): void {
+  #noteUnattended(record: EditableRecord, owned: OwnedShard, doubtful: boolean): void {
     const { homeSince, progress, unattendedSinceMs } = owned;
     // A call that comes later, by itself, has had an owner all the time.
     if (unattendedSinceMs === undefined || (progress.hasBegun && record.formerShards.length > 0)) return;
@@ -280,7 +285,7 @@ export class CallTakeover {
   }
 
   #stopAwaiting(call: Call): void {
-    if (this.#awaited.delete(call)) call.enter({ name: 'up' });
+    if (this.#awaited.delete(call)) this.#parts.writer.enter(call, { name: 'up' });
   }
 
   #reportBroken(shard: string, dialog: string): void {

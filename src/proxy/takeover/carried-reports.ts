@@ -1,6 +1,6 @@
 import { hasOwnExchange, hasReplacedServer, mergeCarried } from '../../dialog/carried-record.ts';
 import { skipLostMove } from '../../dialog/epoch-cseq.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
@@ -49,7 +49,7 @@ export class CarriedReports {
     if (call && hangUp) this.#parts.closer.finishHangUp(call, hangUp);
   }
 
-  #merge(call: Call, carried: DialogRecord): void {
+  #merge(call: Call, carried: EditableRecord): void {
     const { callTakeover } = this.#parts;
     const { record, takenFrom } = call;
     const { hangUp } = carried;
@@ -60,13 +60,16 @@ export class CarriedReports {
       this.#parts.closer.finishHangUp(call, hangUp);
     } else if (takenFrom?.epoch !== carried.epoch || takenFrom.version !== carried.version) {
       this.#runtime.clock.adopt(carried);
-      this.#runtime.clock.adopt(record);
-      callTakeover.renew(call, mergeCarried(record, carried), carried);
+      const merged = this.#parts.writer.edit(call, (own) => {
+        this.#runtime.clock.adopt(own);
+        return mergeCarried(own, carried);
+      });
+      callTakeover.renew(call, merged, carried);
     }
   }
 
   /** The call has ended here, and no BYE could reach an endpoint beyond the partition. */
-  #endConfined(carried: DialogRecord): void {
+  #endConfined(carried: EditableRecord): void {
     const { mesh, requests, ways } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {

@@ -1,8 +1,5 @@
-import { applyResponse } from '../../dialog/apply.ts';
 import { confirmCallee } from '../../dialog/early-dialogs.ts';
-import { forwardResponse } from '../../dialog/forward-response.ts';
-import { withTransfersAllowed } from '../../dialog/allow.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { flat, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
@@ -11,7 +8,7 @@ import type { Call } from '../calls/call.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { InheritedCallee } from '../calls/inherited-callee.ts';
 import { resumedKey, type RingingCall } from '../calls/ringing-call.ts';
-import { handlesTransfers } from '../calls/transfers.ts';
+import { applyCalleeResponse } from '../proxying/callee-response.ts';
 import { shiftedLimits } from '../routes/time-limits.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -33,7 +30,7 @@ export interface InheritedInviteParts extends Features {
 export class InheritedInvite {
   readonly #parts: InheritedInviteParts;
   readonly #ringing: RingingCall;
-  readonly #record: DialogRecord;
+  readonly #record: EditableRecord;
   readonly #invite: SipMessage;
   readonly #callee: InheritedCallee;
   /** The pod at which it rang. */
@@ -41,7 +38,12 @@ export class InheritedInvite {
   readonly #settled: () => void;
 
   /** `settled` is called when the copy is no longer needed. */
-  constructor(parts: InheritedInviteParts, ringing: RingingCall, invite: SipMessage, settled: () => void) {
+  constructor(
+    parts: InheritedInviteParts,
+    ringing: RingingCall<EditableRecord>,
+    invite: SipMessage,
+    settled: () => void,
+  ) {
     const { record } = ringing;
     this.#parts = parts;
     this.#ringing = ringing;
@@ -185,12 +187,10 @@ export class InheritedInvite {
   #connect(call: Call, server: ServerHandle, response: SipMessage): void {
     const { callTakeover, consents, listeners, runtime, transactions, writer } = this.#parts;
     const request = this.#invite;
-    const exchange = { response, request, vias: request.vias };
+
     const hop = listeners.hop(server.flow.listener, server.flow.transport);
     if (!hop) return;
-    const relayed = forwardResponse(call.record, 1, exchange, hop);
-    const text = handlesTransfers(call, 0) ? withTransfersAllowed(relayed) : relayed;
-    applyResponse(call.record, 1, exchange, { text, nowMs: runtime.wallMs() });
+    const { text } = applyCalleeResponse(this.#parts, call, { response, request }, hop);
     consents.answered(call, request, response);
     runtime.metrics.callsAnswered.inc();
     runtime.metrics.ringingResumed.inc();
@@ -226,7 +226,7 @@ export class InheritedInvite {
   }
 
   #startAgain(): void {
-    const { challenges, dispatcher, keyPlaces, media, mesh, runtime } = this.#parts;
+    const { challenges, closer, dispatcher, keyPlaces, media, runtime } = this.#parts;
     const { cancel, invite, tried } = this.#ringing;
     const record = this.#record;
     const ageMs = runtime.wallMs() - record.createdMs;
@@ -239,7 +239,7 @@ export class InheritedInvite {
       cancel === '' ? 'begins the call again: nobody had been called' : 'calls again: nobody had picked up',
     );
     // A record of the first dialog must not come back with its pod.
-    mesh.end(record.shard, record.id);
+    closer.discard(record);
     media.end(record);
     keyPlaces.remember(record);
     if (dispatcher.resumeInvite(invite, this.#callerFlow(), record)) {
@@ -268,11 +268,11 @@ export class InheritedInvite {
 
   /** Ends all that the dead pod has begun for the INVITE. */
   #release(): void {
-    const { media, mesh } = this.#parts;
+    const { closer, media } = this.#parts;
     this.#cancel(() => {
       this.#callee.hangUp();
     });
-    mesh.end(this.#record.shard, this.#record.id);
+    closer.discard(this.#record);
     media.end(this.#record);
     this.#settled();
   }

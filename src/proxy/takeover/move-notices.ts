@@ -1,13 +1,13 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { RecordEnds } from '../cluster/record-ends.ts';
 import { isBehind, type MovedCalls } from './moved-calls.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
 /** Dependencies of `MoveNotices`. */
 export interface MoveNoticeParts {
-  readonly ends: RecordEnds;
+  readonly closer: CallCloser;
   readonly mesh: MeshView;
   readonly moved: MovedCalls;
   readonly owners: OwnerChanges;
@@ -32,7 +32,7 @@ export class MoveNotices {
     }
   }
 
-  #learnDeparture(shard: string, record: DialogRecord, bytes: Uint8Array): void {
+  #learnDeparture(shard: string, record: EditableRecord, bytes: Uint8Array): void {
     const { mesh, moved, owners } = this.#parts;
     const { id, version } = record;
     const known = moved.departureOf(shard, id);
@@ -55,9 +55,9 @@ export class MoveNotices {
   }
 
   #end(shard: string, record: DialogRecord): void {
-    const { ends, moved } = this.#parts;
+    const { closer, moved } = this.#parts;
     if (moved.departureOf(shard, record.id)?.hasLeft !== true) return;
-    ends.end(shard, record);
+    closer.endCopies(shard, record);
     moved.ended(shard, record.id);
   }
 }

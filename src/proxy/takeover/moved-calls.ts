@@ -1,4 +1,4 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -79,8 +79,8 @@ export class MovedCalls {
   }
 
   /** The call has left a shard of this pod, whose copy had this version. */
-  leave(shard: string, record: DialogRecord, version: number): Call {
-    const { calls, formerCalls, mesh, writer } = this.#parts;
+  leave(shard: string, record: EditableRecord, version: number): Call {
+    const { calls, formerCalls, writer } = this.#parts;
     const known = calls.get(record.id);
     const versions = [version, record.version, known?.record.version ?? 0];
     if (known && isBehind(known.record, record)) {
@@ -91,17 +91,18 @@ export class MovedCalls {
     const call = known ?? calls.add(record, { name: 'relayed' });
     this.#add(shard, { record, hasLeft: true, toldMs: this.#runtime.monotonicMs() });
     // A late version of the call itself must not replace this copy.
-    mesh.put(shard, record.id, Math.max(...versions) + 1, false);
+    writer.saveDeparture(shard, { id: record.id, version: Math.max(...versions) + 1 }, false);
     this.tell(record.shard, shard, record);
     this.#rounds.wake();
     return call;
   }
 
   /** Follows a call that has left the shard to which a copy of it belongs; undefined if it is there. */
-  follow(shard: string, { record, version }: { record: DialogRecord; version: number }): Call | undefined {
-    const known = this.#parts.calls.get(record.id)?.record;
-    const newest = known && isBehind(record, known) ? known : record;
-    return newest.shard === shard ? undefined : this.leave(shard, newest, version);
+  follow(shard: string, { record, version }: { record: EditableRecord; version: number }): Call | undefined {
+    const known = this.#parts.calls.get(record.id);
+    const leave = (newest: EditableRecord): Call | undefined =>
+      newest.shard === shard ? undefined : this.leave(shard, newest, version);
+    return known && isBehind(record, known.record) ? this.#parts.writer.edit(known, leave) : leave(record);
   }
 
   /** This pod acts for a call from now on. The owners of its former shards must know that, even if they have lost their copies. */
@@ -110,7 +111,7 @@ export class MovedCalls {
     if (record.formerShards.length === 0) return;
     this.#arrivals.set(record.id, call);
     // No copy that others send back may seem newer.
-    this.#parts.mesh.put(record.shard, record.id, record.version, true);
+    this.#parts.writer.saveArrival(call);
     for (const shard of record.formerShards) this.tell(shard, shard, record);
   }
 

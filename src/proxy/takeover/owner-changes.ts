@@ -135,10 +135,10 @@ export class OwnerChanges {
   /** A call of a shard of this pod has ended on the pod `from`. */
   endedElsewhere(from: string, cdr: AnsweredCdr): void {
     const { id, shard } = cdr;
-    const { calls, ends, mesh } = this.#parts;
+    const { calls, closer } = this.#parts;
     const call = calls.get(id);
-    if (call) ends.end(shard, call.record);
-    else mesh.end(shard, id);
+    if (call) closer.endCopies(shard, call.record);
+    else closer.discard(cdr);
     this.#unmerged.get(shard)?.end(id);
     this.#owned.get(shard)?.waiting.delete(id);
     this.#parts.callTakeover.ended(shard, id);

@@ -1,10 +1,11 @@
-import type { ReplicatedRecord, Owner, TakenOver } from '../../mesh/protocol/index.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
+import type { Owner, TakenOver } from '../../mesh/protocol/index.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
-import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { KindKey, KindRecord, RecordKind } from '../cluster/record-kinds.ts';
 import { InheritedInvite, inviteOf, type InheritedInviteParts } from './inherited-invite.ts';
 
 /** How soon a call is looked at again that waits for a silent site, in ms. */
@@ -12,9 +13,9 @@ const SITE_RETRY_MS = 1_000;
 
 /** The copy of a ringing call, and the process at which it rings. */
 interface Inherited {
-  readonly call: RingingCall;
+  readonly call: RingingCall<EditableRecord>;
   readonly invite: SipMessage;
-  readonly key: string;
+  readonly key: KindKey;
   readonly pod: string;
   readonly boot: string;
   /** The endpoint that was out of reach. */
@@ -37,7 +38,7 @@ export class RingingTakeover implements RecordKind {
     parts.records.register(this);
   }
 
-  read(_shard: string, key: string): Uint8Array | undefined {
+  read(_shard: string, key: KindKey): Uint8Array | undefined {
     return this.#parts.ringing.read(key);
   }
 
@@ -59,7 +60,7 @@ export class RingingTakeover implements RecordKind {
   }
 
   /** Takes the copy of a ringing call. After the death of an owner, the call goes on here if its process is gone; otherwise that finishes it. */
-  takeOver(shard: string, { key, bytes, doubtful }: ReplicatedRecord, deadOwner?: Owner): void {
+  takeOver(shard: string, { key, bytes, doubtful }: KindRecord, deadOwner?: Owner): void {
     const { mesh, ringing } = this.#parts;
     if (ringing.read(key) || this.#waiting.has(key)) return;
     const inherited = deadOwner && !doubtful ? this.#read(key, bytes, deadOwner) : undefined;
@@ -75,7 +76,7 @@ export class RingingTakeover implements RecordKind {
   }
 
   /** Undefined if the copy is unreadable, or that of a call which this process has had. */
-  #read(key: string, bytes: Uint8Array, deadOwner: Owner): Inherited | undefined {
+  #read(key: KindKey, bytes: Uint8Array, deadOwner: Owner): Inherited | undefined {
     const { mesh } = this.#parts;
     const call = decodeRingingCall(bytes);
     const invite = call && inviteOf(call);
@@ -101,7 +102,7 @@ export class RingingTakeover implements RecordKind {
     }
   }
 
-  #end(call: RingingCall): Turn {
+  #end(call: RingingCall<EditableRecord>): Turn {
     const { mesh, ways } = this.#parts;
     const { pod } = call.record.legs[0].home;
     // A pod beyond a cut may never have died. If it has, its own file is newer.

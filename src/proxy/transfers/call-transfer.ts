@@ -3,7 +3,7 @@ import { fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
 import { makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { isBusy } from '../../dialog/open-request.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
 import { isUsableAnswer } from '../../dialog/server-offer.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
@@ -14,7 +14,6 @@ import { attachParty, settleParty } from '../../replacement/transfer-steps.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { asOffer, H, type SipMessage } from '../../sip/index.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
-
 import type { Loss } from '../calls/lost-calls.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
@@ -157,7 +156,7 @@ export class CallTransfer implements Operation {
     return !outbox.isWaiting && !isBusy(record) && slot.offers?.isAsking(otherLeg(this.leg)) !== true;
   }
 
-  #connect(party: DialogRecord, { sdp }: PartyAnswer): void {
+  #connect(party: EditableRecord, { sdp }: PartyAnswer): void {
     const { record } = this.#running.call;
     const fitted = flat(
       fittedTo({ ...record, continuedSession: sessionToContinue(record, this.leg) }, otherLeg(this.leg), sdp),
@@ -192,17 +191,19 @@ export class CallTransfer implements Operation {
     // Whatever its target says, a party that has not consented may be a person.
     const consent = consentIn(success) ?? { key: '', cseq: 0 };
     const server = { leg, callerSecret, consent, ack: writeAck(party.record, credentials, hop) };
-    const attach = attachParty.bind(undefined, call.record, transfer, party.record);
+    const attach = (record: EditableRecord): void => {
+      attachParty(record, transfer, party.record);
+    };
     this.#party = undefined;
     this.#loss = undefined;
     call.hasLostMedia = false;
     this.#beginSwitch(attach).commit(server, party.handOver());
   }
 
-  #beginSwitch(commit = (): void => undefined): ServerSwitch {
+  #beginSwitch(commit: (record: EditableRecord) => void = () => undefined): ServerSwitch {
     const { call, transfer } = this.#running;
-    const finish = (isAccepted: boolean): void => {
-      const unused = settleParty(call.record, this.leg, isAccepted);
+    const finish = (record: EditableRecord, isAccepted: boolean): void => {
+      const unused = settleParty(record, this.leg, isAccepted);
       if (unused) detach(this.#parts, call.record, unused);
       if (!isAccepted) this.#loss = undefined;
       transfer.status = isAccepted ? 200 : UNUSABLE.status;

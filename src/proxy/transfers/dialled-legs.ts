@@ -1,7 +1,8 @@
 import { replacementAt } from '../../dialog/either-leg.ts';
-import type { Attachments, DialogRecord } from '../../dialog/record.ts';
+import type { Attachments, DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { DialledLeg } from '../../dialog/transfer-record.ts';
 import { BOTH_LEGS } from '../calls/call.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import type { TransferParts } from './running-transfer.ts';
@@ -29,7 +30,7 @@ export function detach(
   record: DialogRecord,
   { dialled, media, mediaName }: Attachments,
 ): void {
-  const party = dialled && decodeRecord(dialled.call);
+  const party = callOf(parts, dialled);
   if (party) billParty(parts, record, party, { cause: 'bye', status: 200 });
   parts.media.end({ ...record, media, mediaName });
 }
@@ -40,11 +41,16 @@ export function endDialledLegs(parts: TransferParts, record: DialogRecord, end: 
   if (!replacement && !callerReplacement) return;
   if (beforeTransfer) detach(parts, record, beforeTransfer);
   for (const leg of BOTH_LEGS) {
-    const dialled = replacementAt(record, leg)?.dialled;
-    const party = dialled && decodeRecord(dialled.call);
+    const party = callOf(parts, replacementAt(record, leg)?.dialled);
     if (!party) continue;
-    parts.runtime.clock.adopt(party);
     party.hangUp = hangUp && { ...hangUp, by: hangUp.by === leg ? 1 : 0 };
     billParty(parts, record, party, end);
   }
+}
+
+/** The call to a party as it was answered, by this pod's clock. */
+function callOf({ runtime }: TransferParts, dialled: DialledLeg | undefined): EditableRecord | undefined {
+  const party = dialled && decodeRecord(dialled.call);
+  if (party) runtime.clock.adopt(party);
+  return party;
 }

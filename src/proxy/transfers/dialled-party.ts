@@ -3,7 +3,7 @@ import { buildCancel } from '../../dialog/cancel.ts';
 import { forkOf, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { WITHHELD_USER, withTokenOf } from '../../dialog/hop.ts';
-import { otherLeg, type DialogRecord } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type EditableRecord } from '../../dialog/record.ts';
 import { addressesOf } from '../../dialog/withheld-identity.ts';
 import { storedCall } from '../../replacement/transfer-steps.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
@@ -40,7 +40,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   readonly early: EarlyDialogs = [];
   /** The transferred call has the copy. */
   readonly version = 0;
-  record: DialogRecord;
+  record: EditableRecord;
   answer: PartyAnswer | undefined;
   failure: CallEnd | undefined;
   readonly #parts: TransferParts;
@@ -69,7 +69,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     findParty(parts, { invite, flow, use: this.#routed.bind(this) });
   }
 
-  #newRecord(current: Destination): DialogRecord {
+  #newRecord(current: Destination): EditableRecord {
     const { runtime, tokens } = this.#parts;
     const { legs, shard } = this.#running.call.record;
     const id = tokens.mint(shard, (digits) => runtime.random.hex(digits));

@@ -1,5 +1,5 @@
 import { withTokenOf } from '../../dialog/hop.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { sdpOf, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { InheritedCallee } from '../calls/inherited-callee.ts';
@@ -11,7 +11,7 @@ const ACK_PATIENCE_MS = 30_000;
 
 /** The party of a transfer that a former owner has dialled. */
 export class InheritedParty implements Party {
-  record: DialogRecord;
+  record: EditableRecord;
   answer: PartyAnswer | undefined;
   failure: CallEnd | undefined;
   /** The party has shown that nobody has picked up. */
@@ -19,7 +19,7 @@ export class InheritedParty implements Party {
   readonly #parts: TransferParts;
   readonly #callee: InheritedCallee;
 
-  constructor(parts: TransferParts, { call, transfer }: RunningTransfer, record: DialogRecord) {
+  constructor(parts: TransferParts, { call, transfer }: RunningTransfer, record: EditableRecord) {
     const [, party] = record.legs;
     this.#parts = parts;
     this.record = record;

@@ -1,4 +1,4 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import { answeredDraft } from '../../replacement/invite.ts';
 import type { HeaderLine, SipMessage } from '../../sip/index.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
@@ -15,7 +15,7 @@ export interface PartyAnswer {
 /** The call to the new party of a transfer. It only notes how it goes: the transfer acts on that under the lease. */
 export interface Party {
   /** The remaining party stands as its caller. */
-  readonly record: DialogRecord;
+  readonly record: EditableRecord;
   readonly answer: PartyAnswer | undefined;
   readonly failure: CallEnd | undefined;
   /** The transferred call has the dialog now. Returns what takes the sender of its ACK. */
@@ -30,7 +30,7 @@ export interface Party {
 export const INTERRUPTED: CallEnd = { status: 503, cause: 'lost' };
 
 /** The call as a 2xx has answered it. */
-export function answeredParty(party: DialogRecord, success: SipMessage, nowMs: number): DialogRecord {
+export function answeredParty(party: EditableRecord, success: SipMessage, nowMs: number): EditableRecord {
   const answered = answeredDraft(party, success, nowMs);
   answered.state = 'confirmed';
   answered.answeredMs ||= nowMs;

@@ -1,8 +1,8 @@
 import { flat } from '../../common/flat.ts';
+import type { Editable } from '../../dialog/editable.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
-import { noteHangUp } from '../../dialog/hang-up.ts';
 import { ANY_REFER, isInDialog, legOfRequest, statusOfWait } from '../../dialog/in-dialog-check.ts';
-import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
+import type { EditableRecord, LegIndex } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
@@ -39,7 +39,6 @@ export class Referrals implements Rescuer {
   /** Returns whether the pod answers the request itself. */
   take(received: ReceivedRequest): boolean {
     const { call, from, server } = received;
-    const { transfer } = call.record;
     if (
       ANY_REFER.test(server.request.method) &&
       from !== undefined &&
@@ -48,20 +47,25 @@ export class Referrals implements Rescuer {
       this.#refer(received, from);
       return true;
     }
-    const status = transfer && this.#answer({ call, transfer }, from, server.request);
+    const running = this.#runningIn(call);
+    const status = running && this.#answer(running, from, server.request);
     if (status !== undefined) this.#parts.responder.respond(server, status);
     return status !== undefined;
   }
 
   /** Goes on with what the former owner of a call has left. `isDoubtful`: its record may be outdated. */
   resume(call: Call, isDoubtful: boolean): void {
-    const { transfer } = call.record;
-    if (!transfer) return;
+    const running = this.#runningIn(call);
+    if (!running) return;
+    const { transfer } = running;
     const referrer = referrerOf(call.record, transfer);
     if (referrer && !transfer.dialling) this.#parts.send(flowTo(referrer), transfer.acceptance);
-    if (transfer.status === 0)
-      new CallTransfer(this.#parts, this.#reports, { call, transfer }).resume(isDoubtful);
-    else this.#reports.conclude({ call, transfer });
+    if (transfer.status === 0) new CallTransfer(this.#parts, this.#reports, running).resume(isDoubtful);
+    else this.#reports.conclude(running);
+  }
+
+  #runningIn(call: Call): RunningTransfer | undefined {
+    return this.#parts.writer.edit(call, ({ transfer }) => transfer && { call, transfer });
   }
 
   mayRescue(call: Call, leg: LegIndex): boolean {
@@ -101,7 +105,9 @@ export class Referrals implements Rescuer {
     const { call, server } = received;
     const { request } = server;
     const transfer =
-      statusOfRefusal(call, from, request) ?? this.#statusOfWait(call) ?? transferIn(request, from);
+      statusOfRefusal(this.#parts.writer, call, from, request) ??
+      this.#statusOfWait(call) ??
+      transferIn(request, from);
     if (typeof transfer === 'number') this.#refuse(server, transfer === 500 ? LATER : { status: transfer });
     else this.#begin(received, transfer);
   }
@@ -136,10 +142,10 @@ export class Referrals implements Rescuer {
     });
   }
 
-  #begin({ call, postpone, server }: ReceivedRequest, transfer: Transfer): void {
+  #begin({ call, postpone, server }: ReceivedRequest, transfer: Editable<Transfer>): void {
     const { runtime, transactions, writer } = this.#parts;
     const running = { call, transfer };
-    const note = (record: DialogRecord): void => {
+    const note = (record: EditableRecord): void => {
       noteRemoteCSeq(record.legs[transfer.leg], transfer.cseq);
       replacementOf(record, transfer.leg).lastRefer = flat(nameOf(server.request));
       record.transfer = transfer;
@@ -169,11 +175,11 @@ export class Referrals implements Rescuer {
     const { call, transfer } = running;
     const referrer = referrerOf(call.record, transfer);
     if (!referrer || call.phase.name === 'ended') return undefined;
-    if (isInDialog(request, referrer)) return this.#answerReferrer(running, referrer, request);
+    if (isInDialog(request, referrer)) return this.#answerReferrer(running, request);
     if (from === undefined) return transferOf(call)?.answerParty(request);
     if (!transfer.hasLeft || referrer !== call.record.legs[transfer.leg]) return undefined;
     if (request.method !== 'BYE') return statusOfWait(request);
-    noteHangUp(call.record, from, request, this.#parts.runtime.wallMs());
+    this.#parts.closer.noteHangUp(call, from, request);
     this.#parts.closer.close(call, 'bye');
     return 200;
   }
@@ -181,14 +187,15 @@ export class Referrals implements Rescuer {
   /** A referrer that hangs up leaves the call to the transfer (RFC 5589 §6.1). */
   #answerReferrer(
     { call, transfer }: RunningTransfer,
-    referrer: Leg,
+
     request: SipMessage,
   ): number | undefined {
     if (request.method === 'REFER' && request.cseq === transfer.cseq) return 202;
     if (request.method !== 'BYE' || (transfer.status >= 300 && !transfer.hasLeft)) return undefined;
-    const leave = (): void => {
+    const leave = (record: EditableRecord): void => {
+      const referrer = referrerOf(record, transfer);
       transfer.hasLeft = true;
-      referrer.session = undefined;
+      if (referrer) referrer.session = undefined;
     };
     this.#parts.writer.change(call, leave, 'now');
     return 200;

@@ -1,3 +1,4 @@
+import type { Editable } from '../../dialog/editable.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import type { Call } from '../calls/call.ts';
 import { RETRY_MS } from '../calls/pacer.ts';
@@ -11,7 +12,7 @@ export interface TransferParts extends ProxyingLayer, ReplacementLayer {}
 /** A transfer, and the call whose record has it. */
 export interface RunningTransfer {
   readonly call: Call;
-  readonly transfer: Transfer;
+  readonly transfer: Editable<Transfer>;
 }
 
 /** Whether this pod still has the call, with the record that has the transfer. */

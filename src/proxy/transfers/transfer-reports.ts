@@ -2,7 +2,7 @@ import { replacementOf, withLeg } from '../../dialog/either-leg.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
-import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { forgetLeg } from '../../replacement/steps.ts';
 import { referrerOf } from '../../replacement/transfer-steps.ts';
@@ -20,7 +20,7 @@ const AT_THIS_POD: readonly string[] = ['up', 'ending', 'ended'];
 
 /** One NOTIFY. */
 interface Report extends RunningTransfer {
-  readonly referrer: Leg;
+  readonly referrer: EditableLeg;
   readonly status: number;
   readonly sendings: number;
   /** When it is given up in any case, by the monotonic clock. */
@@ -58,7 +58,7 @@ export class TransferReports {
   }
 
   #report(running: RunningTransfer, status: number): void {
-    const referrer = referrerOf(running.call.record, running.transfer);
+    const referrer = this.#parts.writer.edit(running.call, (record) => referrerOf(record, running.transfer));
     const untilMs = this.#parts.monotonicMs() + LONGEST_TRANSFER_MS;
     if (referrer && !running.transfer.isUnreported)
       this.#queue({ ...running, referrer, status, sendings: 1, untilMs });
@@ -92,7 +92,10 @@ export class TransferReports {
   #send(report: Report): void {
     const { listeners, requests, wheel, writer } = this.#parts;
     const { call, sendings, status, transfer } = report;
-    const referrer = referrerOf(call.record, transfer) ?? report.referrer;
+    const dialog = writer.edit(call, (record) =>
+      withLeg(record, transfer.leg, referrerOf(record, transfer) ?? report.referrer),
+    );
+    const referrer = dialog.legs[transfer.leg];
     const hop = listeners.newHop(referrer.listener, referrer.transport);
     const settle = (isRepeated: boolean, credentials?: readonly HeaderLine[]): void => {
       if (status < 200) return;
@@ -104,7 +107,6 @@ export class TransferReports {
       settle(false);
       return;
     }
-    const dialog = withLeg(call.record, transfer.leg, referrer);
     const request = {
       method: 'NOTIFY',
       text: writeNotify(dialog, report, hop),
@@ -140,7 +142,11 @@ export class TransferReports {
   }
 }
 
-function writeNotify(dialog: DialogRecord, { credentials = [], status, transfer }: Report, hop: Hop): string {
+function writeNotify(
+  dialog: EditableRecord,
+  { credentials = [], status, transfer }: Report,
+  hop: Hop,
+): string {
   const state =
     status < 200 ? `active;expires=${String(LONGEST_TRANSFER_MS / 1_000)}` : 'terminated;reason=noresource';
   return buildLegRequest(dialog, transfer.leg, {

@@ -3,7 +3,7 @@ import { defined } from '../../common/defined.ts';
 import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { AdvertisedStatus } from '../../schema/reports/pod-report.ts';
 import type { AssignedAddress } from '../../schema/reports/control.ts';
@@ -98,7 +98,7 @@ export class Listeners {
   }
 
   /** Notes in the record of a new call which of those its endpoints get. */
-  noteContacts({ legs }: DialogRecord): void {
+  noteContacts({ legs }: EditableRecord): void {
     for (const leg of legs) leg.listenerContact = this.contactOf(leg.listener, leg.transport);
   }
 

@@ -153,7 +153,7 @@ export class CallTimers {
   #follow(call: Call): void {
     const { reconnections, writer } = this.#parts;
     const { clock } = this.#runtime;
-    const moved = BOTH_LEGS.filter((leg) => reconnections.follow(call.record.legs[leg]));
+    const moved = writer.edit(call, ({ legs }) => BOTH_LEGS.filter((leg) => reconnections.follow(legs[leg])));
     if (moved.length === 0 && call.record.clock === clock.stamp) return;
     writer.change(call, clock.adopt.bind(clock));
     for (const leg of moved) offersOf(call)?.moved(leg);
@@ -213,7 +213,7 @@ export class CallTimers {
       return false;
     slot.pause('refresh', monotonicMs(), REFRESH_RETRY_MS);
     // An ACK that belongs to no INVITE is ignored.
-    if (hasLostGateway) requests.acknowledge(record, leg, { cseq: record.legs[leg].localCSeq });
+    if (hasLostGateway) requests.acknowledge(call, leg, { cseq: record.legs[leg].localCSeq });
     return rehoming.refresh(call, leg, observer);
   }
 }

@@ -76,7 +76,7 @@ export class KeepAlive {
     if (!writer.prepareCSeq(call, leg)) return false;
     const atMs = this.#runtime.monotonicMs();
     Object.assign(state, { isAsked: true, isHeard: false, atMs } satisfies Partial<KeepAliveState>);
-    requests.ping(call.record, leg, (status) => {
+    requests.ping(call, leg, (status) => {
       state.isAsked = false;
       // A call with another server has other states.
       if (call.phase.name === 'up' && call.keepAlive?.[leg] === state)
@@ -92,7 +92,10 @@ export class KeepAlive {
       this.#gone(call, leg, 'restarted');
     } else if (status !== 408) {
       state.answers = true;
-      if (provesAlive(status)) noteInCall(call.record.legs[leg], this.#runtime.wallMs());
+      if (provesAlive(status))
+        this.#parts.writer.edit(call, ({ legs }) => {
+          noteInCall(legs[leg], this.#runtime.wallMs());
+        });
       noteAlive(state, state.atMs);
     } else if (mesh.mayAct(call.record.shard)) {
       // Silence towards a pod without the lease proves nothing about the endpoint.
@@ -110,7 +113,10 @@ export class KeepAlive {
   #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
     const { mesh, refresh } = this.#parts;
     // An endpoint that has vanished before its ACK would seem to be in an exchange for good.
-    if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS) giveUpAcks(call.record, leg);
+    if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS)
+      this.#parts.writer.edit(call, (record) => {
+        giveUpAcks(record, leg);
+      });
     return refresh(call, leg, (hasResponded) => {
       if (hasResponded) noteAlive(state, this.#runtime.monotonicMs());
       else if (mesh.mayAct(call.record.shard)) this.#gone(call, leg, 'silent');

@@ -1,10 +1,9 @@
 import { flat } from '../../../common/flat.ts';
-import type { ReplicatedRecord } from '../../../mesh/protocol/index.ts';
 import { MEMORY_SHARES } from '../../../runtime/memory-shares.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import { CDR_LEVEL } from '../../cluster/pod-message.ts';
-import type { RecordKind } from '../../cluster/record-kinds.ts';
+import type { KindKey, KindRecord, RecordKind } from '../../cluster/record-kinds.ts';
 import type { MediaLayer } from '../../media/layer.ts';
 import { CdrDelivery } from './cdr-delivery.ts';
 import { CDR_PREFIX, decodeCdr, encodeCdr, isOfAnsweredCall, type CdrCopy } from './cdr-record.ts';
@@ -22,6 +21,7 @@ const SHARED_AT_ONCE = 500;
 
 /** A CDR that the receiver has not confirmed. */
 export interface QueuedCdr extends CdrCopy {
+  readonly key: KindKey;
   readonly isAnswered: boolean;
   /** It has come with its shard. */
   readonly isTakenOver: boolean;
@@ -119,12 +119,12 @@ export class CdrQueue implements RecordKind {
     cdr.draftTimer = this.#parts.wheel.set(DRAFT_MS, this.delivery.add.bind(this.delivery, cdr));
   }
 
-  read(_shard: string, key: string): Uint8Array | undefined {
+  read(_shard: string, key: KindKey): Uint8Array | undefined {
     return this.#cdrs.get(key)?.bytes;
   }
 
   /** The buffer is no limit here, because the copy has its memory already. */
-  takeOver(shard: string, { bytes, key }: ReplicatedRecord): void {
+  takeOver(shard: string, { bytes, key }: KindRecord): void {
     if (this.#cdrs.has(key) || !decodeCdr(bytes)) return;
     // A view would keep a whole chunk of the stream in memory.
     const cdr = {
@@ -143,7 +143,7 @@ export class CdrQueue implements RecordKind {
     if (given) this.#queue(flat(given.shard), flat(given.key), given.line);
   }
 
-  ended(_shard: string, key: string): void {
+  ended(_shard: string, key: KindKey): void {
     const cdr = this.#cdrs.get(key);
     if (cdr) this.#forget(cdr);
   }
@@ -186,15 +186,15 @@ export class CdrQueue implements RecordKind {
   }
 
   /** A record that has ended cannot return, so each revision is one of its own. */
-  #keyOf(shard: string, id: string, revision: number | 'draft'): string {
-    return [this.keyPrefix + shard, id, revision].join(':');
+  #keyOf(shard: string, id: string, revision: number | 'draft'): KindKey {
+    return flat(`${this.keyPrefix}${shard}:${id}:${revision}`);
   }
 
-  #isNew(shard: string, key: string): boolean {
+  #isNew(shard: string, key: KindKey): boolean {
     return !this.#cdrs.has(key) && !this.#parts.mesh.hasEnded(shard, key);
   }
 
-  #queue(shard: string, key: string, line: string): void {
+  #queue(shard: string, key: KindKey, line: string): void {
     if (!this.#isNew(shard, key)) return;
     if (this.#findRoom(line)) this.delivery.add(this.#create(shard, key, line));
     else this.delivery.dropped.add('cdr.buffer is full', countOf([{ isAnswered: isOfAnsweredCall(line) }]));
@@ -207,7 +207,7 @@ export class CdrQueue implements RecordKind {
     return true;
   }
 
-  #create(shard: string, key: string, line: string): QueuedCdr {
+  #create(shard: string, key: KindKey, line: string): QueuedCdr {
     const bytes = encodeCdr({ key, shard, line });
     const cdr = { key, shard, bytes, isAnswered: isOfAnsweredCall(line), isTakenOver: false };
     this.#keep(cdr);

@@ -1,5 +1,6 @@
 import { decode, encode, list, record, struct, text, uint } from '../../../common/codec.ts';
 import type { DiskRank } from '../../../mesh/node/held-back-records.ts';
+import type { KindKey } from '../../cluster/record-kinds.ts';
 
 /** How the keys of these records start. */
 export const CDR_PREFIX = 'cdr:';
@@ -10,7 +11,7 @@ const NO_LEGS = [{}, {}];
 
 /** A CDR as a record of a shard. */
 export interface CdrRecord {
-  readonly key: string;
+  readonly key: KindKey;
   readonly shard: string;
   readonly line: string;
 }
@@ -23,7 +24,7 @@ export interface CdrCopy {
 }
 
 /** The low ids are those of a call's record. So 0.2 and 0.3 read an unanswered call, which they keep and ignore. */
-const cdrRecord = record<CdrRecord & { legs: object[]; layout: number }>({
+const cdrRecord = record<Record<keyof CdrRecord, string> & { legs: object[]; layout: number }>({
   key: [1, text],
   shard: [2, text],
   legs: [8, list(struct<object>({}))],
@@ -39,7 +40,13 @@ export function encodeCdr({ key, line, shard }: CdrRecord): Uint8Array {
 /** Undefined if the bytes are malformed, or have another layout. */
 export function decodeCdr(bytes: Uint8Array): CdrRecord | undefined {
   const value = decode(cdrRecord, bytes);
-  return typeof value === 'string' || value.layout !== LAYOUT ? undefined : value;
+  if (typeof value === 'string' || value.layout !== LAYOUT) return undefined;
+  const { key, line, shard } = value;
+  return isCdrKey(key) ? { key, line, shard } : undefined;
+}
+
+function isCdrKey(key: string): key is KindKey {
+  return key.startsWith(CDR_PREFIX);
 }
 
 /** Whether a CDR can be billed, by its line or the bytes of its record. Anyone can cause the others. */
@@ -50,6 +57,6 @@ export function isOfAnsweredCall(cdr: string | Uint8Array): boolean {
 
 /** On a small disk, CDRs give way to calls, and those of unanswered calls give way first. */
 export function rankOnDisk(key: string, bytes: Uint8Array): DiskRank {
-  if (!key.startsWith(CDR_PREFIX)) return 'needed';
+  if (!isCdrKey(key)) return 'needed';
   return isOfAnsweredCall(bytes) ? 'wanted' : 'spare';
 }

@@ -126,15 +126,13 @@ export class CdrWriter {
   }
 
   #noteEnd(record: DialogRecord, end: CallEnd): void {
-    const { clock, decisions, wallMs } = this.#runtime;
-    clock.adopt(record);
+    const { decisions, wallMs } = this.#runtime;
     decisions.aboutCall(record, 'ended', endText(record, end, wallMs()));
   }
 
   #cdrOf(record: DialogRecord, end: CallEnd): Cdr {
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
-    clock.adopt(record);
     return cdrOfCall(record, end, {
       cluster: config.cluster,
       pod: mesh.pod,

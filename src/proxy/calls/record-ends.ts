@@ -1,6 +1,7 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
-import type { PeerParts } from './peers.ts';
+import { EDIT } from '../base/edit-key.ts';
+import type { PeerParts } from '../cluster/peers.ts';
 
 /** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
 export const MAX_PROLONGED_ENDS = 200_000;
@@ -21,7 +22,7 @@ export class RecordEnds {
   ): void {
     const { mesh, ways } = this.#parts;
     const longerMs = ways.awaitedFor(answeredMs || createdMs);
-    mesh.end(shard, id, longerMs > 0 && this.#mayProlong() ? longerMs : 0);
+    mesh[EDIT].end(shard, id, longerMs > 0 && this.#mayProlong() ? longerMs : 0);
   }
 
   #mayProlong(): boolean {

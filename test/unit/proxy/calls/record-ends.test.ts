@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { LONGEST_OUTAGE_MS } from '../../../../src/mesh/protocol/index.ts';
-import { MAX_PROLONGED_ENDS, RecordEnds } from '../../../../src/proxy/cluster/record-ends.ts';
+import { MAX_PROLONGED_ENDS, RecordEnds } from '../../../../src/proxy/calls/record-ends.ts';
 
 const OUTAGE = { beganMs: 5_000, leftMs: 3_600_000 };
 

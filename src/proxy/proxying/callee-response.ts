@@ -1,0 +1,29 @@
+import { withTransfersAllowed } from '../../dialog/allow.ts';
+import { applyResponse, type Applied } from '../../dialog/apply.ts';
+import { forwardResponse } from '../../dialog/forward-response.ts';
+import type { LegHop } from '../../dialog/hop.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
+
+interface CalleeResponseParts {
+  readonly runtime: Runtime;
+  readonly writer: CallWriter;
+}
+
+/** Makes a response to the first INVITE of a call into the caller's, and applies it to the record. */
+export function applyCalleeResponse(
+  { runtime, writer }: CalleeResponseParts,
+  call: Call,
+  { request, response }: { request: SipMessage; response: SipMessage },
+  callerHop: LegHop,
+): { text: string; applied: Applied } {
+  const exchange = { response, request, vias: request.vias };
+  return writer.edit(call, (record) => {
+    const relayed = forwardResponse(record, 1, exchange, callerHop);
+    const text = handlesTransfers(call, 0) ? withTransfersAllowed(relayed) : relayed;
+    return { text, applied: applyResponse(record, 1, exchange, { text, nowMs: runtime.wallMs() }) };
+  });
+}
