@@ -51,6 +51,7 @@ export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
     callerReplacement: undefined,
     transfer: undefined,
     beforeTransfer: undefined,
+    operation: undefined,
     clock: undefined,
   };
 }

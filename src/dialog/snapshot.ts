@@ -45,6 +45,7 @@ import type {
   Leg,
   MediaSession,
   OpenRequest,
+  OperationState,
   PayloadType,
   PeerAddress,
   ReferNumbers,
@@ -361,6 +362,7 @@ const recordFields: Fields<Stored<DialogRecord>> = {
   transfer: [62, optional(transfer)],
   beforeTransfer: [63, optional(attachments)],
   mediaName: [64, mediaName],
+  operation: [65, optional(struct<OperationState>({ name: [1, text], state: [2, binary] }))],
   clock: [21, optional(clockReading)],
 };
 

@@ -37,6 +37,7 @@ export class MeshCore {
   wakeAtMs: number;
   /** The earliest time for the next run over all shards. */
   restsUntilMs = -Infinity;
+  readonly pod: string;
   /** When this process last woke from a pause. */
   wokeAtMs = -Infinity;
   /** Awake time at which recent peers were removed. */
@@ -50,16 +51,13 @@ export class MeshCore {
 
   constructor(settings: MeshSettings, nowMs: number, random: () => number) {
     this.settings = settings;
+    this.pod = settings.self.pod;
     this.role = settings.self.role;
     this.random = random;
     this.startedAtMs = nowMs;
     this.nowMs = nowMs;
     this.wakeAtMs = nowMs;
     this.#addShards(settings.shards);
-  }
-
-  get pod(): string {
-    return this.settings.self.pod;
   }
 
   get boot(): string {

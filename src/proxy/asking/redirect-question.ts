@@ -1,19 +1,17 @@
 import { startCall, type CalleeStart } from '../../dialog/call-start.ts';
-import { forkOf } from '../../dialog/early-dialogs.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { skipCalleeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { AdmissionLayer } from '../admission/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { SilenceTimer } from '../base/silence-timer.ts';
-import { OutgoingInvite } from '../calls/outgoing-invite.ts';
+import { Forks } from '../calls/forks.ts';
+import { InviteAttempt } from '../calls/invite-attempt.ts';
 import { hasRule } from '../routes/bound-rewrites.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
-import type { ClientRequest } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
 import { readRedirectAnswer, verstatRules, type AskedCall } from './redirect-answer.ts';
 import { failure, type ServiceReply } from './service-gate.ts';
@@ -32,8 +30,8 @@ export interface QuestionStart extends AskedCall {
   readonly settle: (reply: ServiceReply) => void;
 }
 
-/** One INVITE of the question. */
-interface Attempt {
+/** What the INVITEs to one address have in common. */
+interface Asking {
   readonly address: CalleeStart;
   readonly logIn: LogIn;
   readonly record: EditableRecord;
@@ -48,8 +46,7 @@ export class RedirectQuestion {
   readonly #destination: Destination | undefined;
   #nextAddress = 0;
   /** Undefined once the question is over. */
-  #current: OutgoingInvite | undefined;
-  #silence: SilenceTimer | undefined;
+  #current: InviteAttempt | undefined;
 
   constructor(parts: AdmissionLayer, start: QuestionStart) {
     const { route } = start;
@@ -73,8 +70,7 @@ export class RedirectQuestion {
 
   /** Cancels the open INVITE. */
   stop(): void {
-    this.#silence?.stop();
-    this.#current?.cancel();
+    this.#current?.abandon(false);
     this.#current = undefined;
   }
 
@@ -124,9 +120,9 @@ export class RedirectQuestion {
     });
   }
 
-  #send(attempt: Attempt): void {
-    const { listeners, transactions } = this.#parts;
-    const { address, logIn, record } = attempt;
+  #send(asking: Asking): void {
+    const { listeners, requests } = this.#parts;
+    const { address, logIn, record } = asking;
     const unreachable = (): void => {
       this.#tryNext(
         failure('unreachable', `${address.peer.address} cannot be reached over ${address.transport}`),
@@ -144,55 +140,43 @@ export class RedirectQuestion {
       mayRepeat: true,
     });
     const sent = { text, method: 'INVITE', branch, flow: flowTo(address) };
-    const invite = new OutgoingInvite({ transactions, wheel: this.#runtime.wheel }, sent);
-    this.#current = invite;
-    this.#watch(unreachable);
-    const hangUp = this.#hangUpOf(record);
+    const forks = new Forks(requests);
+    const attempt = new InviteAttempt(this.#parts, { address, dialog: record, forks, logIn, sent });
     let provisional = 0;
-    const receive = (response: SipMessage): void => {
-      if (response.status >= 200 && response.status < 300) hangUp(response);
-      if (this.#current !== invite) return;
-      if (response.status < 200 && ++provisional > MAX_PROVISIONAL_RESPONSES)
-        this.#tryNext(
-          failure('error', `more than ${String(MAX_PROVISIONAL_RESPONSES)} provisional responses`),
-        );
-      else this.#receive(response, attempt, sent);
-    };
-    const failed = (): void => {
-      if (this.#current === invite) unreachable();
-    };
-    invite.send({ response: receive, unusable: receive, failed });
+    this.#current = attempt;
+    // A silent address leaves half of the time to the next one.
+    if (this.#nextAddress < (this.#destination?.hops.length ?? 0))
+      attempt.watch(this.#start.timeoutMs / 2 ** this.#nextAddress, unreachable);
+    attempt.send({
+      provisional: () => {
+        if (++provisional > MAX_PROVISIONAL_RESPONSES)
+          this.#tryNext(
+            failure('error', `more than ${String(MAX_PROVISIONAL_RESPONSES)} provisional responses`),
+          );
+      },
+      // A service must not answer the call.
+      answered: (success) => {
+        forks.end(record, success);
+        this.#read(success);
+      },
+      refused: (response, challenge) => {
+        if (challenge !== 'repeat') {
+          this.#read(response);
+          return;
+        }
+        // RFC 3261 §22.2: with the next CSeq number.
+        skipCalleeCSeq(record);
+        this.#send(asking);
+      },
+      failed: (cause) => {
+        if (cause === 'unusable') this.#tryNext(failure('invalid', 'a malformed 2xx'));
+        else unreachable();
+      },
+    });
   }
 
-  /** A silent address leaves half of the time to the next one. */
-  #watch(silent: () => void): void {
-    const hasNext = this.#nextAddress < (this.#destination?.hops.length ?? 0);
-    if (hasNext)
-      this.#silence = new SilenceTimer(this.#runtime, this.#start.timeoutMs / 2 ** this.#nextAddress, silent);
-  }
-
-  /** Returns what ends the dialog of a service that wrongly answers the call. A repeated 2xx gets only its ACK. */
-  #hangUpOf(record: EditableRecord): (success: SipMessage) => void {
-    const { requests } = this.#parts;
-    let isEnded = false;
-    return (success) => {
-      const fork = forkOf(record, success);
-      if (isEnded) requests.acknowledge(fork, 1, { cseq: success.cseq });
-      else requests.endFork(fork, success.cseq);
-      isEnded = true;
-    };
-  }
-
-  #receive(response: SipMessage, attempt: Attempt, sent: ClientRequest): void {
-    this.#silence?.stop();
-    if (response.status < 200) return;
-    this.#current = undefined;
-    if (attempt.logIn.next(response, sent) === 'repeat') {
-      // RFC 3261 §22.2: with the next CSeq number.
-      takeCSeq(attempt.record.legs[1], attempt.record.epoch);
-      this.#send(attempt);
-      return;
-    }
+  #read(response: SipMessage): void {
+    this.stop();
     const reply = readRedirectAnswer(response, this.#start, this.#parts);
     if (reply.kind === 'failure' && reply.result === 'error') this.#tryNext(reply);
     else this.#start.settle(reply);

@@ -139,6 +139,7 @@ export class Call implements MediaCall {
     if (this.#phase.name === 'ringing')
       for (const dialog of this.#phase.setup.early) this.#bytes += earlyDialogBytes(dialog);
     this.#events.resized(this, this.#bytes - before, this.#copyBytes - copyBefore);
+    this.slot.change?.notify();
   }
 
   get phase(): CallPhase {
@@ -148,6 +149,7 @@ export class Call implements MediaCall {
   /** The endpoint of this leg has sent a message. */
   noteHeard(leg: LegIndex): void {
     if (this.keepAlive) this.keepAlive[leg].isHeard = true;
+    this.slot.change?.notify();
   }
 
   /** Changes the phase; false if the table of phases does not allow it, and the call stays in its phase. */
@@ -160,6 +162,7 @@ export class Call implements MediaCall {
     this.#phase = phase;
     this.#events.entered(this, from);
     if (phase.name !== 'up' && phase.name !== 'ending') this.slot.clear();
+    else this.slot.change?.notify();
     return true;
   }
 

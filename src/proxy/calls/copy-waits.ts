@@ -33,12 +33,12 @@ interface NeededCopy {
 }
 
 /** How a wait has ended. `hopeless`: no acknowledgement can come any more. */
-type Outcome = 'copied' | 'timeout' | 'hopeless';
+export type CopyOutcome = 'copied' | 'timeout' | 'hopeless';
 
 interface Wait {
   readonly sequence: number;
   readonly timer: TimerEntry;
-  readonly done: (outcome: Outcome) => void;
+  readonly done: (outcome: CopyOutcome) => void;
 }
 
 /** Holds the messages of calls back until a standby has a change (promise 2). */
@@ -59,12 +59,12 @@ export class CopyWaits {
   }
 
   /** Adds a step to the outbox of a call that runs when the wait for a copy is over. */
-  hold({ outbox, record: { shard } }: Call, copy: NeededCopy, run: (outcome: Outcome) => void): void {
+  hold({ outbox, record: { shard } }: Call, copy: NeededCopy, run: (outcome: CopyOutcome) => void): void {
     outbox.after(this.wait.bind(this, shard, copy), run);
   }
 
   /** Calls `done` when the wait for a copy is over. */
-  wait(shard: string, copy: NeededCopy, done: (outcome: Outcome) => void): void {
+  wait(shard: string, copy: NeededCopy, done: (outcome: CopyOutcome) => void): void {
     const { isRemote = false, sequence, timeoutMs = DECISION_TIMEOUT_MS } = copy;
     const byShard = isRemote ? this.#remoteWaits : this.#waits;
     const waits = byShard.get(shard) ?? [];
@@ -94,11 +94,11 @@ export class CopyWaits {
     this.#endUpTo(Infinity, 'hopeless', this.#remoteWaits.get(shard));
   }
 
-  #endUpTo(sequence: number, outcome: Outcome, waits: Wait[] | undefined): void {
+  #endUpTo(sequence: number, outcome: CopyOutcome, waits: Wait[] | undefined): void {
     while (waits?.[0] && waits[0].sequence <= sequence) this.#end(waits, waits[0], outcome);
   }
 
-  #end(waits: Wait[], wait: Wait, outcome: Outcome): void {
+  #end(waits: Wait[], wait: Wait, outcome: CopyOutcome): void {
     waits.splice(waits.indexOf(wait), 1);
     this.#wheel.clear(wait.timer);
     wait.done(outcome);

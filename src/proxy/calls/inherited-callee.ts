@@ -25,7 +25,7 @@ export type InheritedCalleeParts = Pick<
 >;
 
 /** The re-INVITE that asks a callee whether it has picked up. */
-export interface Question {
+export interface CalleeQuestion {
   /** '' leaves the offer to the callee. */
   readonly offer: string;
   /** Changes the text of the re-INVITE. */
@@ -88,7 +88,7 @@ export class InheritedCallee {
       done();
       return;
     }
-    sendInheritedCancel(this.#parts.transactions, this.#cancel.text, flowTo(legs[1]), (toTag) => {
+    sendCancel(this.#parts.transactions, this.#cancel, flowTo(legs[1]), (toTag) => {
       const isNew = toTag !== '' && toTag !== legs[1].remoteTag;
       this.isCancelled = toTag !== '' && !isNew;
       if (isNew) this.#tags.add(toTag);
@@ -98,7 +98,7 @@ export class InheritedCallee {
     });
   }
 
-  ask(question: Question): void {
+  ask(question: CalleeQuestion): void {
     this.#queue(question, 1, []);
   }
 
@@ -127,7 +127,7 @@ export class InheritedCallee {
     }
   }
 
-  #queue(question: Question, count: number, credentials: readonly HeaderLine[]): void {
+  #queue(question: CalleeQuestion, count: number, credentials: readonly HeaderLine[]): void {
     const { mesh, pacer } = this.#parts;
     const run = (): Turn => {
       if (this.#state !== 'open') return 'needless';
@@ -138,7 +138,7 @@ export class InheritedCallee {
     pacer.add({ priority: 'call', peers: peersOf(this.#record, [1]), run });
   }
 
-  #send(question: Question, count: number, extraHeaders: readonly HeaderLine[]): void {
+  #send(question: CalleeQuestion, count: number, extraHeaders: readonly HeaderLine[]): void {
     const { gateways, listeners, requests, wheel } = this.#parts;
     const record = this.#record;
     const [, callee] = record.legs;
@@ -181,7 +181,7 @@ export class InheritedCallee {
 }
 
 /** The callee of another pod's INVITE, as if it had answered with this tag. Without its Contact, requests go the way of the INVITE. */
-export function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg {
+function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg {
   const { peer, transport } = callee;
   const firstHop = `<sip:${formatHostPort(peer.address, peer.port)}${transportParameter(transport)};lr>`;
   return { ...callee, remoteTag, routeSet: callee.remoteTag === '' ? [firstHop] : callee.routeSet };
@@ -191,17 +191,15 @@ export function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg
  * Sends the CANCEL that another pod has written for its INVITE, which it matches by branch and sent-by, whatever address it comes from.
  * `done` gets the callee's tag, or '' (RFC 3261 §9.2).
  */
-export function sendInheritedCancel(
+function sendCancel(
   transactions: Transactions,
-  text: string,
+  cancel: SipMessage,
   flow: Flow,
-  done?: (toTag: string, cancel: SipMessage) => void,
+  done: (toTag: string) => void,
 ): void {
-  const cancel = parseMessage(text);
-  if (!(cancel instanceof SipMessage)) return;
   const response = ({ status, toTag }: SipMessage): void => {
-    if (status >= 200) done?.(status < 300 ? flat(toTag) : '', cancel);
+    if (status >= 200) done(status < 300 ? flat(toTag) : '');
   };
-  const request = { text, method: 'CANCEL', branch: cancel.branch ?? '', flow };
-  transactions.openClient(request, { response, failed: () => done?.('', cancel) });
+  const request = { text: cancel.text, method: 'CANCEL', branch: cancel.branch ?? '', flow };
+  transactions.openClient(request, { response, failed: done.bind(undefined, '') });
 }

@@ -13,6 +13,7 @@ import { CopyWaits } from './copy-waits.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
 import { LostCalls } from './lost-calls.ts';
+import { Operations } from './operations.ts';
 import { OwedAnswers } from './owed-answers.ts';
 import { OwnRequests } from './own-requests.ts';
 import { Pacer } from './pacer.ts';
@@ -38,6 +39,7 @@ export interface CallsLayer extends MediaLayer {
   readonly lastCdrs: LastCdrs;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
+  readonly operations: Operations;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly recentCdrs: RecentCdrs;
@@ -83,6 +85,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     historyHandover: new HistoryHandover(below, parts.recentCdrs),
     lastCdrs: new LastCdrs(below, parts.cdrQueue),
     lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
+    operations: new Operations({ ...parts, writer }),
     owedAnswers,
     refusedCalls: new RefusedCalls(runtime, parts),
     replaced: new ReplacedCalls(parts),

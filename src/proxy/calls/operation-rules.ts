@@ -1,7 +1,16 @@
 import type { PhaseName } from './call-phase.ts';
 
+/** How an operation that changes a call holds its slot. */
+export type ChangeKind =
+  /** It gives way when a server is lost or a transfer begins, as a move to another relay or pod does. */
+  | 'brief'
+  /** Sessions are refreshed meanwhile, as while the new party of a transfer rings. */
+  | 'lasting'
+  /** A leg is getting another endpoint, so everything else waits. */
+  | 'switching';
+
 /** What the pod itself does to a call. A re-home and a refresh only send offers; the others first change the call. */
-export type OperationKind = 'rehome' | 'refresh' | 'relayMove' | 'dialling' | 'replacement' | 'podMove';
+export type OperationKind = 'rehome' | 'refresh' | ChangeKind;
 
 /** What may be under way in a call. */
 export type Activity =
@@ -26,13 +35,11 @@ interface Rule {
 }
 
 const NOT_UP = ['ringing', 'ending', 'awaited', 'finishing', 'relayed', 'ended'] as const;
-/** A transfer is `dialling` until its new party has answered, and a `replacement` from then on. */
-const CHANGES = ['relayMove', 'dialling', 'replacement', 'podMove'] as const;
+const CHANGES = ['brief', 'lasting', 'switching'] as const;
 const OWN_WORK = ['askingCaller', 'askingCallee', ...CHANGES] as const;
 const ANY_EXCHANGE = ['offer', 'ack', ...OWN_WORK] as const;
 
-/** A new party may ring for longer than a session lasts without a refresh. */
-const BRIEF_WORK = OWN_WORK.filter((activity) => activity !== 'dialling');
+const BRIEF_WORK = OWN_WORK.filter((activity) => activity !== 'lasting');
 
 const RULES = {
   /** The call has come to this pod, which finishes whatever is open in it. */
@@ -40,12 +47,12 @@ const RULES = {
   refresh: { waitsFor: [...NOT_UP, 'offer', 'ack', ...BRIEF_WORK] },
   /** A refresh that replaces a dead gateway, through which no ACK will come. */
   newGateway: { waitsFor: [...NOT_UP, 'offer', ...BRIEF_WORK] },
-  relayMove: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
-  podMove: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
+  /** Any change that can wait until the call is quiet. */
+  change: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
   /** The old server is alive, and a transfer needs it. */
   replacement: { waitsFor: [...NOT_UP, 'transfer', ...ANY_EXCHANGE] },
   /** The replacement of a lost server, or a transfer, for which somebody waits in silence. */
-  rescue: { waitsFor: [...NOT_UP, 'dialling', 'replacement'], interrupts: ['relayMove', 'podMove'] },
+  rescue: { waitsFor: [...NOT_UP, 'lasting', 'switching'], interrupts: ['brief'] },
   /** The replacement of a server behind a network partition. What is open with that server will not end. */
   stranded: { waitsFor: [...NOT_UP, 'askingCaller', ...CHANGES] },
   /** The shard goes to another pod. This waits for a few seconds at most. */

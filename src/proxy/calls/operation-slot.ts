@@ -2,11 +2,15 @@ import type { LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { ruleOf, type Intent, type OperationKind } from './operation-rules.ts';
 
-/** An operation with its state. */
+/** Something that the pod itself does to a call, with its state. `Operations` runs it. */
 export interface Operation {
   readonly kind: OperationKind;
   /** The leg that is getting another endpoint. */
   readonly leg?: LegIndex;
+  /** Does what is due. It is called only while the operation has the slot, the call is up, and the pod has the lease. */
+  step?(): void;
+  /** Takes the place of `step` while the BYE of an endpoint is under way. */
+  stepWhileEnding?(): void;
   /** The status for a request of an endpoint that would disturb it; undefined if the request may pass. */
   refusal?(from: LegIndex, request: SipMessage): number | undefined;
   /** Called when it has lost its slot: ends what it has begun. */
@@ -25,6 +29,15 @@ export interface OwnOffers extends Operation {
   answered(leg: LegIndex): void;
 }
 
+/** The run of an operation, as its slot knows it. */
+export interface Occupant<Running extends Operation = Operation> {
+  readonly operation: Running;
+  /** Something has happened in the call. */
+  notify(): void;
+  /** It has left the slot. */
+  stop(): void;
+}
+
 /** How long an operation that has failed is not tried again, in ms of the monotonic clock. */
 export interface Pause {
   readonly untilMs: number;
@@ -36,53 +49,60 @@ export interface Pause {
  * out: such an operation begins between two requests, and adds its own offers to them.
  */
 export class OperationSlot {
-  #change: Operation | undefined;
-  #offers: OwnOffers | undefined;
+  /** The operation that changes the call. Whoever does something that it may wait for notifies it. */
+  change: Occupant | undefined;
+  #offers: Occupant<OwnOffers> | undefined;
   #pauses: Map<string, Pause> | undefined;
 
   get current(): Operation | undefined {
-    return this.#change ?? this.#offers;
+    return (this.change ?? this.#offers)?.operation;
   }
 
   get offers(): OwnOffers | undefined {
-    return this.#offers;
+    return this.#offers?.operation;
+  }
+
+  has(run: Occupant): boolean {
+    return run === this.change || run === this.#offers;
   }
 
   /** Gives the slot to an operation that need not wait. */
-  begin(intent: Intent, operation: Operation): void {
+  begin(intent: Intent, run: Occupant): void {
     this.makeWay(intent);
-    if (this.#change) throw new Error(`${operation.kind} begins during ${this.#change.kind}`);
-    this.#change = operation;
+    if (this.change) throw new Error(`${run.operation.kind} begins during ${this.change.operation.kind}`);
+    this.change = run;
   }
 
-  beginOffers(offers: OwnOffers): void {
-    if (this.#offers) throw new Error(`${offers.kind} begins during ${this.#offers.kind}`);
-    this.#offers = offers;
+  beginOffers(run: Occupant<OwnOffers>): void {
+    if (this.#offers) throw new Error(`${run.operation.kind} begins during ${this.#offers.operation.kind}`);
+    this.#offers = run;
   }
 
   /** An operation is over; false if it has been interrupted before. */
-  end(operation: Operation): boolean {
-    if (operation === this.#change) this.#change = undefined;
-    else if (operation === this.#offers) this.#offers = undefined;
+  end(run: Occupant): boolean {
+    if (run === this.change) this.change = undefined;
+    else if (run === this.#offers) this.#offers = undefined;
     else return false;
+    run.stop();
     return true;
   }
 
   /** Interrupts what the rule of `intent` names. */
   makeWay(intent: Intent): void {
     const { interrupts = [] } = ruleOf(intent);
-    for (const operation of [this.#change, this.#offers])
-      if (operation && interrupts.includes(operation.kind) && this.end(operation)) operation.interrupt?.();
+    for (const run of [this.change, this.#offers])
+      if (run && interrupts.includes(run.operation.kind) && this.end(run)) run.operation.interrupt?.();
   }
 
   /** Interrupts everything. */
   clear(): void {
-    for (const operation of [this.#change, this.#offers])
-      if (operation && this.end(operation)) operation.interrupt?.();
+    for (const run of [this.change, this.#offers]) if (run && this.end(run)) run.operation.interrupt?.();
   }
 
   refusal(from: LegIndex, request: SipMessage): number | undefined {
-    return this.#change?.refusal?.(from, request) ?? this.#offers?.refusal?.(from, request);
+    return (
+      this.change?.operation.refusal?.(from, request) ?? this.#offers?.operation.refusal?.(from, request)
+    );
   }
 
   /** Notes that the attempts with this name have to wait. */

@@ -142,7 +142,7 @@ export class OwedAnswers {
 }
 
 function isBeingReplaced({ slot: { current } }: Call, leg: LegIndex): boolean {
-  return current?.kind === 'replacement' && current.leg === leg;
+  return current?.kind === 'switching' && current.leg === leg;
 }
 
 function hasOwedAnswer({ open }: DialogRecord): boolean {

@@ -158,7 +158,7 @@ export class OwnRequests {
       user.response(message, flow, answer === 'refused' ? undefined : answer);
     };
     const { branch, isPrivate = false, method, text } = request;
-    const sent = { text, method, branch, flow, mayAct: () => isPrivate || ways.mayRefresh(record) };
+    const sent = { text, method, branch, flow, mayRetransmit: () => isPrivate || ways.mayRefresh(record) };
     const client: ClientUser = {
       response,
       // Even a malformed 2xx shows that the endpoint has accepted the request.

@@ -1,8 +1,8 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
-import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, flat, serverKey, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { Questions, type Question } from '../cluster/questions.ts';
 import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
@@ -48,7 +48,7 @@ export interface RequestClaim {
   readonly done: (winner: string | undefined) => void;
 }
 
-interface OpenClaim extends RequestClaim {
+interface OpenClaim extends Omit<RequestClaim, 'limitMs'>, Question {
   /** The pods that have said that they do not have the request. */
   readonly agreed: Set<string>;
   ageMs: number;
@@ -61,14 +61,13 @@ interface OpenClaim extends RequestClaim {
 export class RequestClaims {
   readonly #runtime: Runtime;
   readonly #parts: MediaLayer;
-  readonly #open = new Map<string, OpenClaim>();
+  readonly #open: Questions<string, OpenClaim>;
   /** INVITEs whose final response another pod was about to pass on when it claimed them. */
   readonly #finishing = new RecentIds(MAX_CLAIMS);
   /** The claims that this pod has rejected. It must not yield to a repeat of one, whose sender has given way by then. */
   readonly #rejected = new RecentIds(MAX_CLAIMS);
   /** Apart from the reserved requests, since anyone can cause any number of refusals. */
   readonly #refusals: BoundedMap<string, KeptRefusal>;
-  readonly #rounds: RepeatedTask;
 
   constructor(runtime: Runtime, parts: MediaLayer) {
     this.#runtime = runtime;
@@ -77,9 +76,11 @@ export class RequestClaims {
       count: MAX_REFUSALS,
       age: { ms: SENDER_TIMEOUT_MS, nowMs: runtime.monotonicMs },
     });
-    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => {
-      for (const claim of [...this.#open.values()]) this.#ask(claim);
-      return this.#open.size > 0;
+    this.#open = new Questions(runtime.wheel, {
+      repeat: { everyMs: ROUND_MS, ask: this.#ask.bind(this) },
+      expired: (claim) => {
+        this.#settle(claim, undefined);
+      },
     });
   }
 
@@ -100,13 +101,13 @@ export class RequestClaims {
       if (winner === undefined) refuse();
       else this.giveWay(server);
     };
-    if (this.#open.has(key) || this.#open.size >= MAX_CLAIMS_TO_REFUSE) refuse();
+    if (this.#open.get(key) || this.#open.size >= MAX_CLAIMS_TO_REFUSE) refuse();
     else this.claim({ key, ringsIn: undefined, limitMs: SHORT_LIMIT_MS, done });
   }
 
   /** A second claim to the same request, for a retransmission, is never answered. */
   claim(claim: RequestClaim): void {
-    if (this.#open.has(claim.key)) return;
+    if (this.#open.get(claim.key)) return;
     const { mesh, remote } = this.#parts;
     if (claim.ringsIn === undefined && remote.podOf(claim.key) === mesh.pod) {
       claim.done(mesh.pod);
@@ -116,9 +117,8 @@ export class RequestClaims {
       claim.done(undefined);
       return;
     }
-    const open = { ...claim, agreed: new Set<string>(), ageMs: 0 };
-    this.#open.set(claim.key, open);
-    this.#rounds.wake();
+    const open = { ...claim, agreed: new Set<string>(), ageMs: ROUND_MS, limitMs: claim.limitMs ?? LIMIT_MS };
+    this.#open.open(claim.key, open);
     this.#ask(open);
   }
 
@@ -176,8 +176,7 @@ export class RequestClaims {
   }
 
   #ask(claim: OpenClaim): void {
-    claim.ageMs += ROUND_MS;
-    if (claim.ageMs > (claim.limitMs ?? LIMIT_MS) || this.#isWon(claim)) {
+    if (this.#isWon(claim)) {
       this.#settle(claim, undefined);
       return;
     }
@@ -216,7 +215,7 @@ export class RequestClaims {
   }
 
   #settle({ done, key }: OpenClaim, winner: string | undefined): void {
-    this.#open.delete(key);
+    this.#open.close(key);
     if (winner !== undefined) this.#parts.remote.add(key, winner);
     done(winner);
   }

@@ -1,10 +1,10 @@
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { buildRequest, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import type { MeshView } from './mesh-view.ts';
 import { encodePodMessage, MESSAGE_LEVEL, type GatewayOrder, type PodMessage } from './pod-message.ts';
+import { Questions, type Question } from './questions.ts';
 import type { Ways } from './ways.ts';
 
 /** How long to wait until a pod takes an offered request, or all decline it, in ms. */
@@ -33,10 +33,9 @@ export interface OfferUser {
 type Outcome = Finder | 'declined' | 'unanswered';
 
 /** A question to all other pods. */
-interface Question {
-  waitsFor: Set<string>;
-  settle: (outcome: Outcome) => void;
-  timer: TimerEntry;
+interface OpenOffer extends Question {
+  readonly waitsFor: Set<string>;
+  readonly settle: (outcome: Outcome) => void;
 }
 
 /** What the services need that talk to other pods. */
@@ -50,15 +49,21 @@ export interface PeerParts extends TransportLayer {
 export class Peers {
   readonly #mesh: MeshView;
   readonly #wheel: Runtime['wheel'];
-  readonly #questions = new Map<number, Question>();
+  readonly #questions: Questions<number, OpenOffer>;
   /** The levels of pods of earlier releases; 0 if their messages have none. */
   readonly #lowerLevels = new Map<string, number>();
+  readonly #outdatedListeners: (() => void)[] = [];
   #lastOffer = 0;
   #offersThisSecond = 0;
 
   constructor(mesh: MeshView, wheel: Runtime['wheel']) {
     this.#mesh = mesh;
     this.#wheel = wheel;
+    this.#questions = new Questions(wheel, {
+      expired: ({ settle }) => {
+        settle('unanswered');
+      },
+    });
   }
 
   /** False if that pod cannot be reached now. */
@@ -68,8 +73,20 @@ export class Peers {
 
   /** A pod has announced the level of its messages. */
   noteLevel(pod: string, level = 0): void {
+    const isLower = level < (this.#lowerLevels.get(pod) ?? MESSAGE_LEVEL);
     if (level < MESSAGE_LEVEL) this.#lowerLevels.set(pod, level);
     else this.#lowerLevels.delete(pod);
+    if (isLower) for (const listener of this.#outdatedListeners) listener();
+  }
+
+  /** Calls `listener` when a pod turns out to run an earlier release. */
+  onOutdated(listener: () => void): void {
+    this.#outdatedListeners.push(listener);
+  }
+
+  /** A pod that may take a call over, and whose level is lower. */
+  podBelow(level: number): string | undefined {
+    return [...this.#mesh.alivePods(), ...this.#mesh.silentPods()].find((pod) => this.isOutdated(pod, level));
   }
 
   /** Whether a pod does not know the messages that came with a level. */
@@ -141,7 +158,7 @@ export class Peers {
   }
 
   /** Asks every other pod; false if there are too many questions, or this is too long. */
-  #ask(length: number, messageOf: (offerId: number) => PodMessage, settle: Question['settle']): boolean {
+  #ask(length: number, messageOf: (offerId: number) => PodMessage, settle: OpenOffer['settle']): boolean {
     // This includes pods whose stream is not open yet, as after a restart: they may have what is asked for.
     const waitsFor = new Set(this.#mesh.alivePods());
     if (waitsFor.size === 0) {
@@ -151,10 +168,7 @@ export class Peers {
     if (length > MAX_OUTLINE || !this.#mayOffer()) return false;
     const offerId = ++this.#lastOffer;
     this.broadcast(messageOf(offerId));
-    const timer = this.#wheel.set(OFFER_TIMEOUT_MS, () => {
-      this.#settle(offerId, 'unanswered');
-    });
-    this.#questions.set(offerId, { waitsFor, settle, timer });
+    this.#questions.open(offerId, { limitMs: OFFER_TIMEOUT_MS, settle, waitsFor });
     return true;
   }
 
@@ -167,11 +181,7 @@ export class Peers {
   }
 
   #settle(offerId: number, outcome: Outcome): void {
-    const question = this.#questions.get(offerId);
-    if (!question) return;
-    this.#questions.delete(offerId);
-    this.#wheel.clear(question.timer);
-    question.settle(outcome);
+    this.#questions.close(offerId)?.settle(outcome);
   }
 }
 

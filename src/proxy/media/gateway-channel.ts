@@ -1,5 +1,5 @@
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
+import { Questions, type Question } from '../cluster/questions.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
@@ -25,21 +25,25 @@ export interface GatewayChannelParts extends RoutesLayer {
   readonly direct: RelayChannel;
 }
 
-interface Question {
+interface OpenCommand extends Question {
   readonly pod: string;
-  readonly timer: TimerEntry;
   readonly settle: (reply?: RelayReply) => void;
 }
 
 /** Carries commands to media relays: directly, or through a pod near the relay if this one must not send there (protocol §11). */
 export class GatewayChannel implements RelayChannel {
   readonly #parts: GatewayChannelParts;
-  readonly #open = new Map<number, Question>();
+  readonly #open: Questions<number, OpenCommand>;
   #questions = 0;
   #passed = 0;
 
   constructor(parts: GatewayChannelParts) {
     this.#parts = parts;
+    this.#open = new Questions(parts.wheel, {
+      expired: ({ settle }) => {
+        settle();
+      },
+    });
   }
 
   ask<Command, Reply>(
@@ -72,11 +76,11 @@ export class GatewayChannel implements RelayChannel {
   }
 
   replied(from: string, reply: RelayReply): void {
-    if (this.#open.get(reply.question)?.pod === from) this.#settle(reply.question, reply);
+    if (this.#open.get(reply.question)?.pod === from) this.#open.close(reply.question)?.settle(reply);
   }
 
   async close(): Promise<void> {
-    for (const question of this.#open.keys()) this.#settle(question);
+    for (const { settle } of this.#open.closeAll()) settle();
     await this.#parts.direct.close();
   }
 
@@ -84,23 +88,13 @@ export class GatewayChannel implements RelayChannel {
   #askThrough(
     relay: RelayAddress,
     command: Omit<RelayCommand, 'question'>,
-    settle: Question['settle'],
+    settle: OpenCommand['settle'],
   ): void {
     const { peers, ways } = this.#parts;
     const question = ++this.#questions;
     const message = { kind: 'relayCommand', question, ...command } as const;
     const pod = ways.podsAt(relay).find((each) => peers.send(each, message));
-    const timer = this.#parts.wheel.set(pod === undefined ? 0 : REPLY_MS, () => {
-      this.#settle(question);
-    });
-    this.#open.set(question, { pod: pod ?? '', timer, settle });
-  }
-
-  #settle(question: number, reply?: RelayReply): void {
-    const open = this.#open.get(question);
-    if (!open) return;
-    this.#open.delete(question);
-    this.#parts.wheel.clear(open.timer);
-    open.settle(reply);
+    if (pod === undefined) this.#parts.wheel.set(0, settle);
+    else this.#open.open(question, { limitMs: REPLY_MS, pod, settle });
   }
 }

@@ -16,7 +16,7 @@ import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
-import { LogIn } from '../routes/log-in.ts';
+import { LogIn, type LogInStep } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
 import { firstLimit, shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
@@ -30,7 +30,7 @@ import {
 } from './call-failures.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import type { Forks } from '../calls/forks.ts';
-import { InviteAttempt } from './invite-attempt.ts';
+import { InviteAttempt } from '../calls/invite-attempt.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { SearchNotes } from './search-notes.ts';
 
@@ -132,7 +132,7 @@ export class CalleeSearch {
       user.giveUp(CANCELLED);
       return;
     }
-    if (this.#current) this.#current.formerRecord ??= this.#parts.writer.edit(call, withOwnCallee);
+    if (this.#current?.dialog === call) this.#current.dialog = this.#parts.writer.edit(call, withOwnCallee);
     countWithTarget(this.#parts.calls, call, targets);
     // Nobody has answered, and nobody should have to hear the same call ring again.
     if (end.status === 408 && targets.hasRung) this.#try(undefined, end);
@@ -195,35 +195,28 @@ export class CalleeSearch {
   }
 
   #open(address: CalleeStart, logIn: LogIn, limits: TimeLimits | undefined, sent: ClientRequest): void {
-    const { call, exclusive, forks, targets } = this.#start;
-    const silent = (): void => {
-      this.#notes.silent(address, targets.hasRung);
-      this.#tryNext(unanswered(408));
-    };
-    const attempt = new InviteAttempt(this.#runtime, this.#parts, { address, logIn, sent, silent });
+    const { call, exclusive, forks, targets, user } = this.#start;
+    const attempt = new InviteAttempt(this.#parts, { address, dialog: call, forks, logIn, sent });
     this.#current = attempt;
     this.#nextLimits = undefined;
     this.#invitesSent++;
-    attempt.watch(SILENCE_LIMIT_MS, () => targets.hasNext);
-    if (limits) this.#limit(attempt, limits);
-    attempt.invite.send({
-      response: (message) => {
-        if (message.status < 200) {
-          this.#provisional(attempt, message);
-          return;
-        }
-        attempt.finish();
-        exclusive.beforeFinal(message, this.#receive.bind(this, attempt, message));
-      },
-      failed: (cause) => {
-        this.#failed(attempt, cause);
-      },
-      unusable: (success) => {
-        forks.end(attempt.formerRecord ?? call, success);
-        this.#failed(attempt, 'transport');
-        attempt.isAbandoned = true;
-      },
+    attempt.watch(SILENCE_LIMIT_MS, () => {
+      if (targets.hasNext) this.#silent(attempt);
     });
+    if (limits) this.#limit(attempt, limits);
+    attempt.send({
+      provisional: this.#provisional.bind(this, attempt),
+      beforeFinal: exclusive.beforeFinal.bind(exclusive),
+      answered: user.progressed.bind(user),
+      refused: this.#failure.bind(this, attempt),
+      failed: this.#failed.bind(this, attempt),
+    });
+  }
+
+  #silent(attempt: InviteAttempt): void {
+    attempt.abandon();
+    this.#notes.silent(attempt.start.address, this.#start.targets.hasRung);
+    this.#tryNext(unanswered(408));
   }
 
   /** A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for earlier messages, and until no other pod has the call. */
@@ -273,31 +266,20 @@ export class CalleeSearch {
   }
 
   #provisional(attempt: InviteAttempt, response: SipMessage): void {
-    const { isAbandoned, limits } = attempt;
-    attempt.stopWatch();
-    if (isAbandoned) return;
-    if (limits?.answerMs === undefined) attempt.watch(TIMER_C_MS);
+    const { limits } = attempt;
+    if (limits?.answerMs === undefined) attempt.watch(TIMER_C_MS, this.#silent.bind(this, attempt));
     if (response.status === 100) return;
     if (limits?.ringingMs !== undefined) this.#limit(attempt, { answerMs: limits.answerMs });
     this.#start.user.progressed(response);
   }
 
-  #receive(attempt: InviteAttempt, response: SipMessage): void {
-    const { call, forks, user } = this.#start;
-    const { status } = response;
-    if (attempt.isAbandoned) {
-      if (status < 300 && !attempt.isLeft) forks.end(attempt.formerRecord ?? call, response);
-    } else if (status < 300) {
-      user.progressed(response);
-    } else {
-      this.#failure(attempt, response);
-    }
-  }
-
-  #failure({ limits, start: { address, logIn, sent } }: InviteAttempt, response: SipMessage): void {
+  #failure(
+    { limits, start: { address, logIn } }: InviteAttempt,
+    response: SipMessage,
+    step: LogInStep,
+  ): void {
     const { call } = this.#start;
     this.#lastFailure = flat(`${String(response.status)} ${response.reason.slice(0, MAX_PHRASE)}`);
-    const step = logIn.next(response, sent);
     if (step === 'relay') {
       this.#refused(response);
     } else if (step === 'refused' || isHungUp(call)) {
@@ -330,9 +312,9 @@ export class CalleeSearch {
     }
   }
 
-  #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport'): void {
-    attempt.finish();
-    if (attempt.isAbandoned) return;
+  #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport' | 'unusable'): void {
+    // Other branches of that INVITE may still answer.
+    attempt.isAbandoned ||= cause === 'unusable';
     if (cause === 'timeout') this.#notes.silent(attempt.start.address, false);
     else this.#notes.unreachable(attempt.start.address);
     this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));

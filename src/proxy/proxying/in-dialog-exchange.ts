@@ -147,8 +147,10 @@ export class InDialogExchange implements WaitingRequest {
     const { method } = server.request;
     if (method === 'BYE') beginHangUp(this.#parts, this.#start);
     const connection = connectionOf(call.record.legs[otherLeg(this.#start.from)]);
-    if (replacementAt(call.record, otherLeg(this.#start.from)))
+    if (replacementAt(call.record, otherLeg(this.#start.from))) {
       (call.waitingRequests ??= new Set()).add(this);
+      call.slot.change?.notify();
+    }
     const mayBeEarly = mayFollowAnswer(call, server.request);
     const user = {
       response: (message: SipMessage): void => {
@@ -175,14 +177,15 @@ export class InDialogExchange implements WaitingRequest {
     const { absent, mesh, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
     const isOffer = makesOffer(server.request);
-    const mayAct = (): boolean => (!isOffer || this.#mayOffer()) && !mesh.hasOverslept(call.record.shard);
+    const mayRetransmit = (): boolean =>
+      (!isOffer || this.#mayOffer()) && !mesh.hasOverslept(call.record.shard);
     const request = {
       text: sent.text,
       method,
       branch: sent.branch,
       flow,
       account: call.transactions,
-      mayAct,
+      mayRetransmit,
     };
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
 

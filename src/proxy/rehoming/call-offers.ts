@@ -8,12 +8,12 @@ import {
   type RehomeEvent,
   type RehomeJob,
 } from '../../rehoming/index.ts';
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { CallsLayer } from '../calls/layer.ts';
+import type { Run } from '../calls/operation-run.ts';
 import type { OwnOffers } from '../calls/operation-slot.ts';
-import { RETRY_MS, type Turn } from '../calls/pacer.ts';
+import type { Turn } from '../calls/pacer.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import { noteLeg } from './leg-notes.ts';
 import type { ReachedPeers } from './reached-peers.ts';
@@ -44,7 +44,7 @@ export class CallOffers implements OwnOffers {
   readonly #job: RehomeJob;
   /** That of whoever has begun, and that of the last reoffer. */
   #observers: readonly [RehomeObserver, RehomeObserver];
-  #alarm: TimerEntry | undefined;
+  readonly #run: Run;
 
   constructor(parts: CallOfferParts, call: Call, job: RehomeJob, observer: RehomeObserver) {
     this.kind = job.owner.homeSince > 0 ? 'rehome' : 'refresh';
@@ -52,7 +52,7 @@ export class CallOffers implements OwnOffers {
     this.#call = call;
     this.#job = job;
     this.#observers = [observer, {}];
-    call.slot.beginOffers(this);
+    this.#run = parts.operations.beginOffers(call, this);
   }
 
   /** Whether the endpoints have got anything. */
@@ -122,6 +122,14 @@ export class CallOffers implements OwnOffers {
     this.notify({ type: 'relay', reoffers: legs });
   }
 
+  step(): void {
+    this.notify({ type: 'time' });
+  }
+
+  stepWhileEnding(): void {
+    this.step();
+  }
+
   interrupt(): void {
     this.notify({ type: 'stop' });
     this.#settle('stopped');
@@ -131,13 +139,14 @@ export class CallOffers implements OwnOffers {
   notify(event: RehomeEvent): void {
     const { calls, runtime } = this.#parts;
     const [call, job] = [this.#call, this.#job];
-    if (this.#isCurrent()) this.#review();
+    if (this.#run.isCurrent) this.#review();
     for (const effect of next(job, event, runtime.wallMs(), () => runtime.random.next()))
       this.#perform(effect);
-    if (!this.#isCurrent()) return;
+    call.slot.change?.notify();
+    if (!this.#run.isCurrent) return;
     const isDue = this.#review();
     const reviewMs = job.legs[0].isLeftAlone || job.legs[1].isLeftAlone ? REVIEW_MS : Infinity;
-    this.#wakeIn(isDue ? 0 : Math.min(reviewMs, job.wakeAtMs - runtime.wallMs()));
+    this.#run.wakeIn(isDue ? 0 : Math.min(reviewMs, job.wakeAtMs - runtime.wallMs()));
     if (calls.isLeftAlone(call)) this.#observers[0].leftAlone?.(call);
   }
 
@@ -157,21 +166,6 @@ export class CallOffers implements OwnOffers {
     }
     calls.setLeftAlone(this.#call, legs[0].isLeftAlone && legs[1].isLeftAlone);
     return hasChanged;
-  }
-
-  #isCurrent(): boolean {
-    return this.#call.slot.offers === this;
-  }
-
-  /** Timers of a call act only under the lease (protocol §4). */
-  #wakeIn(delayMs: number): void {
-    const { ways, wheel } = this.#parts;
-    wheel.clear(this.#alarm);
-    if (delayMs === Infinity) return;
-    this.#alarm = wheel.set(Math.max(0, delayMs), () => {
-      if (ways.mayRefresh(this.#call.record)) this.notify({ type: 'time' });
-      else this.#wakeIn(RETRY_MS);
-    });
   }
 
   #perform(effect: RehomeEffect): void {
@@ -218,25 +212,17 @@ export class CallOffers implements OwnOffers {
   }
 
   #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {
-    const { ways, pacer, queued } = this.#parts;
-    const run = (): Turn => {
-      const { outbox, phase, record } = this.#call;
+    const { queued } = this.#parts;
+    const send = (): Turn => {
       // A request that waits in the outbox already has its CSeq, and must not be overtaken.
-      if (this.#isCurrent() && (phase.name === 'ending' || outbox.isWaiting || !ways.mayRefresh(record)))
-        return 'later';
+      if (this.#call.outbox.isWaiting) return 'later';
       queued.legs--;
-      if (!this.#isCurrent()) return 'needless';
       this.notify({ type: 'go', leg });
       return 'sent';
     };
+    const priority = dueAtMs === Infinity ? 'retry' : 'rehome';
     queued.legs++;
-    pacer.add({
-      priority: dueAtMs === Infinity ? 'retry' : 'rehome',
-      dueAtMs,
-      peers: [peer],
-      isCounted: true,
-      run,
-    });
+    this.#run.pace({ priority, dueAtMs, peers: [peer], isCounted: true }, send, () => queued.legs--);
   }
 
   #send(effect: RehomeEffect & { type: 'request' }): void {
@@ -277,7 +263,7 @@ export class CallOffers implements OwnOffers {
   /** Whether the call waits for an endpoint to connect again. */
   #awaits(leg: LegIndex): boolean {
     const { absent, ways } = this.#parts;
-    if (!this.#isCurrent()) return false;
+    if (!this.#run.isCurrent) return false;
     return absent.add(this.#call, leg, (isBack) => {
       // The endpoint may still have its connection to a pod that is cut off.
       if (isBack || ways.silenceCounts(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
@@ -323,11 +309,10 @@ export class CallOffers implements OwnOffers {
 
   /** Frees the slot, and returns the observers that have yet to be told. */
   #leave(): readonly RehomeObserver[] {
-    const { absent, calls, wheel } = this.#parts;
+    const { absent, calls } = this.#parts;
     const observers = this.#observers;
     this.#observers = [{}, {}];
-    this.#call.slot.end(this);
-    wheel.clear(this.#alarm);
+    this.#run.end();
     calls.setLeftAlone(this.#call, false);
     absent.forget(this.#call);
     return observers;

@@ -40,7 +40,7 @@ export class LostSessions {
     if (!relays.isUsable(session.target, relay)) return;
     media.commands.find(record, relay, (isThere) => {
       // A replacement may delete the session and begin it again.
-      if (isThere || call.record.media !== session || call.slot.current?.kind === 'replacement') return;
+      if (isThere || call.record.media !== session || call.slot.current?.kind === 'switching') return;
       media.noteLost(call);
       // Endpoints still send to the ports of their former sessions, which it would give to others.
       relays.avoid(relay);

@@ -2,7 +2,6 @@ import { descriptionFor } from '../../dialog/continued-session.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { asOffer } from '../../sip/index.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
-import type { Operation } from '../calls/operation-slot.ts';
 import { leaveRelay, leaveRelayLater } from '../media/former-relays.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
@@ -191,7 +190,7 @@ export class MediaMoves {
 
   /** Whether a call is up, and nothing is under way that a re-INVITE would disturb. */
   mayMove(call: Call): boolean {
-    return call.isFreeFor('relayMove') && this.#parts.mesh.mayAct(call.record.shard);
+    return this.#parts.operations.mayBegin(call, 'change');
   }
 
   /**
@@ -212,15 +211,14 @@ export class MediaMoves {
       move.settled('failed', 'an endpoint has sent no session description');
       return;
     }
-    const operation: Operation = { kind: 'relayMove' };
-    call.slot.begin('relayMove', operation);
+    const { media, operations } = this.#parts;
     this.#open++;
-    this.#parts.media.describe(relayed, move.relay, (descriptions) => {
+    const describe = media.describe.bind(media, relayed, move.relay);
+    operations.runBrief<readonly [string, string] | undefined>(call, describe, (descriptions, mayGoOn) => {
       this.#open--;
       const isSame =
-        call.slot.end(operation) &&
-        asRelayed(record, move).legs.every(({ sdpOriginal }, index) => sdpOriginal === described[index]) &&
-        this.mayMove(call);
+        mayGoOn &&
+        asRelayed(record, move).legs.every(({ sdpOriginal }, index) => sdpOriginal === described[index]);
       if (!isSame) move.settled('interrupted', '');
       else if (descriptions) this.#offer(call, move, descriptions);
       else this.#refused(call, move);

@@ -2,20 +2,17 @@ import { makesOffer } from '../../dialog/in-dialog-check.ts';
 import type { LegIndex, ReplacementCause, Switched } from '../../dialog/record.ts';
 import { FAILURES, type Failure } from '../../replacement/policy.ts';
 import { newSearch, noteLoss } from '../../replacement/search.ts';
-import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { Loss } from '../calls/lost-calls.ts';
 import type { Intent } from '../calls/operation-rules.ts';
+import type { Run } from '../calls/operation-run.ts';
 import type { Operation } from '../calls/operation-slot.ts';
-import { peersOf, type Turn } from '../calls/pacer.ts';
+import { peersOf } from '../calls/pacer.ts';
 import { placeOfServer, policyOf } from './policy-of.ts';
 import { ServerSearch, type ReplacementParts } from './server-search.ts';
-import { ServerSwitch } from './server-switch.ts';
-import { standIn } from './stand-in.ts';
-
-/** How often a replacement looks whether it can go on, in ms. */
-const STEP_MS = 50;
+import { ServerSwitch } from '../switching/server-switch.ts';
+import { standIn } from '../switching/stand-in.ts';
 
 /** How a replacement has ended. `interrupted`: the call has ended, or another pod acts for it. */
 export type ReplacementResult = 'replaced' | 'interrupted' | Failure;
@@ -33,11 +30,12 @@ export interface ReplacementRequest {
 
 /** The replacement of one call's server: a search, then a switch. A call that is left without a server is ended. */
 export class CallReplacement implements Operation {
-  readonly kind = 'replacement';
+  readonly kind = 'switching';
   readonly leg: LegIndex;
   readonly #parts: ReplacementParts;
   readonly #call: Call;
   readonly #request: ReplacementRequest;
+  readonly #run: Run;
   #stage: ServerSearch | ServerSwitch | undefined;
   /** Set while the call waits for its BYE. */
   #failure: Failure | undefined;
@@ -49,11 +47,20 @@ export class CallReplacement implements Operation {
     this.#call = call;
     this.#request = request;
     this.leg = request.leg;
-    call.slot.begin(intent, this);
-    new RepeatedTask(parts.wheel, STEP_MS, () => {
-      this.#advance();
-      return call.slot.current === this;
-    }).wake();
+    this.#run = parts.operations.begin(call, intent, this);
+  }
+
+  step(): void {
+    if (this.#loss) standIn(this.#parts, this.#call, this.leg);
+    if (this.#isServerBack()) this.interrupt();
+    else if (this.#run.isCurrent) this.#stage?.step();
+  }
+
+  /** A BYE ends a search at once. After the commit it may still be challenged, and the call then goes on. */
+  stepWhileEnding(): void {
+    if (this.#loss) standIn(this.#parts, this.#call, this.leg);
+    // That may have finished the BYE.
+    if (this.#run.isCurrent && !(this.#stage instanceof ServerSwitch)) this.interrupt();
   }
 
   /** As long as the old server is there and no new one is chosen, endpoints may make offers. */
@@ -73,7 +80,7 @@ export class CallReplacement implements Operation {
   lose(loss: Loss): void {
     this.#loss ??= loss;
     if (this.#stage instanceof ServerSearch) noteLoss(this.#stage.search, this.#parts.monotonicMs());
-    if (this.#stage ?? this.#failure) this.#advance();
+    if (this.#stage ?? this.#failure) this.#run.proceed();
     else this.search();
   }
 
@@ -82,7 +89,7 @@ export class CallReplacement implements Operation {
     const call = this.#call;
     const search = newSearch(this.leg, cause, policyOf(call, this.leg), this.#parts.monotonicMs());
     this.#stage = new ServerSearch(this.#parts, {
-      call,
+      run: this.#run,
       search,
       wanted,
       isStranded,
@@ -95,7 +102,7 @@ export class CallReplacement implements Operation {
         this.#fail(search.cause, failure);
       },
     });
-    this.#advance();
+    this.#run.proceed();
   }
 
   /** Goes on with a switch of the former owner. */
@@ -116,7 +123,7 @@ export class CallReplacement implements Operation {
     };
     const patienceMs = policyOf(call, this.leg).giveUpAfterMs;
     this.#stage = new ServerSwitch(this.#parts, {
-      call,
+      run: this.#run,
       leg: this.leg,
       cause,
       patienceMs,
@@ -134,7 +141,7 @@ export class CallReplacement implements Operation {
   }
 
   #fail(cause: ReplacementCause, failure: Failure): void {
-    const { lostCalls, notes, pacer } = this.#parts;
+    const { lostCalls, notes } = this.#parts;
     const [call, loss] = [this.#call, this.#loss];
     notes.failed(call.record, this.leg, cause, failure);
     if (!loss) {
@@ -144,40 +151,22 @@ export class CallReplacement implements Operation {
     this.#stage?.stop();
     this.#stage = undefined;
     this.#failure = failure;
-    const run = (): Turn => {
-      if (call.slot.current !== this) return 'needless';
-      if (call.phase.name !== 'up') return 'later';
+    this.#run.pace({ priority: 'hangUp', peers: peersOf(call.record) }, () => {
       if (!lostCalls.isInDoubt(call, loss)) return lostCalls.hangUp(call, loss, FAILURES[failure]);
       this.#end(failure);
       return 'needless';
-    };
-    pacer.add({ priority: 'hangUp', peers: peersOf(call.record), run });
+    });
   }
 
-  #advance(): void {
-    const call = this.#call;
-    if (call.slot.current === this && this.#loss && this.#parts.mesh.mayAct(call.record.shard))
-      standIn(this.#parts, call, this.leg);
-    // That may have finished a BYE.
-    if (call.slot.current !== this) return;
-    if (this.#isNeedless()) this.interrupt();
-    else this.#stage?.advance();
-  }
-
-  /** A BYE ends a search at once. After the commit it may still be challenged, and the call then goes on. */
-  #isNeedless(): boolean {
-    if (this.#stage instanceof ServerSwitch) return false;
-    if (this.#call.phase.name === 'ending') return true;
-    // A server that is no longer cut off may still have the call, and may have withdrawn its consent.
-    return (
-      this.#request.isStranded === true &&
-      !this.#loss &&
-      !this.#parts.ways.isCutOff(placeOfServer(this.#call, this.leg, this.#parts.ways))
-    );
+  /** A server that is no longer cut off may still have the call, and may have withdrawn its consent. */
+  #isServerBack(): boolean {
+    const { ways } = this.#parts;
+    if (this.#request.isStranded !== true || this.#loss || this.#stage instanceof ServerSwitch) return false;
+    return !ways.isCutOff(placeOfServer(this.#call, this.leg, ways));
   }
 
   #end(result: ReplacementResult): void {
-    this.#call.slot.end(this);
+    this.#run.end();
     this.#stage?.stop();
     this.#request.settled?.(result);
   }

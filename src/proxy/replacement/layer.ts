@@ -1,7 +1,7 @@
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import { Candidates } from './candidates.ts';
 import { Consents } from './consents.ts';
-import { FormerLegs } from './former-legs.ts';
+import { FormerLegs } from '../switching/former-legs.ts';
 import { ReplacementNotes } from './replacement-notes.ts';
 import { Replacements } from './replacements.ts';
 import { Evacuations } from './evacuations.ts';
@@ -25,6 +25,7 @@ export function newReplacementLayer(below: RehomingLayer): ReplacementLayer {
   const replacements = new Replacements(parts);
   new Evacuations({ ...parts, replacements });
   lostCalls.register(replacements);
+  below.operations.register(replacements);
   closer.onClosed(formerLegs.callEnded.bind(formerLegs));
   return { ...below, consents: new Consents(parts), formerLegs, replacements };
 }

@@ -1,16 +1,16 @@
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { emptyLeg } from '../../dialog/empty-record.ts';
-import { otherLeg, type EditableLeg, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type EditableLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { doubtConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import type { SipMessage } from '../../sip/index.ts';
+import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import { answeredLeg, sendInheritedCancel } from '../calls/inherited-callee.ts';
+import { InheritedCallee } from '../calls/inherited-callee.ts';
 import type { Intent } from '../calls/operation-rules.ts';
+import type { Resumable } from '../calls/operations.ts';
 import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
-import { flowTo } from '../transport/flow.ts';
 import { CallReplacement, type ReplacementRequest, type ReplacementResult } from './call-replacement.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
 import type { ReplacementParts } from './server-search.ts';
@@ -19,7 +19,7 @@ import type { ReplacementParts } from './server-search.ts';
 const PAUSE_MS = 30_000;
 
 /** Begins to give calls another server (protocol §10). */
-export class Replacements implements Rescuer {
+export class Replacements implements Rescuer, Resumable {
   readonly #parts: ReplacementParts;
 
   constructor(parts: ReplacementParts) {
@@ -28,18 +28,12 @@ export class Replacements implements Rescuer {
 
   /** Why no replacement begins; undefined if all pods that may take a call over understand them. */
   get whyOff(): string | undefined {
-    const outdated = this.podBelow(REPLACEMENT_LEVEL);
+    const outdated = this.#parts.peers.podBelow(REPLACEMENT_LEVEL);
     return outdated && `no server is replaced while ${podNameOf(outdated)} runs an earlier release`;
   }
 
-  /** A pod that may take a call over, and whose level is lower. */
-  podBelow(level: number): string | undefined {
-    const { mesh, peers } = this.#parts;
-    return [...mesh.alivePods(), ...mesh.silentPods()].find((pod) => peers.isOutdated(pod, level));
-  }
-
   #isOn(leg: LegIndex): boolean {
-    return this.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
+    return this.#parts.peers.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
   }
 
   /** The targets whose settings have no effect for that reason. */
@@ -51,7 +45,7 @@ export class Replacements implements Rescuer {
 
   /** Whether a server that is not known to be lost can be replaced now. */
   mayBegin(call: Call, leg: LegIndex, intent: Intent = 'replacement'): boolean {
-    return call.isFreeFor(intent) && this.#parts.mesh.mayAct(call.record.shard) && this.#isOn(leg);
+    return this.#parts.operations.mayBegin(call, intent) && this.#isOn(leg);
   }
 
   /** Begins to replace a server that is still there. */
@@ -102,7 +96,6 @@ export class Replacements implements Rescuer {
     return servers[leg]?.settings?.whenServerLost === 'Replace' && this.#isOn(leg);
   }
 
-  /** Goes on with what the former owner of a call has left. `isDoubtful`: its record may be outdated. */
   resume(call: Call, isDoubtful: boolean): void {
     for (const leg of BOTH_LEGS) {
       const replacement = replacementAt(call.record, leg);
@@ -117,7 +110,7 @@ export class Replacements implements Rescuer {
         );
       this.#cancelInherited(call, leg);
       const { switched } = replacement;
-      // The switch may be that of a transfer.
+      // Another operation may have resumed the switch.
       if (switched && call.slot.current?.leg !== leg)
         new CallReplacement(this.#parts, call, 'rescue', { leg, cause: switched.cause }).resume(switched);
       else this.#parts.formerLegs.end(call, leg);
@@ -126,25 +119,26 @@ export class Replacements implements Rescuer {
 
   /** Whatever has caused that attempt causes the next one. The media relay may have the answer of its server. */
   #cancelInherited(call: Call, leg: LegIndex): void {
-    const { media, mesh, requests, writer, transactions } = this.#parts;
+    const { media, mesh, writer } = this.#parts;
     const replacement = replacementAt(call.record, leg);
     if (!replacement?.calling) return;
     const { cancel: text, server } = replacement.calling;
     writer.change(call, (record) => (replacementOf(record, leg).calling = undefined));
-    // A former owner that is only cut off may be using that server.
-    const isOrphan = mesh.silentPods().length === 0;
-    sendInheritedCancel(transactions, text, flowTo(server), (toTag, cancel) => {
-      if (!isOrphan || toTag === '') return;
+    const cancel = parseMessage(text);
+    if (cancel instanceof SipMessage) {
       // The former owner may have sent a BYE, too, with a CSeq of its own epoch.
-      const callee = answeredLeg(
-        { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch - 1 },
-        toTag,
-      );
-      writer.edit(call, (record) => {
+      const called = { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch - 1 };
+      const draft = writer.edit(call, (record): EditableRecord => {
         const rewrites = leg === 1 ? record.rewrites : [];
-        requests.endFork({ ...record, legs: [record.legs[otherLeg(leg)], callee], rewrites }, cancel.cseq);
+        return { ...record, legs: [record.legs[otherLeg(leg)], called], rewrites };
       });
-    });
+      const callee = new InheritedCallee(this.#parts, draft, text);
+      // A former owner that is only cut off may be using that server.
+      const isOrphan = mesh.silentPods().length === 0;
+      callee.cancel(() => {
+        if (isOrphan) callee.hangUp();
+      });
+    }
     media.restore(call);
   }
 }

@@ -7,25 +7,23 @@ import type { EditableRecord } from '../../dialog/record.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../replacement/invite.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
-import { SilenceTimer } from '../base/silence-timer.ts';
-import type { Call } from '../calls/call.ts';
 import { Forks } from '../calls/forks.ts';
-import { OutgoingInvite } from '../calls/outgoing-invite.ts';
+import { InviteAttempt } from '../calls/invite-attempt.ts';
+import type { Run } from '../calls/operation-run.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
-import type { SentRequest } from '../routes/credentials.ts';
+import { LogIn, type LogInStep } from '../routes/log-in.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import { flowTo } from '../transport/flow.ts';
-
-/** Challenges answered for one INVITE: one of a proxy, one of the server, and one for an expired nonce. */
-const MAX_CHALLENGES = 3;
 
 /** Repeats of a 2xx for which a pod that has lost the call leaves the ACK to the next owner. */
 const MAX_ORPHANED_REPEATS = 3;
 
+const FAILURES = { timeout: 'silent', transport: 'unreachable', unusable: 'unusable' } as const;
+
 /** Who is called for which call, and who is told how it goes. */
 export interface InviteStart {
-  readonly call: Call;
+  readonly run: Run;
   readonly invitation: Invitation;
   readonly server: CalleeStart;
   /** How long the server may ring, in ms. */
@@ -47,9 +45,8 @@ export class ServerInvite {
   isSilent = false;
   readonly #parts: RehomingLayer;
   readonly #forks: Forks;
-  #outgoing: OutgoingInvite | undefined;
-  #silence: SilenceTimer | undefined;
-  #challenges = 0;
+  readonly #logIn: LogIn;
+  #attempt: InviteAttempt | undefined;
   #orphanedRepeats = 0;
   #isAbandoned = false;
   #acknowledge: (() => void) | undefined;
@@ -58,10 +55,12 @@ export class ServerInvite {
     this.#parts = parts;
     this.start = start;
     this.#forks = new Forks(parts.requests);
+    this.#logIn = new LogIn(parts.credentials);
   }
 
   send(): void {
-    const { call, invitation, server } = this.start;
+    const { invitation, run, server } = this.start;
+    const { call } = run;
     const hop = this.#parts.listeners.newHop(server.listener, server.transport);
     const invite = hop && writeInvite(invitation, hop);
     const calling = replacementAt(call.record, invitation.leg)?.calling;
@@ -87,67 +86,64 @@ export class ServerInvite {
   /** Cancels the INVITE. If the server answers anyway, or has done so, that dialog is ended. */
   abandon(): void {
     this.#isAbandoned = true;
-    this.#silence?.stop();
+    this.#attempt?.abandon(false);
     if (this.success) this.#forks.end(this.start.invitation.draft, this.success);
-    else this.#outgoing?.cancel();
   }
 
   #open(text: string, branch: string): void {
-    const { mesh, transactions } = this.#parts;
-    const { call, server } = this.start;
-    const mayAct = (): boolean => !this.#isAbandoned && mesh.mayAct(call.record.shard);
-    if (!mayAct()) {
-      this.#fail('unsent');
+    const { failed, invitation, responded, ringMs, run, server } = this.start;
+    const mayRetransmit = (): boolean => !this.#isAbandoned && run.mayAct();
+    if (!mayRetransmit()) {
+      failed('unsent');
       return;
     }
-    const sent = { text, method: 'INVITE', branch, flow: flowTo(server), mayAct };
+    const attempt = new InviteAttempt(this.#parts, {
+      address: server,
+      sent: { text, method: 'INVITE', branch, flow: flowTo(server), mayRetransmit },
+      logIn: this.#logIn,
+      forks: this.#forks,
+      dialog: invitation.draft,
+    });
+    this.#attempt = attempt;
     this.#watch(SILENCE_LIMIT_MS);
-    this.#outgoing = new OutgoingInvite({ transactions, wheel: this.#parts.wheel }, sent);
-    this.#outgoing.send({
-      response: (message) => {
-        this.#receive(message, sent);
+    attempt.send({
+      provisional: (response) => {
+        responded();
+        this.#watch(ringMs);
+        this.answer = sdpOf(response) || this.answer;
       },
+      answered: this.#succeeded.bind(this),
+      refused: this.#refused.bind(this),
       failed: (cause) => {
-        this.#fail(cause === 'timeout' ? 'silent' : 'unreachable');
-      },
-      unusable: (success) => {
-        this.#forks.end(this.start.invitation.draft, success);
-        if (!this.success) this.#fail('unusable');
+        if (!this.success) failed(FAILURES[cause]);
       },
     });
   }
 
   #watch(limitMs: number): void {
-    this.#silence?.stop();
     this.isSilent = false;
-    this.#silence = new SilenceTimer(this.#parts.runtime, limitMs, () => {
+    this.#attempt?.watch(limitMs, () => {
       this.isSilent = true;
+      this.start.run.wake();
     });
   }
 
-  #receive(response: SipMessage, sent: SentRequest): void {
-    if (!this.#isAbandoned && !this.success) this.start.responded();
-    if (response.status < 200) this.#watch(this.start.ringMs);
-    if (response.status >= 300) this.#refused(response, sent);
-    else if (response.status >= 200) this.#succeeded(response);
-    else this.answer = sdpOf(response) || this.answer;
-  }
-
   #succeeded(success: SipMessage): void {
-    if (this.#isAbandoned || (this.success && this.success.toTag !== success.toTag)) {
+    if (this.success && this.success.toTag !== success.toTag) {
       this.#forks.end(this.start.invitation.draft, success);
     } else if (this.success) {
       this.#repeated(success);
     } else {
       this.success = success;
       this.answer = sdpOf(success) || this.answer;
+      this.start.responded();
       this.start.answered();
     }
   }
 
   /** A next owner that knows the server acknowledges it. Otherwise the server would keep its dialog until it gives up. */
   #repeated(success: SipMessage): void {
-    const { phase, record } = this.start.call;
+    const { phase, record } = this.start.run.call;
     const { draft, leg } = this.start.invitation;
     const isOrphaned = phase.name === 'relayed' && !isReplaced(record, leg, success);
     if (this.#acknowledge) this.#acknowledge();
@@ -155,21 +151,11 @@ export class ServerInvite {
       this.#forks.end({ ...draft, legs: [draft.legs[0], { ...record.legs[leg] }] }, success);
   }
 
-  #refused(response: SipMessage, sent: SentRequest): void {
-    if (this.#isAbandoned) return;
-    const { invitation } = this.start;
-    const credentials = this.#parts.credentials.answer(response, sent);
-    if (Array.isArray(credentials) && this.#challenges++ < MAX_CHALLENGES) {
-      invitation.credentials = credentials;
-      this.send();
-    } else if (raiseInterval(invitation, response)) {
-      this.send();
-    } else {
-      this.#fail(response.status);
-    }
-  }
-
-  #fail(failure: AttemptFailure): void {
-    if (!this.#isAbandoned) this.start.failed(failure);
+  #refused(response: SipMessage, challenge: LogInStep): void {
+    const { failed, invitation, responded } = this.start;
+    responded();
+    invitation.credentials = this.#logIn.headers;
+    if (challenge === 'repeat' || raiseInterval(invitation, response)) this.send();
+    else failed(response.status);
   }
 }

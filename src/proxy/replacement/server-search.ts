@@ -1,6 +1,6 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
-import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
+import { otherLeg, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { consentIn } from '../../replacement/consent.ts';
 import { answeredDraft, newInvitation, writeAck, type InvitationStart } from '../../replacement/invite.ts';
@@ -14,6 +14,7 @@ import {
 } from '../../replacement/search.ts';
 import { noteCalling, type NewServer } from '../../replacement/steps.ts';
 import type { Call } from '../calls/call.ts';
+import type { Run } from '../calls/operation-run.ts';
 import type { Turn } from '../calls/pacer.ts';
 import { leaveRelay } from '../media/former-relays.ts';
 import type { NextRelay, ServerDescriptions } from '../media/new-servers.ts';
@@ -22,7 +23,10 @@ import { dependsOnCalls } from '../routes/balance-key.ts';
 import type { Candidates } from './candidates.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 import { ServerInvite } from './server-invite.ts';
-import type { ServerSwitchParts } from './server-switch.ts';
+import type { ServerSwitchParts } from '../switching/server-switch.ts';
+
+/** How soon a search without a server looks for one again, in ms. Nothing announces that a server or a target has room. */
+const LOOK_AGAIN_MS = 50;
 
 /** What a replacement needs. */
 export interface ReplacementParts extends ServerSwitchParts {
@@ -32,7 +36,7 @@ export interface ReplacementParts extends ServerSwitchParts {
 
 /** The call that needs a server, and who is told the result. */
 export interface SearchStart {
-  readonly call: Call;
+  readonly run: Run;
   readonly search: Search;
   /** host:port of the only server to call; undefined for any. */
   readonly wanted: string | undefined;
@@ -47,8 +51,7 @@ export interface SearchStart {
 export class ServerSearch {
   readonly #parts: ReplacementParts;
   readonly #start: SearchStart;
-  /** A newer copy may replace the record of the call. */
-  readonly #record: DialogRecord;
+  readonly #call: Call;
   #invite: ServerInvite | undefined;
   /** The turn that the call waits for, or whose slot it has. */
   #turn: { peer: PeerAddress; hasCome: boolean } | undefined;
@@ -62,7 +65,7 @@ export class ServerSearch {
   constructor(parts: ReplacementParts, start: SearchStart) {
     this.#parts = parts;
     this.#start = start;
-    this.#record = start.call.record;
+    this.#call = start.run.call;
   }
 
   get search(): Search {
@@ -73,17 +76,19 @@ export class ServerSearch {
     return this.search.leg;
   }
 
-  /** Takes the next step; to be called repeatedly. */
-  advance(): void {
-    if (this.#isConnecting || this.#isChoosing || !this.#mayAct()) return;
+  step(): void {
     // A queued call is checked in its turn. Each check parses its SDP, which would slow down the calls ahead of it.
-    if (this.search.phase !== 'queued') this.#perform(this.#nextStep());
+    if (this.#isConnecting || this.#isChoosing || this.search.phase === 'queued') return;
+    const { deadlineMs, phase } = this.search;
+    const lacksServer = phase === 'waiting' || this.#invite?.isSilent === true;
+    this.#start.run.wakeIn(lacksServer ? LOOK_AGAIN_MS : deadlineMs - this.#parts.monotonicMs());
+    this.#perform(this.#nextStep());
   }
 
   /** Ends what has been begun at a new server. */
   stop(): void {
-    const { call } = this.#start;
-    const replacement = replacementAt(this.#record, this.#leg);
+    const call = this.#call;
+    const replacement = replacementAt(call.record, this.#leg);
     const wasStored = (replacement?.calling?.cancel ?? '') !== '';
     this.#isChoosing = false;
     this.#invite?.abandon();
@@ -92,7 +97,8 @@ export class ServerSearch {
     this.#endRelay();
     this.search.phase = 'waiting';
     this.search.invitation = undefined;
-    if (!replacement?.calling || !this.#hasCall()) return;
+    this.#start.run.wakeIn(LOOK_AGAIN_MS);
+    if (!replacement?.calling || !this.#start.run.hasCall) return;
     this.#parts.writer.change(
       call,
       (record) => (replacementOf(record, this.#leg).calling = undefined),
@@ -100,18 +106,9 @@ export class ServerSearch {
     );
   }
 
-  #hasCall(): boolean {
-    const { phase, record } = this.#start.call;
-    return record === this.#record && (phase.name === 'up' || phase.name === 'ending');
-  }
-
-  #mayAct(): boolean {
-    const { phase, record } = this.#start.call;
-    return record === this.#record && phase.name === 'up' && this.#parts.mesh.mayAct(record.shard);
-  }
-
   #nextStep(): SearchStep {
-    const { call, isStranded, wanted } = this.#start;
+    const call = this.#call;
+    const { isStranded, wanted } = this.#start;
     const { candidates } = this.#parts;
     const invite = this.search.phase === 'calling' ? this.#invite : undefined;
     return nextStep(this.search, call.record, {
@@ -148,7 +145,7 @@ export class ServerSearch {
 
   /** Where the calls of the servers matter, `first` is only a guess: other pods may be choosing servers, too. */
   #choose(first: CalleeStart): void {
-    const { call } = this.#start;
+    const call = this.#call;
     const key = this.#leg === 1 ? call.record.balanceKey : '';
     const settings = call.servers[this.#leg]?.settings ?? {};
     if (key === '' && !dependsOnCalls(settings)) {
@@ -156,8 +153,9 @@ export class ServerSearch {
       return;
     }
     const choose = (): void => {
-      const step = this.#isChoosing && this.#mayAct() ? this.#nextStep() : undefined;
+      const step = this.#isChoosing && this.#start.run.mayAct() ? this.#nextStep() : undefined;
       this.#isChoosing = false;
+      this.#start.run.wakeIn(LOOK_AGAIN_MS);
       if (step?.type === 'queue') this.#queue(step.server);
     };
     this.#isChoosing = true;
@@ -166,8 +164,8 @@ export class ServerSearch {
 
   /** The call counts at the server from now on, so that the next one sees its room and its load as they will be. */
   #queue(server: CalleeStart): void {
-    const { call } = this.#start;
-    const { candidates, monotonicMs, pacer, writer } = this.#parts;
+    const call = this.#call;
+    const { candidates, monotonicMs, writer } = this.#parts;
     if (!candidates.enter(server)) return;
     this.search.phase = 'queued';
     writer.change(
@@ -180,50 +178,49 @@ export class ServerSearch {
     const queuedAtMs = monotonicMs();
     const turn = { peer: server.peer, hasCome: false };
     this.#turn = turn;
-    const run = (): Turn => {
+    const send = (): Turn => {
       if (this.#turn !== turn) return 'needless';
       turn.hasCome = true;
       // The last calls of a large server need as much time as the first ones.
       this.search.deadlineMs += monotonicMs() - queuedAtMs;
-      if (this.#mayAct() && this.#nextStep().type === 'wait' && !candidates.isLost(server))
-        this.#prepare(server);
+      if (this.#nextStep().type === 'wait' && !candidates.isLost(server)) this.#prepare(server);
       else this.stop();
       return 'sent';
     };
-    pacer.add({
-      priority: 'call',
-      dueAtMs: call.record.answeredMs,
-      peers: [server.peer],
-      isCounted: true,
-      run,
-    });
+    const dueAtMs = call.record.answeredMs;
+    this.#start.run.pace({ priority: 'call', dueAtMs, peers: [server.peer], isCounted: true }, send);
   }
 
   /** The search may stop while a media relay is asked. */
   #prepare(server: CalleeStart): void {
-    const { call } = this.#start;
-    const { newServers } = this.#parts;
+    const call = this.#call;
+    const { run } = this.#start;
+    const { monotonicMs, newServers, runtime } = this.#parts;
     const turn = this.#turn;
-    const askedAtMs = this.#parts.monotonicMs();
-    this.#isConnecting = true;
+    const askedAtMs = monotonicMs();
     const prepared = (relay: NextRelay | 'own' | 'none'): void => {
       this.#isConnecting = false;
       this.#nextRelay = typeof relay === 'string' ? undefined : relay;
-      if (this.#nextRelay) this.search.deadlineMs += this.#parts.monotonicMs() - askedAtMs;
+      if (this.#nextRelay) this.search.deadlineMs += monotonicMs() - askedAtMs;
       // Without a relay that works, the caller would not hear the new server.
-      if (relay !== 'none' && this.#turn === turn && this.#mayAct()) this.#call(server);
+      if (relay !== 'none' && this.#turn === turn) this.#callServer(server);
       else this.stop();
     };
-    newServers.prepare(call, this.#leg, server, (relay) => {
-      if (relay === 'own' && call.record.media && this.#isOldGone() && this.#mayAct())
+    const found = (relay: NextRelay | 'own' | 'none'): void => {
+      if (relay === 'own' && call.record.media && this.#isOldGone())
         newServers.shutOut(
           call,
           this.#leg,
-          this.#parts.runtime.random.hex(16),
-          prepared.bind(undefined, relay),
+          runtime.random.hex(16),
+          run.resumeWith<void>(prepared.bind(undefined, relay)),
         );
       else prepared(relay);
-    });
+    };
+    const unused = (relay: NextRelay | 'own' | 'none'): void => {
+      if (typeof relay !== 'string') leaveRelay(this.#parts, call, relayOf(relay.media));
+    };
+    this.#isConnecting = true;
+    newServers.prepare(call, this.#leg, server, run.resumeWith(found, unused));
   }
 
   /** Any other server keeps its media, because the call may stay there. */
@@ -231,8 +228,8 @@ export class ServerSearch {
     return this.search.cause === 'lost' && !this.#start.isStranded;
   }
 
-  #call(server: CalleeStart): void {
-    const { call } = this.#start;
+  #callServer(server: CalleeStart): void {
+    const call = this.#call;
     const { random, wallMs } = this.#parts.runtime;
     const start: InvitationStart = {
       leg: this.#leg,
@@ -249,7 +246,7 @@ export class ServerSearch {
     this.search.invitation = invitation;
     this.#parts.notes.calling(invitation.draft, this.search.cause);
     this.#invite = new ServerInvite(this.#parts, {
-      call,
+      run: this.#start.run,
       invitation,
       server,
       // A server that has died while it rang leaves time for another one.
@@ -257,7 +254,7 @@ export class ServerSearch {
       responded: this.#endTurn.bind(this),
       answered: () => {
         this.search.phase = 'answered';
-        this.advance();
+        this.#start.run.proceed();
       },
       failed: this.#failed.bind(this),
     });
@@ -268,27 +265,31 @@ export class ServerSearch {
     if (!this.#invite) return;
     const { invitation, server } = this.#invite.start;
     const failed = { failure, nowMs: this.#parts.monotonicMs(), server: server.peer };
-    this.#parts.writer.edit(this.#start.call, (record) => {
+    this.#parts.writer.edit(this.#call, (record) => {
       noteFailure(this.search, record, failed);
     });
     this.#parts.notes.notTaken(invitation.draft, failure);
     this.stop();
-    this.advance();
+    this.#start.run.proceed();
   }
 
   /** The call may end, or go to another pod, while the media relay is asked. */
   #connect(invite: ServerInvite): void {
-    const { call, found, isStranded } = this.#start;
+    const call = this.#call;
+    const { found, isStranded, run } = this.#start;
     const { listeners, media, newServers } = this.#parts;
     const { answer, start, success } = invite;
     const hop = listeners.newHop(start.server.listener, start.server.transport);
     if (!success || !hop) return;
     this.#isConnecting = true;
+    const restore = (descriptions: ServerDescriptions | undefined): void => {
+      if (descriptions && run.hasCall) media.restore(call);
+    };
     const connected = (descriptions: ServerDescriptions | undefined): void => {
       this.#isConnecting = false;
       if (!descriptions) {
         this.#failed('unusable');
-      } else if (this.#invite === invite && this.#mayAct()) {
+      } else if (this.#invite === invite) {
         const draft = answeredDraft(start.invitation.draft, success, this.#parts.runtime.wallMs());
         const [{ secret: callerSecret }, leg] = draft.legs;
         const ack = writeAck(draft, start.invitation.credentials, hop);
@@ -304,14 +305,18 @@ export class ServerSearch {
         found(server, invite.accept.bind(invite));
       } else {
         this.stop();
-        if (this.#hasCall()) media.restore(call);
+        restore(descriptions);
       }
     };
-    newServers.connect(call, { given: answer, leg: this.#leg, next: this.#nextRelay }, connected);
+    newServers.connect(
+      call,
+      { given: answer, leg: this.#leg, next: this.#nextRelay },
+      run.resumeWith(connected, restore),
+    );
   }
 
   #endRelay(): void {
-    if (this.#nextRelay) leaveRelay(this.#parts, this.#start.call, relayOf(this.#nextRelay.media));
+    if (this.#nextRelay) leaveRelay(this.#parts, this.#call, relayOf(this.#nextRelay.media));
     this.#nextRelay = undefined;
   }
 

@@ -35,6 +35,11 @@ export class LogIn {
     );
   }
 
+  /** The same as header fields. */
+  get headers(): readonly HeaderLine[] {
+    return this.#sent ?? [];
+  }
+
   /** Takes a final response. */
   next(response: SipMessage, request: SentRequest): LogInStep {
     const answer = this.#credentials.answer(response, request, this.#sent ?? []);

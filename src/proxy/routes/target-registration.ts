@@ -148,10 +148,17 @@ export class TargetRegistration {
     }
     const flow = { listener: register.via, ...address, target: this.#target.name };
     const sent = { ...this.#write(hop, attempt), attempt, flow };
-    const mayAct = (): boolean => this.#user.mayAct();
+    const mayRetransmit = (): boolean => this.#user.mayAct();
     this.#runtime.wheel.clear(this.#timer);
     this.#client = this.#parts.transactions.openClient(
-      { text: sent.text, method: 'REGISTER', branch: hop.branch, flow, mayAct, hasNext: servers.length > 1 },
+      {
+        text: sent.text,
+        method: 'REGISTER',
+        branch: hop.branch,
+        flow,
+        mayRetransmit,
+        hasNext: servers.length > 1,
+      },
       {
         response: (response) => {
           if (response.status >= 200 && !this.#isStopped) this.#receive(response, sent);

@@ -1,6 +1,6 @@
 import { changeShard } from '../../dialog/epoch-cseq.ts';
 import type { Call } from '../calls/call.ts';
-import type { Operation } from '../calls/operation-slot.ts';
+import type { CopyOutcome } from '../calls/copy-waits.ts';
 import type { Features } from './features.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
@@ -25,10 +25,9 @@ export class CallMoves {
    * pod that has just started has none.
    */
   mayMove(call: Call, pod: string): boolean {
-    const { mesh } = this.#parts;
+    const { mesh, operations } = this.#parts;
     const { shard } = call.record;
-    const isReady =
-      call.isFreeFor('podMove') && mesh.mayAct(shard) && mesh.isUp(pod) && this.#hasStandby(call);
+    const isReady = operations.mayBegin(call, 'change') && mesh.isUp(pod) && this.#hasStandby(call);
     return isReady && this.#shardsAt(pod, shard).length > 0;
   }
 
@@ -44,7 +43,7 @@ export class CallMoves {
 
   /** Moves a call that may move. */
   move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
-    const { copies, mesh, moved, writer } = this.#parts;
+    const { copies, mesh, moved, operations, ways, writer } = this.#parts;
     const { record } = call;
     const { id, shard, version } = record;
     const to = this.#shardFor(call, pod);
@@ -53,15 +52,15 @@ export class CallMoves {
       return;
     }
     const next = writer.edit(call, (own) => changeShard(own, to, mesh.ownerOf(to)?.epoch ?? 0));
-    const operation: Operation = { kind: 'podMove' };
-    call.slot.begin('podMove', operation);
-    moved.offer(shard, next);
-    const sequence = writer.saveDeparture(shard, next, true) ?? Infinity;
-    const isRemote = this.#parts.ways.mayHaveRemoteCopy(record);
-    copies.hold(call, { sequence, isRemote }, (outcome) => {
+    const offer = (done: (outcome: CopyOutcome) => void): void => {
+      moved.offer(shard, next);
+      const sequence = writer.saveDeparture(shard, next, true) ?? Infinity;
+      copies.hold(call, { sequence, isRemote: ways.mayHaveRemoteCopy(record) }, done);
+    };
+    operations.runBrief(call, offer, (outcome, mayGoOn) => {
       const isOffered = moved.withdraw(shard, id);
-      const isUnchanged = call.slot.end(operation) && call.isFreeFor('podMove') && record.version === version;
-      if (outcome === 'copied' && isOffered && isUnchanged && this.#mayLeave(call, pod, to)) {
+      const isUnchanged = mayGoOn && record.version === version && mesh.ownerOf(to)?.pod === pod;
+      if (outcome === 'copied' && isOffered && isUnchanged) {
         moved.leave(shard, next, next.version);
         settled('moved', '');
         return;
@@ -82,12 +81,6 @@ export class CallMoves {
     const { mesh, ways } = this.#parts;
     if (ways.mayHaveRemoteCopy(record)) return (mesh.remoteCopies(record.shard)?.inSync ?? 0) > 0;
     return mesh.inSyncStandbys(record.shard) > 0;
-  }
-
-  /** Only the owner of its shard decides where a call goes, and only under the lease. */
-  #mayLeave(call: Call, pod: string, to: string): boolean {
-    const { mesh } = this.#parts;
-    return mesh.mayAct(call.record.shard) && mesh.ownerOf(to)?.pod === pod;
   }
 
   /** None of its former shards gets a call back: they have copies that say that the call has left. */

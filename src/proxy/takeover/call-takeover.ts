@@ -269,8 +269,7 @@ export class CallTakeover {
     call.slot.makeWay('rehome');
     const awaitsRelay = mediaMoves.mayNeedRelay(call, target, deadOwner !== undefined);
     if (!rehoming.begin(call, { ...owner, awaitsRelay }, progress)) progress.settled(call, 'rehomed');
-    this.#parts.referrals.resume(call, doubtful);
-    this.#parts.replacements.resume(call, doubtful);
+    this.#parts.operations.resume(call, doubtful);
   }
 
   /** The last owner has written nothing, so the record may still lack what a pod beyond a network partition has sent (protocol §11). */

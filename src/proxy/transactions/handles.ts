@@ -50,7 +50,7 @@ export interface ClientRequest {
    * Checked before each retransmission of a request. Without the lease, the pod sends none of its own (protocol §4);
    * a response still counts, and so does a timeout.
    */
-  mayAct?: (() => boolean) | undefined;
+  mayRetransmit?: (() => boolean) | undefined;
   /** The account of the call in which the request is relayed. */
   account?: TransactionAccount | undefined;
   /** Whether its sender has another address to try: silence then counts as a failure after {@link SILENCE_LIMIT_MS}. */

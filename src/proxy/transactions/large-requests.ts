@@ -151,8 +151,8 @@ class LargeRequest implements Transmitter {
 
   /** Without the lease, nothing is sent (protocol §4): the next retransmission asks again. */
   get #isStillDue(): boolean {
-    const { handle, isOver, mayAct, transmitter } = this.#running;
-    return !isOver && transmitter === this && isWithoutResponse(handle) && mayAct?.() !== false;
+    const { handle, isOver, mayRetransmit, transmitter } = this.#running;
+    return !isOver && transmitter === this && isWithoutResponse(handle) && mayRetransmit?.() !== false;
   }
 
   #take(flow: Flow, failed: (() => void) | undefined): void {

@@ -20,7 +20,7 @@ export interface Running {
   handle: ServerHandle | Omit<ServerHandle, 'request'> | ClientHandle;
   /** Undefined for a received request, and after the final response to a sent one. */
   user: ClientUser | undefined;
-  mayAct: (() => boolean) | undefined;
+  mayRetransmit: (() => boolean) | undefined;
   /** Until the final response, for a request that may leave its flow. */
   transmitter: Transmitter | undefined;
   /** No more than two timers run at a time: one that repeats a message, and one that ends a state. */
@@ -50,7 +50,7 @@ export function newRunning(
     table,
     handle,
     user: undefined,
-    mayAct: undefined,
+    mayRetransmit: undefined,
     transmitter: undefined,
     repeats: undefined,
     ends: undefined,

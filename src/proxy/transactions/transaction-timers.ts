@@ -20,7 +20,7 @@ export class TransactionTimers {
     this.stop(running, timer);
     if (REPEATS.has(timer)) {
       running.repeats = wheel.set(delayMs, () => {
-        if (running.mayAct?.() === false) this.start(running, timer, delayMs);
+        if (running.mayRetransmit?.() === false) this.start(running, timer, delayMs);
         else this.#fired(running, timer);
       });
     } else {

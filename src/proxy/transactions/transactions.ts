@@ -256,7 +256,7 @@ export class Transactions {
     };
     const running = newRunning(this.#clients, handle, request.account);
     running.user = user;
-    running.mayAct = request.mayAct;
+    running.mayRetransmit = request.mayRetransmit;
     this.#clients.set(handle.key, running);
     if (request.flow.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
     this.#startClient(running, handle);
@@ -274,7 +274,7 @@ export class Transactions {
     const { tx } = handle;
     new SilenceTimer(this.#runtime, SILENCE_LIMIT_MS, () => {
       if (running.isOver || handle.tx !== tx || !isWithoutResponse(handle)) return;
-      if (running.mayAct?.() === false) this.#limitSilence(running, handle);
+      if (running.mayRetransmit?.() === false) this.#limitSilence(running, handle);
       else this.#notSent(running);
     });
   }

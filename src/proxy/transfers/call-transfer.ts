@@ -11,17 +11,19 @@ import { consentIn } from '../../replacement/consent.ts';
 import { writeAck } from '../../replacement/invite.ts';
 import { referredInvite } from '../../replacement/referral.ts';
 import { attachParty, settleParty } from '../../replacement/transfer-steps.ts';
-import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { asOffer, H, type SipMessage } from '../../sip/index.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import type { Loss } from '../calls/lost-calls.ts';
+import type { ChangeKind } from '../calls/operation-rules.ts';
+import type { Run } from '../calls/operation-run.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import { descriptionAfterSwitch, originalFor } from '../media/new-servers.ts';
 import { CANCELLED } from '../proxying/call-failures.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
-import { ServerSwitch } from '../replacement/server-switch.ts';
-import { standIn } from '../replacement/stand-in.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import { ServerSwitch } from '../switching/server-switch.ts';
+import { standIn } from '../switching/stand-in.ts';
 import { billParty, detach } from './dialled-legs.ts';
 import { DialledParty } from './dialled-party.ts';
 import { InheritedParty } from './inherited-party.ts';
@@ -29,19 +31,17 @@ import { INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
 import type { RunningTransfer, TransferParts } from './running-transfer.ts';
 import type { TransferReports } from './transfer-reports.ts';
 
-/** How often a transfer looks whether it can go on, in ms. */
-const STEP_MS = 20;
 /** How long a party that has picked up may wait for the commit, in ms. It gives up after 32 s without an ACK. */
 const COMMIT_LIMIT_MS = 25_000;
 const UNUSABLE: CallEnd = { status: 488, cause: 'lost' };
 
 /** One transfer: the call to a new party, then the same switch as in a replacement. Until that, the referrer has the call as before. */
 export class CallTransfer implements Operation {
-  kind: 'dialling' | 'replacement' = 'dialling';
   readonly leg: LegIndex;
   readonly #parts: TransferParts;
   readonly #reports: TransferReports;
   readonly #running: RunningTransfer;
+  readonly #run: Run;
   #party: Party | undefined;
   #switch: ServerSwitch | undefined;
   /** The answer of the party as the remaining one needs it; '' while the relay is asked. */
@@ -53,26 +53,26 @@ export class CallTransfer implements Operation {
   #isDoubtful = false;
 
   constructor(parts: TransferParts, reports: TransferReports, running: RunningTransfer) {
-    const { slot } = running.call;
     this.#parts = parts;
     this.#reports = reports;
     this.#running = running;
     this.leg = running.transfer.leg;
-    slot.begin('rescue', this);
-    new RepeatedTask(parts.wheel, STEP_MS, () => {
-      if (slot.current === this) this.#advance();
-      return slot.current === this;
-    }).wake();
+    this.#run = parts.operations.begin(running.call, 'rescue', this);
+  }
+
+  /** The new party may ring for longer than a session lasts without a refresh. */
+  get kind(): ChangeKind {
+    return this.#switch ? 'switching' : 'lasting';
   }
 
   dial(): void {
     const { call, transfer } = this.#running;
-    if (call.slot.current !== this) return;
+    if (!this.#run.isCurrent) return;
     const offer = asOffer(originalFor(call.record, this.leg));
     const invite = referredInvite(call.record, transfer, { offer, tag: this.#parts.runtime.random.hex(16) });
     const isOwnCall = findReplaced(invite?.get(H.Replaces) ?? '', call.record) !== undefined;
-    if (invite && !isOwnCall) this.#party = new DialledParty(this.#parts, this.#running, invite);
-    else this.#failure = { status: 400, cause: 'refused' };
+    if (invite && !isOwnCall) this.#party = new DialledParty(this.#parts, this.#run, transfer, invite);
+    else this.#failWith({ status: 400, cause: 'refused' });
   }
 
   /** Goes on with the transfer of a former owner. A copy that `isDoubtful` may lack a party that has picked up. */
@@ -82,10 +82,10 @@ export class CallTransfer implements Operation {
     const party = transfer.dialling && decodeRecord(transfer.dialling.call);
     this.#isDoubtful = isDoubtful;
     if (switched) this.#beginSwitch().resume(switched);
-    else if (party) this.#party = new InheritedParty(this.#parts, this.#running, party);
+    else if (party) this.#party = new InheritedParty(this.#parts, this.#run, transfer, party);
     else if (isDoubtful) this.#failure = INTERRUPTED;
     else this.dial();
-    if (!switched && transfer.hasLeft) standIn(this.#parts, call, this.leg);
+    if (!switched && transfer.hasLeft) offersOf(call)?.notify({ type: 'gone', leg: this.leg });
   }
 
   refusal(_from: LegIndex, request: SipMessage): number | undefined {
@@ -97,7 +97,7 @@ export class CallTransfer implements Operation {
     const party = this.#party?.record.legs[1];
     if (party?.callId !== request.callId || party.localTag !== request.toTag) return undefined;
     if (request.method !== 'BYE') return statusOfWait(request);
-    this.#failure = { status: 480, cause: 'bye' };
+    this.#failWith({ status: 480, cause: 'bye' });
     return 200;
   }
 
@@ -105,6 +105,7 @@ export class CallTransfer implements Operation {
   lose(loss: Loss): boolean {
     if (loss.leg === this.leg) this.#loss = loss;
     else if (!this.#switch) this.#fail(CANCELLED);
+    this.#run.wake();
     return loss.leg === this.leg;
   }
 
@@ -118,23 +119,31 @@ export class CallTransfer implements Operation {
     if (this.#loss) this.#parts.lostCalls.add(call);
   }
 
-  #advance(): void {
-    const { call, transfer } = this.#running;
-    if (!this.#parts.mesh.mayAct(call.record.shard)) return;
-    if (this.#loss ?? (transfer.hasLeft && !this.#switch)) standIn(this.#parts, call, this.leg);
-    // That may have finished a BYE.
-    if (call.slot.current !== this) return;
-    if (this.#switch) this.#switch.advance();
-    else this.#advanceDialling();
-  }
-
-  #advanceDialling(): void {
-    const { call } = this.#running;
-    if (call.phase.name === 'ending') this.#fail(CANCELLED);
+  step(): void {
+    this.#standIn();
+    if (!this.#run.isCurrent) return;
+    if (this.#switch) this.#switch.step();
     else if (this.#failure) this.#fail(this.#failure);
     // That pod would forget the party.
-    else if (this.#parts.replacements.podBelow(EITHER_LEG_LEVEL) !== undefined) this.#fail(INTERRUPTED);
+    else if (this.#parts.peers.podBelow(EITHER_LEG_LEVEL) !== undefined) this.#fail(INTERRUPTED);
     else if (this.#party) this.#follow(this.#party);
+  }
+
+  stepWhileEnding(): void {
+    this.#standIn();
+    // That may have finished the BYE.
+    if (this.#run.isCurrent && !this.#switch) this.#fail(CANCELLED);
+  }
+
+  #standIn(): void {
+    const { call, transfer } = this.#running;
+    if (this.#loss ?? (transfer.hasLeft && !this.#switch)) standIn(this.#parts, call, this.leg);
+  }
+
+  /** The next step ends the transfer. */
+  #failWith(failure: CallEnd): void {
+    this.#failure = failure;
+    this.#run.wake();
   }
 
   #follow(party: Party): void {
@@ -146,8 +155,10 @@ export class CallTransfer implements Operation {
       this.#fail(failure);
     } else if (answer) {
       if (this.#answer === undefined) this.#connect(record, answer);
+      const leftMs = record.answeredMs + COMMIT_LIMIT_MS - this.#parts.runtime.wallMs();
       if (this.#answer && this.#isQuiet()) this.#commit(party, answer, this.#answer);
-      else if (this.#parts.runtime.wallMs() - record.answeredMs > COMMIT_LIMIT_MS) this.#fail(INTERRUPTED);
+      else if (leftMs <= 0) this.#fail(INTERRUPTED);
+      else this.#run.wakeIn(leftMs);
     }
   }
 
@@ -163,12 +174,13 @@ export class CallTransfer implements Operation {
     );
     this.#answer = '';
     if (!isUsableAnswer(party, sdp)) {
-      this.#failure = UNUSABLE;
+      this.#failWith(UNUSABLE);
     } else if (party.media) {
       party.legs[1].sdpOriginal = fitted;
       this.#parts.media.describe(party, relayOf(party.media), (descriptions) => {
         if (descriptions) [this.#answer] = descriptions;
         else this.#failure = INTERRUPTED;
+        this.#run.wake();
       });
     } else {
       this.#answer = fitted;
@@ -208,9 +220,8 @@ export class CallTransfer implements Operation {
       if (!isAccepted) this.#loss = undefined;
       transfer.status = isAccepted ? 200 : UNUSABLE.status;
     };
-    this.kind = 'replacement';
     this.#switch = new ServerSwitch(this.#parts, {
-      call,
+      run: this.#run,
       leg: this.leg,
       cause: 'move',
       patienceMs: 0,
@@ -241,7 +252,7 @@ export class CallTransfer implements Operation {
     const { lostCalls, runtime } = this.#parts;
     const { call, transfer } = this.#running;
     const isDone = transfer.status === 200;
-    call.slot.end(this);
+    this.#run.end();
     this.#switch?.stop();
     runtime.metrics.transfers.inc({ result: isDone ? 'transferred' : 'failed' });
     runtime.decisions.aboutCall(

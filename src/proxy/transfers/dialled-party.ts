@@ -1,9 +1,11 @@
 import { flat } from '../../common/flat.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
 import { forkOf, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
+import type { Editable } from '../../dialog/editable.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { WITHHELD_USER, withTokenOf } from '../../dialog/hop.ts';
 import { otherLeg, type DialogRecord, type EditableRecord } from '../../dialog/record.ts';
+import type { Transfer } from '../../dialog/transfer-record.ts';
 import { addressesOf } from '../../dialog/withheld-identity.ts';
 import { storedCall } from '../../replacement/transfer-steps.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
@@ -14,10 +16,11 @@ import type { Durability } from '../calls/call-writer.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { Forks } from '../calls/forks.ts';
+import type { Run } from '../calls/operation-run.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
 import { NO_MEDIA_RELAY, unanswered } from '../proxying/call-failures.ts';
 import { CalleeSearch, type SearchUser } from '../proxying/callee-search.ts';
-import { SUCCESSOR_MS } from '../proxying/invite-attempt.ts';
+import { SUCCESSOR_MS } from '../calls/invite-attempt.ts';
 import { newRecord } from '../proxying/new-call.ts';
 import { RequestTargets } from '../proxying/request-targets.ts';
 import type { Answer } from '../proxying/responder.ts';
@@ -44,6 +47,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   answer: PartyAnswer | undefined;
   failure: CallEnd | undefined;
   readonly #parts: TransferParts;
+  readonly #run: Run;
   readonly #running: RunningTransfer;
   #invite: SipMessage;
   readonly #forks: Forks;
@@ -57,10 +61,11 @@ export class DialledParty implements Party, SearchUser, Setup {
   #isWithheld = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(parts: TransferParts, running: RunningTransfer, invite: SipMessage) {
-    const flow = flowTo(running.call.record.legs[running.transfer.leg]);
+  constructor(parts: TransferParts, run: Run, transfer: Editable<Transfer>, invite: SipMessage) {
+    const flow = flowTo(run.call.record.legs[transfer.leg]);
     this.#parts = parts;
-    this.#running = running;
+    this.#run = run;
+    this.#running = { call: run.call, transfer };
     this.#invite = invite;
     this.#forks = new Forks(parts.requests);
     this.record = this.#newRecord(NOWHERE);
@@ -153,14 +158,13 @@ export class DialledParty implements Party, SearchUser, Setup {
   }
 
   beforeSending(request: ClientRequest, send: (invite: ClientRequest) => void): void {
-    const { mesh, pacer } = this.#parts;
     const { call, transfer } = this.#running;
     const sent = parseMessage(withTokenOf(request.text, this.record, call.record.id, transfer.leg));
     if (!(sent instanceof SipMessage) || this.#state !== 'calling') return;
-    const mayAct = (): boolean => this.#state === 'calling' && mesh.mayAct(call.record.shard);
-    const run = (): Turn => {
-      if (!mayAct()) return this.#state === 'calling' ? 'later' : 'needless';
-      send({ ...request, text: sent.text, mayAct });
+    const mayRetransmit = (): boolean => this.#state === 'calling' && this.#run.mayAct();
+    const inTurn = (): Turn => {
+      if (this.#state !== 'calling') return 'needless';
+      send({ ...request, text: sent.text, mayRetransmit });
       return 'sent';
     };
     this.#sent = sent;
@@ -168,7 +172,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.record.legs[1].sdpSent = flat(sdpOf(sent));
     this.#store(this.record, 'local');
     untilCopied(this.#parts, this.#running, (isCopied) => {
-      if (isCopied) pacer.add({ priority: 'call', peers: peersOf(this.record, [1]), run });
+      if (isCopied) this.#run.pace({ priority: 'call', peers: peersOf(this.record, [1]) }, inTurn);
     });
   }
 
@@ -179,7 +183,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   }
 
   get mayBeTakenOver(): boolean {
-    return !this.#parts.mesh.mayAct(this.record.shard);
+    return !this.#run.mayAct();
   }
 
   beforeFinal(_response: unknown, run: () => void): void {
@@ -210,6 +214,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.answer = { success, sdp: sdpOf(success) || this.#earlySdp, credentials };
     this.record = answeredParty(this.record, success, this.#parts.runtime.wallMs());
     this.#store(this.record, 'now');
+    this.#run.wake();
   }
 
   refused(response: SipMessage): void {
@@ -221,6 +226,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     // The party may pick up just now and get a BYE, so the next owner must not call it again.
     if (this.#state === 'calling') this.#store({ ...this.record, state: 'ended' }, 'now');
     this.failure ??= { ...end, calleeStatusLine: this.#search?.lastFailure ?? '' };
+    this.#run.wake();
   }
 
   withdraw(): void {

@@ -1,10 +1,12 @@
 import { withTokenOf } from '../../dialog/hop.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
+import type { Transfer } from '../../dialog/transfer-record.ts';
 import { sdpOf, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { InheritedCallee } from '../calls/inherited-callee.ts';
+import type { Run } from '../calls/operation-run.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
-import type { RunningTransfer, TransferParts } from './running-transfer.ts';
+import type { TransferParts } from './running-transfer.ts';
 
 /** A party that has picked up waits longer than this for its ACK, in ms (RFC 3261 §13.3.1.4). */
 const ACK_PATIENCE_MS = 30_000;
@@ -17,11 +19,14 @@ export class InheritedParty implements Party {
   /** The party has shown that nobody has picked up. */
   mayRingAgain = false;
   readonly #parts: TransferParts;
+  readonly #run: Run;
   readonly #callee: InheritedCallee;
 
-  constructor(parts: TransferParts, { call, transfer }: RunningTransfer, record: EditableRecord) {
+  constructor(parts: TransferParts, run: Run, transfer: Transfer, record: EditableRecord) {
+    const { call } = run;
     const [, party] = record.legs;
     this.#parts = parts;
+    this.#run = run;
     this.record = record;
     parts.runtime.clock.adopt(record);
     parts.routes.completeRewrites(record);
@@ -36,7 +41,7 @@ export class InheritedParty implements Party {
     this.#callee = new InheritedCallee(parts, record, transfer.dialling?.cancel ?? '');
     this.#callee.cancel(() => {
       if (this.#callee.mayHaveDialog) this.#callee.ask(question);
-      else this.failure = INTERRUPTED;
+      else this.#refused(0);
     });
   }
 
@@ -45,6 +50,7 @@ export class InheritedParty implements Party {
     const isInTime = state !== 'ended' && this.#parts.runtime.wallMs() - createdMs < ACK_PATIENCE_MS;
     this.mayRingAgain = status === 481 && this.#callee.isCancelled && answeredMs === 0 && isInTime;
     this.failure = INTERRUPTED;
+    this.#run.wake();
   }
 
   #succeeded(success: SipMessage, credentials: readonly HeaderLine[]): void {
@@ -55,6 +61,7 @@ export class InheritedParty implements Party {
     this.answer = { success, sdp: sdpOf(success), credentials };
     this.record = answeredParty(this.record, success, runtime.wallMs());
     this.record.legs[1].routeSet = routeSet;
+    this.#run.wake();
   }
 
   handOver(): () => void {

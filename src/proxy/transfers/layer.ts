@@ -15,6 +15,7 @@ export function newTransfersLayer(below: TransferParts): TransfersLayer {
   inDialog.takeForTransfer = referrals.take.bind(referrals);
   newRequests.refusalOfRefer = refusalOfNewRefer.bind(undefined, below);
   lostCalls.register(referrals);
+  below.operations.register(referrals);
   closer.onClosed(endDialledLegs.bind(undefined, below));
   inbox.on('party', answerForParty.bind(undefined, below));
   return { ...below, referrals };

@@ -12,6 +12,7 @@ import { referrerOf } from '../../replacement/transfer-steps.ts';
 import { asRequestUri, H, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
+import type { Resumable } from '../calls/operations.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import type { ReceivedRequest } from '../proxying/in-dialog.ts';
 import { statusOfRefusal } from '../proxying/refused-request.ts';
@@ -27,7 +28,7 @@ import { TransferReports } from './transfer-reports.ts';
 const LATER: Answer = { status: 500, headers: [[H.RetryAfter, '1']] };
 
 /** Begins the transfers of servers with `transfers: Handle`, and takes what else concerns them (protocol §10). */
-export class Referrals implements Rescuer {
+export class Referrals implements Rescuer, Resumable {
   readonly #parts: TransferParts;
   readonly #reports: TransferReports;
 
@@ -53,7 +54,6 @@ export class Referrals implements Rescuer {
     return status !== undefined;
   }
 
-  /** Goes on with what the former owner of a call has left. `isDoubtful`: its record may be outdated. */
   resume(call: Call, isDoubtful: boolean): void {
     const running = this.#runningIn(call);
     if (!running) return;
@@ -96,8 +96,7 @@ export class Referrals implements Rescuer {
   #obstacleIn(call: Call, from: LegIndex): string | undefined {
     const { record } = call;
     if (!record.legs[from].server) return 'the pod does not know its sender as a server';
-    if (this.#parts.replacements.podBelow(EITHER_LEG_LEVEL) !== undefined)
-      return 'a pod runs an earlier release';
+    if (this.#parts.peers.podBelow(EITHER_LEG_LEVEL) !== undefined) return 'a pod runs an earlier release';
     return hasSession(call) && offerForNewServer(record, from) === undefined ? FAILURES.media : undefined;
   }
 
@@ -119,9 +118,7 @@ export class Referrals implements Rescuer {
 
   #statusOfWait(call: Call): number | undefined {
     if (transferOf(call)) return 491;
-    return hasSession(call) && call.isFreeFor('rescue') && this.#parts.mesh.mayAct(call.record.shard)
-      ? undefined
-      : 500;
+    return hasSession(call) && this.#parts.operations.mayBegin(call, 'rescue') ? undefined : 500;
   }
 
   /** Later requests of the call wait, too, while a service of the route is asked. */

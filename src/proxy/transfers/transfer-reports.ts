@@ -8,7 +8,7 @@ import { forgetLeg } from '../../replacement/steps.ts';
 import { referrerOf } from '../../replacement/transfer-steps.ts';
 import { formatReason, H, reasonPhrase, type HeaderLine } from '../../sip/index.ts';
 import type { Turn } from '../calls/pacer.ts';
-import { isCurrent, untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
 
 /** How long a transfer may take at most, and so its subscription. */
 export const LONGEST_TRANSFER_MS = 600_000;
@@ -113,7 +113,7 @@ export class TransferReports {
       branch: hop.branch,
       isPrivate: call.phase.name === 'ended',
     };
-    if (isCurrent(report)) writer.save(call);
+    if (call.record.transfer === transfer && ['up', 'ending'].includes(call.phase.name)) writer.save(call);
     requests.open(dialog, transfer.leg, request, {
       response: (response, _flow, credentials) => {
         // The NOTIFY may have overtaken a BYE of the pod, which then gets 500.

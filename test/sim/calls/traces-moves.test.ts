@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { ENTER } from '../../../src/proxy/base/edit-key.ts';
 import { useCallFile } from '../call-file.ts';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
@@ -55,7 +56,7 @@ describe('Trace 28: a call changes its shard', () => {
     handovers.plan([{ shard: former.record.shard, cause: 'Rebalance', reason: '' }]);
     await run.run(3_000);
     // As if the ACK had gone to the new owner.
-    former.enter({ name: 'finishing' });
+    former[ENTER]({ name: 'finishing' });
     expect(run.move(call, 'A')).toBeDefined();
     await run.run(40_000);
     await expectAt('A');

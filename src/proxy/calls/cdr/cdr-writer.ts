@@ -3,9 +3,9 @@ import { flat } from '../../../common/flat.ts';
 import type { DialogRecord } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import { LONGEST_OUTAGE_MS, type Owner } from '../../../mesh/protocol/index.ts';
-import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Cdr } from '../../../schema/reports/cdr.ts';
 import type { Runtime } from '../../base/runtime.ts';
+import { Questions, type Question } from '../../cluster/questions.ts';
 import type { MediaLayer } from '../../media/layer.ts';
 import type { CdrQueue } from './cdr-queue.ts';
 import { endText } from './end-text.ts';
@@ -32,10 +32,10 @@ export interface AnsweredCdr {
   readonly line: string;
 }
 
-interface WaitingCdr {
+interface WaitingCdr extends Question {
   readonly cdr: AnsweredCdr;
-  /** In ms of the monotonic clock. */
-  untilMs: number;
+  ageMs: number;
+  limitMs: number;
   /** The process that has got the CDR, and may have written it before it stalled. */
   sentTo: Owner | undefined;
 }
@@ -54,15 +54,22 @@ export class CdrWriter {
   readonly #runtime: Runtime;
   readonly #parts: CdrWriterParts;
   /** CDRs that wait for the lease, or until the owner has written them, by id. */
-  readonly #waiting = new Map<string, WaitingCdr>();
+  readonly #waiting: Questions<string, WaitingCdr>;
   /** The revisions of the CDRs of calls that other pods had to do with, and may report again. */
   readonly #written = new BoundedMap<string, number>({ count: MAX_REMEMBERED });
-  readonly #retries: RepeatedTask;
 
   constructor(runtime: Runtime, parts: CdrWriterParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#retries = new RepeatedTask(runtime.wheel, RETRY_MS, () => this.#retry());
+    const ask = (waiting: WaitingCdr): void => {
+      if (this.#settle(waiting)) this.#waiting.close(waiting.cdr.id);
+    };
+    this.#waiting = new Questions(runtime.wheel, {
+      repeat: { everyMs: RETRY_MS, ask },
+      expired: ({ cdr }) => {
+        this.#write(cdr);
+      },
+    });
   }
 
   /** A call ended without an answer. No other pod knows of it. */
@@ -115,14 +122,13 @@ export class CdrWriter {
     const waiting = this.#waiting.get(id);
     if (isRefused && waiting?.sentTo?.pod === pod) waiting.sentTo = undefined;
     if (isRefused || !waiting) return;
-    this.#waiting.delete(id);
+    this.#waiting.close(id);
     this.#written.set(flat(id), revisionIn(waiting.cdr.line));
   }
 
   /** Writes all CDRs that wait, because the process ends. */
   flush(): void {
-    for (const { cdr } of this.#waiting.values()) this.#write(cdr);
-    this.#waiting.clear();
+    for (const { cdr } of this.#waiting.closeAll()) this.#write(cdr);
   }
 
   #noteEnd(record: DialogRecord, end: CallEnd): void {
@@ -159,7 +165,7 @@ export class CdrWriter {
     const owner = sentTo && stalled.isThere(sentTo) ? sentTo : mesh.ownerOf(cdr.shard);
     if (owner !== undefined && owner.pod !== mesh.pod) {
       if (!peers.send(owner.pod, { kind: 'ended', ...cdr })) return false;
-      if (!sentTo) waiting.untilMs = Math.max(waiting.untilMs, this.#runtime.monotonicMs() + CONFIRMATION_MS);
+      if (!sentTo) waiting.limitMs = Math.max(waiting.limitMs, waiting.ageMs + CONFIRMATION_MS);
       waiting.sentTo = owner;
       return peers.isOutdated(owner.pod);
     }
@@ -180,23 +186,9 @@ export class CdrWriter {
 
   /** `isCutOff`: a pod beyond a network partition may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
   #wait(cdr: AnsweredCdr, isCutOff = false): void {
-    const untilMs = this.#runtime.monotonicMs() + (isCutOff ? LONGEST_OUTAGE_MS : MAX_WAIT_MS);
-    const waiting = { cdr, untilMs, sentTo: undefined };
-    if (this.#waiting.has(cdr.id) || this.#settle(waiting)) return;
+    const waiting = { ageMs: 0, cdr, limitMs: isCutOff ? LONGEST_OUTAGE_MS : MAX_WAIT_MS, sentTo: undefined };
+    if (this.#waiting.get(cdr.id) || this.#settle(waiting)) return;
     if (this.#waiting.size >= MAX_WAITING && !isCutOff) this.#write(cdr);
-    else this.#waiting.set(cdr.id, waiting);
-    this.#retries.wake();
-  }
-
-  /** Returns whether CDRs are left. */
-  #retry(): boolean {
-    const nowMs = this.#runtime.monotonicMs();
-    for (const [id, waiting] of this.#waiting) {
-      const isSettled = this.#settle(waiting);
-      if (!isSettled && nowMs < waiting.untilMs) continue;
-      if (!isSettled) this.#write(waiting.cdr);
-      this.#waiting.delete(id);
-    }
-    return this.#waiting.size > 0;
+    else this.#waiting.open(cdr.id, waiting);
   }
 }

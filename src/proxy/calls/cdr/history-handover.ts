@@ -1,4 +1,5 @@
 import { CDR_LEVEL } from '../../cluster/pod-message.ts';
+import { Questions, type Question } from '../../cluster/questions.ts';
 import type { MediaLayer } from '../../media/layer.ts';
 import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
 
@@ -13,12 +14,17 @@ export class HistoryHandover {
   readonly #parts: MediaLayer;
   readonly #recent: RecentCdrs;
   /** By the id of a block, what waits until it is taken. */
-  readonly #waiting = new Map<string, () => void>();
+  readonly #waiting: Questions<string, Question & { readonly settle: (isTaken: boolean) => void }>;
   #isLeaving = false;
 
   constructor(parts: MediaLayer, recent: RecentCdrs) {
     this.#parts = parts;
     this.#recent = recent;
+    this.#waiting = new Questions(parts.wheel, {
+      expired: ({ settle }) => {
+        settle(false);
+      },
+    });
     parts.inbox.on('history', (from, block) => {
       // The id becomes a part of a file name.
       if (this.#isLeaving || !/^[\da-f]{16}$/.test(block.id)) return;
@@ -27,7 +33,7 @@ export class HistoryHandover {
     });
     parts.inbox.on('historyTaken', (_from, { id }) => {
       recent.remove(id);
-      this.#waiting.get(id)?.();
+      this.#waiting.close(id)?.settle(true);
     });
   }
 
@@ -52,9 +58,8 @@ export class HistoryHandover {
   }
 
   #give(pod: string, block: CdrBlock): Promise<boolean> {
-    return new Promise((resolve) => {
-      this.#waiting.set(block.id, resolve.bind(undefined, true));
-      this.#parts.wheel.set(ANSWER_MS, resolve.bind(undefined, false));
+    return new Promise((settle) => {
+      this.#waiting.open(block.id, { limitMs: ANSWER_MS, settle });
       this.#parts.peers.send(pod, { kind: 'history', ...block });
     });
   }

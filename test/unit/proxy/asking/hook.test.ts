@@ -102,7 +102,7 @@ describe('the answer of a hook', () => {
     pod.answer(invite, 200);
     const [call] = pod.pod.calls.values();
     // As the next owner has it.
-    call.record = decodeRecord(encodeRecord(call.record));
+    pod.pod.writer.adopt(call, decodeRecord(encodeRecord(call.record)));
     pod.receive(callersRequest(call, 'BYE', 2));
     const [bye] = pod.sentTo(AGENTS[0], 'BYE');
     expect([bye.named('X-Always'), bye.named('X-First'), pod.posted.length]).toEqual(['a', undefined, 1]);

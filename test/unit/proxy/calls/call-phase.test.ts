@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import { NEXT_PHASES, type CallPhase, type PhaseName } from '../../../../src/proxy/calls/call-phase.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
@@ -56,7 +57,7 @@ describe('the phase of a call', () => {
   test.each(pairs)('changes from %s to %s only if the table allows it', async (from, to) => {
     const isAllowed = from === to || ALLOWED.includes(`${from} ${to}`);
     const call = newCallTable(runtime).add(sampleRecord(), PHASES[from]);
-    expect(call.enter(PHASES[to])).toBe(isAllowed);
+    expect(call[ENTER](PHASES[to])).toBe(isAllowed);
     expect(call.phase).toBe(isAllowed ? PHASES[to] : PHASES[from]);
     const { values } = await runtime.metrics.rejectedPhases.get();
     expect(values).toEqual(isAllowed ? [] : [{ labels: { from, to }, value: 1 }]);

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { CallTable } from '../../../../src/proxy/calls/call-table.ts';
 import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
@@ -57,10 +58,10 @@ describe('CallTable', () => {
       const [one, two] = [add('1', undefined, limited()), add('2', undefined, limited())];
       const counts = [table.countOf('key')];
       for (const name of ['finishing', 'relayed', 'up'] as const) {
-        one.enter({ name });
+        one[ENTER]({ name });
         counts.push(table.countOf('key'));
       }
-      one.enter({ name: 'relayed' });
+      one[ENTER]({ name: 'relayed' });
       table.end(one);
       counts.push(table.countOf('key'));
       table.remove(two);

@@ -2,26 +2,14 @@ import { beforeEach, expect, jest, test } from '@jest/globals';
 import { sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { ALICE, BOB, TestPod } from '../test-pod.ts';
 
-const INTENTS = [
-  'rehome',
-  'refresh',
-  'relayMove',
-  'podMove',
-  'replacement',
-  'rescue',
-  'stranded',
-  'handover',
-  'merge',
-];
+const INTENTS = ['rehome', 'refresh', 'change', 'replacement', 'rescue', 'stranded', 'handover', 'merge'];
 
 let pod: TestPod;
 let call;
 const allowed = () => INTENTS.filter((intent) => call.isFreeFor(intent));
 
-function begin(kind, intent = kind) {
-  const operation = { kind, interrupt: jest.fn() };
-  call.slot.begin(intent, operation);
-  return operation;
+function begin(kind, intent = 'change') {
+  return pod.pod.operations.begin(call, intent, { kind, interrupt: jest.fn() });
 }
 
 beforeEach(() => {
@@ -38,17 +26,17 @@ test('an open offer holds up what can wait', () => {
   expect(allowed()).toEqual(['rehome', 'rescue', 'stranded', 'merge']);
 });
 
-test.each(['relayMove', 'podMove'])('a %s yields to the replacement of a lost server', (kind) => {
-  const move = begin(kind);
+test('a brief change yields to the replacement of a lost server', () => {
+  const move = begin('brief');
   expect(allowed()).toEqual(['rehome', 'rescue']);
-  const rescue = begin('replacement', 'rescue');
-  expect(move.interrupt).toHaveBeenCalledTimes(1);
-  expect([call.slot.end(move), call.slot.current, allowed()]).toEqual([false, rescue, ['rehome']]);
+  const rescue = begin('switching', 'rescue');
+  expect(move.operation.interrupt).toHaveBeenCalledTimes(1);
+  expect([move.end(), call.slot.current, allowed()]).toEqual([false, rescue.operation, ['rehome']]);
 });
 
 test('an operation that has not waited is an error', () => {
-  begin('replacement');
-  expect(() => begin('podMove')).toThrow('podMove begins during replacement');
+  begin('switching');
+  expect(() => begin('brief')).toThrow('brief begins during switching');
 });
 
 test('an endpoint that refuses its offer holds up others only while it is asked', () => {
@@ -65,7 +53,7 @@ test.each([
   ['gets the record of another pod', () => pod.pod.writer.adopt(call, { ...call.record })],
 ])('nothing goes on in a call that %s', (_, leave) => {
   pod.pod.rehoming.reoffer(call, [0, 1]);
-  const operation = begin('replacement');
+  const { operation } = begin('switching');
   leave();
   pod.clock.advance(1_000);
   expect(operation.interrupt).toHaveBeenCalledTimes(1);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { LONGEST_OUTAGE_MS } from '../../../../src/mesh/protocol/index.ts';
+import { EDIT } from '../../../../src/proxy/base/edit-key.ts';
 import { MAX_PROLONGED_ENDS, RecordEnds } from '../../../../src/proxy/calls/record-ends.ts';
 
 const OUTAGE = { beganMs: 5_000, leftMs: 3_600_000 };
@@ -12,7 +13,7 @@ function duringOutage(): {
   const clock = { nowMs: 0 };
   let last: number | undefined;
   const ends = new RecordEnds({
-    mesh: { end: (_shard, _key, longerMs) => void (last = longerMs) },
+    mesh: { [EDIT]: { end: (_shard, _key, longerMs) => void (last = longerMs) } },
     monotonicMs: () => clock.nowMs,
     ways: { awaitedFor: (wallMs) => (wallMs <= OUTAGE.beganMs ? OUTAGE.leftMs : 0) },
   });

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { EPOCH, proxyConfig, SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
@@ -224,7 +225,7 @@ describe('a request for another pod', () => {
   test('is forwarded with the record of its call, and located again when that pod dies', () => {
     pod.mesh.setAlive('b');
     const call = pod.addCall();
-    call.enter({ name: 'relayed' });
+    call[ENTER]({ name: 'relayed' });
     pod.mesh.lose(SHARD, 'b');
     pod.receive(callersRequest(call, 'INFO', 200));
     expect(pod.mesh.sent).toMatchObject([

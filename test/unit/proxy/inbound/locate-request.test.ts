@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { RequestLocator } from '../../../../src/proxy/inbound/locate-request.ts';
 import type { RequestLocation } from '../../../../src/proxy/inbound/request-location.ts';
@@ -155,19 +156,19 @@ describe('a request inside a call', () => {
     ['relayed', 'call'],
   ] as const)('belongs here while the call is %s and this pod owns its shard', (name, kind) => {
     const call = pod.addCall();
-    call.enter({ name });
+    call[ENTER]({ name });
     expect(locate(callersRequest(call, 'INFO', 200))).toEqual({ kind, call });
   });
 
   test('is held while the former owner finishes an exchange of the call', () => {
     const call = pod.addCall();
-    call.enter({ name: 'awaited', pod: 'b', untilMs: 1 });
+    call[ENTER]({ name: 'awaited', pod: 'b', untilMs: 1 });
     expect(locate(callersRequest(call, 'INFO', 200))).toEqual({ kind: 'hold', shard: SHARD });
   });
 
   test('at the wrong pod goes to the owner, with the record of the call', () => {
     const call = pod.addCall();
-    call.enter({ name: 'relayed' });
+    call[ENTER]({ name: 'relayed' });
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
     expect(locate(callersRequest(call, 'INFO', 200))).toEqual({
@@ -180,7 +181,7 @@ describe('a request inside a call', () => {
 
   test('belongs to this pod while it finishes an exchange, though another pod owns the shard', () => {
     const call = pod.addCall();
-    call.enter({ name: 'finishing' });
+    call[ENTER]({ name: 'finishing' });
     pod.mesh.lose(SHARD, 'b');
     expect(locate(callersRequest(call, 'INFO', 200))).toEqual({ kind: 'call', call });
   });

@@ -47,7 +47,7 @@ describe('a request with a lower CSeq than the last one', () => {
 
   test('is relayed by a later owner, too, since the record has the numbers that were skipped', () => {
     send('INFO', 106);
-    call.record = decodeRecord(encodeRecord(call.record)) ?? call.record;
+    pod.pod.writer.adopt(call, decodeRecord(encodeRecord(call.record)));
     expect(send('INFO', 104)).toMatch(/^INFO /);
   });
 });

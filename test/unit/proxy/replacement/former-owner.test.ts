@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import { CALLER } from '../test-pod.ts';
 import { ONE, ReplacingPod, sdpAt } from './replacing-pod.ts';
 
@@ -10,7 +11,7 @@ test('a call is left to the next owner by a pod that only finishes an exchange, 
   pod.run(100);
   pod.mesh.setAlive('b');
   pod.mesh.lose(pod.call.record.shard, 'b');
-  pod.call.enter({ name: 'finishing' });
+  pod.call[ENTER]({ name: 'finishing' });
   pod.callerSends('INFO', answer);
   pod.run(100);
   pod.callerSends('INFO', answer);

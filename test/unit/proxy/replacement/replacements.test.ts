@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Servers } from '../../../../src/proxy/routes/servers.ts';
 import { H, sdpOf, type HeaderLine } from '../../../../src/sip/index.ts';
 import { CALLER } from '../test-pod.ts';
@@ -324,7 +325,7 @@ describe('the call of a draining server', () => {
     pod.drain(ONE);
     pod.run(300);
     pod.mesh.lose(pod.call.record.shard, 'b');
-    pod.call.enter({ name: 'relayed' });
+    pod.call[ENTER]({ name: 'relayed' });
     pod.answer(pod.callsAt(TWO)[0], 200);
     pod.run(1_000);
     expect(pod.lines.filter((line) => line.startsWith('BYE')).length).toBeGreaterThan(1);

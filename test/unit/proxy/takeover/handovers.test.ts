@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { Handovers, type PlannedMove } from '../../../../src/proxy/takeover/handovers.ts';
 import { SHARD } from '../fakes.ts';
@@ -69,15 +70,15 @@ describe('a planned move', () => {
   });
 
   test('waits for the response to a BYE, for four seconds at most', () => {
-    call.enter({ name: 'ending' });
+    call[ENTER]({ name: 'ending' });
     handovers.plan([MOVE]);
     pod.clock.advance(3_900);
     expect(begun()).toEqual([]);
-    call.enter({ name: 'up' });
+    call[ENTER]({ name: 'up' });
     pod.clock.advance(100);
     expect(begun()).toHaveLength(1);
     handovers.plan([]);
-    call.enter({ name: 'ending' });
+    call[ENTER]({ name: 'ending' });
     handovers.plan([MOVE]);
     pod.clock.advance(3_900);
     expect(begun()).toHaveLength(1);

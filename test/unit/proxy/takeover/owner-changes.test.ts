@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';
 import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { RecordCopy } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { OwnerChanges } from '../../../../src/proxy/takeover/owner-changes.ts';
@@ -230,7 +231,7 @@ describe('a shard that another pod gets', () => {
 
   test('is handed over without the calls that are about to end', () => {
     takeOver([copy()]);
-    theCall().enter({ name: 'ending' });
+    theCall()[ENTER]({ name: 'ending' });
     owners.paused(SHARD);
     expect(pod.mesh.records.at(-1)).toBe(`end ${SAMPLE_ID}`);
   });
@@ -343,8 +344,8 @@ test('log lines name a call without the secret part of its token', () => {
 
   pod.clock.advance(100);
   for (const address of [ALICE, BOB]) pod.answer(pod.sentTo(address, 'INVITE')[0], 488);
-  theCall().enter({ name: 'ended' });
-  theCall().enter({ name: 'up' });
+  theCall()[ENTER]({ name: 'ended' });
+  theCall()[ENTER]({ name: 'up' });
   const named = lines.filter((line) => line.includes(SAMPLE_ID.slice(0, 27)));
   expect(named.length).toBeGreaterThanOrEqual(3);
   expect(named.filter((line) => line.includes(SAMPLE_ID))).toEqual([]);

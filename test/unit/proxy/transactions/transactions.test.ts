@@ -41,10 +41,10 @@ function parsed(start: string, method: string): SipMessage {
 }
 
 /** Sends one request; what its user hears is written down. */
-function sendOne(transactions: Transactions, method: string, mayAct = (): boolean => true): string[] {
+function sendOne(transactions: Transactions, method: string, mayRetransmit = (): boolean => true): string[] {
   const heard: string[] = [];
   transactions.openClient(
-    { text: text(`${method} sip:c@d SIP/2.0`, method), method, branch: BRANCH, flow: FLOW, mayAct },
+    { text: text(`${method} sip:c@d SIP/2.0`, method), method, branch: BRANCH, flow: FLOW, mayRetransmit },
     {
       response: ({ status }) => heard.push(String(status)),
       failed: (cause) => heard.push(cause),
@@ -206,7 +206,7 @@ describe('a request to a server that stays silent', () => {
 
   it('waits for the lease', () => {
     let leased = false;
-    send('BYE', { mayAct: () => leased });
+    send('BYE', { mayRetransmit: () => leased });
     clock.advance(5_000);
     expect(sent).toHaveLength(1);
     leased = true;

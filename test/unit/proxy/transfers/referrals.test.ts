@@ -1,4 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
+import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import { H, type HeaderLine } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
 import { ONE, PLAIN, ReplacingPod, sdpAt, takingCalls } from '../replacement/replacing-pod.ts';
@@ -218,6 +219,6 @@ test('a REFER that overtakes the answer in the first ACK has to wait, and is not
 
 test('a pod that only finishes an exchange does not pass a REFER on', () => {
   pod.talk();
-  pod.call.enter({ name: 'finishing' });
+  pod.call[ENTER]({ name: 'finishing' });
   expect([refer(), pod.sentTo(CALLER.address, 'REFER')]).toEqual([500, []]);
 });

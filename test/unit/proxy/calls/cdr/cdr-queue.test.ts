@@ -309,7 +309,7 @@ describe('the buffer', () => {
 
   test('takes an answered call for one unanswered one when a takeover has overfilled it', async () => {
     start({ cdr: { buffer: '1Mi' } });
-    for (const key of 'abcdefghij') {
+    for (const key of [...'abcdefghij'].map((id) => `cdr:${id}`)) {
       const bytes = encodeCdr({ key, shard: SHARD, line: '{"answer":""}'.padEnd(2 ** 18) });
       pod.pod.cdrQueue.takeOver(SHARD, { key, bytes });
     }

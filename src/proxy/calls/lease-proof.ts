@@ -1,12 +1,12 @@
-import type { Call } from '../calls/call.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { Call } from './call.ts';
+import type { MediaLayer } from '../media/layer.ts';
 
 /** A lease that still holds so long after a change was renewed since, so the standbys are not merely cut off. In ms. */
 const LEASE_PROOF_MS = 1_000;
 
 /** Whether a change at `sinceMs` may be unknown to the next owner: the streams to the standbys break before the lease ends. */
 export function mayBeCutOff(
-  { config, mesh, monotonicMs }: CallsLayer,
+  { config, mesh, monotonicMs }: MediaLayer,
   { record }: Call,
   sinceMs: number,
 ): boolean {

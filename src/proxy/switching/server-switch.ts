@@ -17,12 +17,14 @@ import {
   type NewServer,
 } from '../../replacement/steps.ts';
 import type { Call } from '../calls/call.ts';
+import type { Run } from '../calls/operation-run.ts';
+import { RETRY_MS } from '../calls/pacer.ts';
 import { leaveRelayLater } from '../media/former-relays.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { FormerLegs } from './former-legs.ts';
-import { mayBeCutOff } from './lease-proof.ts';
+import { mayBeCutOff } from '../calls/lease-proof.ts';
 
 /** Dependencies of `ServerSwitch`. */
 export interface ServerSwitchParts extends RehomingLayer {
@@ -32,7 +34,7 @@ export interface ServerSwitchParts extends RehomingLayer {
 /** The call that changes its server, and who is told the result. */
 export interface SwitchStart {
   readonly leg: LegIndex;
-  readonly call: Call;
+  readonly run: Run;
   readonly cause: ReplacementCause;
   /** How long the other endpoint may refuse for a reason that passes, if the call cannot return. */
   readonly patienceMs: number;
@@ -49,6 +51,7 @@ export interface SwitchStart {
 export class ServerSwitch {
   readonly #parts: ServerSwitchParts;
   readonly #start: SwitchStart;
+  readonly #call: Call;
   readonly #beganMs: number;
   #state: 'uncopied' | 'copying' | 'copied' | 'offered' | 'accepted' | 'over' = 'uncopied';
   /** Sends the ACK to the new server. */
@@ -61,13 +64,14 @@ export class ServerSwitch {
   constructor(parts: ServerSwitchParts, start: SwitchStart) {
     this.#parts = parts;
     this.#start = start;
+    this.#call = start.run.call;
     this.#beganMs = parts.monotonicMs();
   }
 
   /** The ACK waits for a standby: a server that gets none ends its dialog by itself, if the next owner does not know it. */
   commit(server: NewServer, accept: (acknowledge: () => void) => void): void {
     const { requests, writer } = this.#parts;
-    const { call, leg } = this.#start;
+    const [call, leg] = [this.#call, this.#start.leg];
     const { record } = call;
     offersOf(call)?.notify({ type: 'gone', leg });
     if (server.media) {
@@ -95,19 +99,16 @@ export class ServerSwitch {
   /** Goes on with a commit of the former owner, which may have acknowledged neither 2xx. An ACK that belongs to no INVITE is ignored. */
   resume({ ack, callerCSeq, former }: Switched): void {
     const { requests } = this.#parts;
-    const { call, leg } = this.#start;
+    const [call, leg] = [this.#call, this.#start.leg];
     const { record } = call;
     if (former?.media) this.#relays = [former.media, record.media];
     requests.acknowledge(call, leg, ack);
     if (needsReoffer(record, leg)) requests.acknowledge(call, otherLeg(leg), { cseq: callerCSeq });
     this.#state = 'copied';
-    this.advance();
+    this.#start.run.proceed();
   }
 
-  /** Takes the next step; to be called repeatedly. */
-  advance(): void {
-    const { call } = this.#start;
-    if (call.phase.name !== 'up' || !this.#parts.mesh.mayAct(call.record.shard)) return;
+  step(): void {
     if (this.#state === 'uncopied') this.#copy();
     if (this.#state === 'copied') this.#offer();
     if (this.#state === 'accepted') this.#confirm();
@@ -117,26 +118,31 @@ export class ServerSwitch {
 
   stop(): void {
     this.#state = 'over';
-    for (const media of this.#relays)
-      if (media) leaveRelayLater(this.#parts, this.#start.call, relayOf(media));
+    for (const media of this.#relays) if (media) leaveRelayLater(this.#parts, this.#call, relayOf(media));
     this.#relays = [];
   }
 
   #copy(): void {
     this.#state = 'copying';
     // Another site that missed the commit of a transfer would call its party again.
-    const durability = this.#start.call.record.beforeTransfer ? 'remote' : 'confirmed';
-    this.#parts.writer.save(this.#start.call, durability, (isConfirmed) => {
-      const isSafe = isConfirmed && !mayBeCutOff(this.#parts, this.#start.call, this.#beganMs);
+    const durability = this.#call.record.beforeTransfer ? 'remote' : 'confirmed';
+    this.#parts.writer.save(this.#call, durability, (isConfirmed) => {
+      const isSafe = isConfirmed && !mayBeCutOff(this.#parts, this.#call, this.#beganMs);
       if (isSafe) this.#acknowledge();
       if (this.#state !== 'copying') return;
-      this.#state = isSafe ? 'copied' : 'uncopied';
-      if (isSafe) this.advance();
+      if (isSafe) this.#goOn('copied');
+      else this.#parts.wheel.set(RETRY_MS, this.#goOn.bind(this, 'uncopied'));
     });
   }
 
+  #goOn(state: 'copied' | 'uncopied'): void {
+    if (this.#state !== 'copying') return;
+    this.#state = state;
+    this.#start.run.proceed();
+  }
+
   #offer(): void {
-    const { call, leg } = this.#start;
+    const [call, leg] = [this.#call, this.#start.leg];
     this.#parts.formerLegs.end(call, leg);
     this.#state = needsReoffer(call.record, leg) ? 'offered' : 'accepted';
     if (this.#state === 'offered')
@@ -153,7 +159,7 @@ export class ServerSwitch {
       this.#patientUntilMs ??= this.#parts.monotonicMs() + waitMs;
     }
     // The job of re-homing is in the middle of an event.
-    this.#parts.wheel.set(0, this.advance.bind(this));
+    this.#start.run.wake();
   }
 
   #confirm(): void {
@@ -162,12 +168,15 @@ export class ServerSwitch {
   }
 
   #refused(patientUntilMs: number): void {
-    const { call, done, leg } = this.#start;
+    const call = this.#call;
+    const { done, leg } = this.#start;
 
     const { former } = replacementAt(call.record, leg)?.switched ?? {};
     // The return to a server that is cut off is no better than having none.
-    if ((!former || this.#start.cause === 'lost') && this.#parts.monotonicMs() < patientUntilMs) return;
-    if (!former) {
+    const leftMs = !former || this.#start.cause === 'lost' ? patientUntilMs - this.#parts.monotonicMs() : 0;
+    if (leftMs > 0) {
+      this.#start.run.wakeIn(leftMs);
+    } else if (!former) {
       done('caller_refused', true);
     } else if (!call.slot.offers?.isAsking() && !call.outbox.isWaiting) {
       this.#return();
@@ -178,7 +187,7 @@ export class ServerSwitch {
   /** The old server has missed a failover that came after the commit. */
   #return(): void {
     const { media, mesh, rehoming } = this.#parts;
-    const { call, leg } = this.#start;
+    const [call, leg] = [this.#call, this.#start.leg];
     offersOf(call)?.notify({ type: 'gone', leg });
     this.#finish(switchBack);
     media.restore(call);
@@ -187,7 +196,7 @@ export class ServerSwitch {
   }
 
   #finish(step: (record: EditableRecord, leg: LegIndex) => void): void {
-    const { call, leg } = this.#start;
+    const [call, leg] = [this.#call, this.#start.leg];
     this.#state = 'over';
     const edit = (record: EditableRecord): void => {
       step(record, leg);

@@ -1,0 +1,168 @@
+import type { CalleeStart } from '../../dialog/call-start.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { Dialog } from '../base/edit-key.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { LogIn, LogInStep } from '../routes/log-in.ts';
+import { firstLimit, type TimeLimits } from '../routes/time-limits.ts';
+import type { ClientRequest } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Forks } from './forks.ts';
+import { OutgoingInvite } from './outgoing-invite.ts';
+
+/** By then, the next owner has cancelled or acknowledged the INVITE if it can, in ms. */
+export const SUCCESSOR_MS = 8_000;
+
+/** What an attempt sends where. */
+export interface AttemptStart {
+  readonly address: CalleeStart;
+  readonly sent: ClientRequest;
+  /** The same for all INVITEs to one address. */
+  readonly logIn: LogIn;
+  readonly forks: Forks;
+  /** The record from which the INVITE was written, with the callee as leg 1. */
+  readonly dialog: Dialog;
+}
+
+/** Is told how an attempt goes, until it abandons that. */
+export interface AttemptUser {
+  provisional(response: SipMessage): void;
+  /** May put off what follows from a final response. */
+  beforeFinal?(response: SipMessage, run: () => void): void;
+  /** Gets each 2xx: repeats, and those of further branches, too. */
+  answered(success: SipMessage): void;
+  /** With `repeat`, the `LogIn` has the credentials for the next attempt. */
+  refused(response: SipMessage, challenge: LogInStep): void;
+  /** `unusable`: a malformed 2xx has come, and its dialog has been ended. */
+  failed(cause: 'timeout' | 'transport' | 'unusable'): void;
+}
+
+export interface AttemptParts {
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+}
+
+/**
+ * An INVITE that begins a dialog: for a new call, the party of a transfer, a new server or a redirect server. It judges challenges and
+ * silence, and ends the dialogs of answers that nobody waits for.
+ */
+export class InviteAttempt {
+  readonly start: AttemptStart;
+  readonly invite: OutgoingInvite;
+  /** Must be replaced by a copy before the call goes on to another callee. */
+  dialog: Dialog;
+  isAbandoned = false;
+  /** It has its final response, has failed, or is abandoned. */
+  isFinished = false;
+  /** The limits in `timeouts` that the address has yet to meet, by the monotonic clock. */
+  limits: TimeLimits | undefined;
+  readonly #parts: AttemptParts;
+  /** The pod that has taken the call over may have the dialog of its answer. */
+  #isLeft = false;
+  #silence: SilenceTimer | undefined;
+  #deadline: SilenceTimer | undefined;
+
+  constructor(parts: AttemptParts, start: AttemptStart) {
+    this.#parts = parts;
+    this.start = start;
+    this.dialog = start.dialog;
+    this.invite = new OutgoingInvite(
+      { transactions: parts.transactions, wheel: parts.runtime.wheel },
+      start.sent,
+    );
+  }
+
+  send(user: AttemptUser): void {
+    const failed = (cause: 'timeout' | 'transport' | 'unusable'): void => {
+      this.finish();
+      if (!this.isAbandoned) user.failed(cause);
+    };
+    this.invite.send({
+      response: (response) => {
+        if (response.status >= 200) {
+          this.finish();
+          if (user.beforeFinal) user.beforeFinal(response, this.#receiveFinal.bind(this, user, response));
+          else this.#receiveFinal(user, response);
+          return;
+        }
+        this.#stopWatch();
+        if (!this.isAbandoned) user.provisional(response);
+      },
+      failed,
+      unusable: (success) => {
+        this.start.forks.end(this.dialog, success);
+        failed('unusable');
+      },
+    });
+  }
+
+  /** Calls `silent` if the target sends nothing for `limitMs`. Its response may still wait at a pod that has its connection. */
+  watch(limitMs: number, silent: () => void): void {
+    const silence = this.#after(limitMs, () => {
+      if (this.#silence === silence) silent();
+    });
+    this.#silence = silence;
+  }
+
+  /** Replaces the limits, and calls `expired` at the first of them. */
+  limit(limits: TimeLimits, expired: () => void): void {
+    const leftMs = firstLimit(limits) - this.#parts.runtime.monotonicMs();
+    this.limits = limits;
+    this.#deadline?.stop();
+    if (leftMs < Infinity) this.#deadline = this.#after(Math.max(0, leftMs), expired);
+  }
+
+  /** Stops all timers. */
+  finish(): void {
+    this.#stopWatch();
+    this.#deadline?.stop();
+    this.isFinished = true;
+  }
+
+  /** Leaves the target to the next owner. One that still rings or repeats its 2xx after a while has heard nothing from there. */
+  leave(): void {
+    this.isAbandoned = true;
+    this.#isLeft = true;
+    this.finish();
+    new SilenceTimer(this.#parts.runtime, SUCCESSOR_MS, () => {
+      this.#isLeft = false;
+      this.invite.cancel();
+    });
+  }
+
+  /** Stops waiting for the target. If it answers anyway, that dialog is ended. One that does not `mayRing` gets no CANCEL before it responds. */
+  abandon(mayRing = true): void {
+    this.isAbandoned = true;
+    this.finish();
+    if (mayRing) this.invite.withdraw();
+    else this.invite.cancel();
+  }
+
+  #receiveFinal(user: AttemptUser, response: SipMessage): void {
+    const { forks, logIn, sent } = this.start;
+    if (response.status >= 300) {
+      if (!this.isAbandoned) user.refused(response, logIn.next(response, sent));
+    } else if (!this.isAbandoned) {
+      user.answered(response);
+    } else if (!this.#isLeft) {
+      forks.end(this.dialog, response);
+    }
+  }
+
+  #after(delayMs: number, expired: () => void): SilenceTimer {
+    const { runtime, stalled } = this.#parts;
+    const { via } = this.start.sent.flow;
+    return new SilenceTimer(
+      runtime,
+      delayMs,
+      via === undefined ? expired : stalled.wait.bind(stalled, via, expired, undefined),
+    );
+  }
+
+  #stopWatch(): void {
+    this.#silence?.stop();
+    this.#silence = undefined;
+  }
+}

@@ -1,0 +1,108 @@
+import type { DialogRecord } from '../../dialog/record.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { CallWriter } from './call-writer.ts';
+import type { Call } from './call.ts';
+import { mayBeCutOff } from './lease-proof.ts';
+import type { Intent } from './operation-rules.ts';
+import { Run, type RunParts } from './operation-run.ts';
+import type { Operation, OwnOffers } from './operation-slot.ts';
+import { RETRY_MS, type Pacer } from './pacer.ts';
+
+export interface OperationsParts extends MediaLayer {
+  readonly pacer: Pacer;
+  readonly writer: CallWriter;
+}
+
+/** A kind of operation whose state is in the record. */
+export interface Resumable {
+  /** Goes on with what the former owner of a call has left, if anything. `isDoubtful`: its record may be outdated. */
+  resume(call: Call, isDoubtful: boolean): void;
+}
+
+/** Runs all that the pod itself does to calls: re-homes, refreshes, moves, replacements and transfers. */
+export class Operations {
+  readonly #parts: OperationsParts;
+  readonly #ofChanges: Required<RunParts>;
+  readonly #ofOffers: RunParts;
+  readonly #resumables: Resumable[] = [];
+
+  constructor(parts: OperationsParts) {
+    const { mesh, pacer, peers, servers, ways, wheel } = parts;
+    const hasLease = ({ shard }: DialogRecord): boolean => mesh.mayAct(shard);
+    this.#parts = parts;
+    this.#ofChanges = { hasLease, pacer, running: new Set(), wheel };
+    // Sessions are refreshed during a network partition, too (protocol §11).
+    this.#ofOffers = { hasLease: ways.mayRefresh.bind(ways), pacer, wheel };
+    const wakeAll = (): void => {
+      for (const run of this.#ofChanges.running) run.wake();
+    };
+    mesh.onAlive(wakeAll);
+    peers.onOutdated(wakeAll);
+    servers.onChange(wakeAll);
+  }
+
+  /** Whether the pod has the lease, and nothing is under way in a call that `intent` has to wait for. */
+  mayBegin(call: Call, intent: Intent): boolean {
+    return call.isFreeFor(intent) && this.#ofChanges.hasLease(call.record);
+  }
+
+  /** Gives an operation the slot of a call that is free for it. Each event of the call or its servers is followed by a step. */
+  begin(call: Call, intent: Intent, operation: Operation): Run {
+    const run = new Run(this.#ofChanges, call, operation);
+    call.slot.begin(intent, run);
+    // That is the state of the operation which has just given way.
+    if (call.record.operation) this.#parts.writer.change(call, (record) => (record.operation = undefined));
+    run.wake();
+    return run;
+  }
+
+  /** The same for offers, which get a step only when they ask for it. */
+  beginOffers(call: Call, offers: OwnOffers): Run {
+    const run = new Run(this.#ofOffers, call, offers);
+    call.slot.beginOffers(run);
+    return run;
+  }
+
+  /** Runs an operation that has one step, after one wait. `mayGoOn` is false if it could not begin any more; it is then up to its cause to try again. */
+  runBrief<Result>(
+    call: Call,
+    wait: (done: (result: Result) => void) => void,
+    step: (result: Result, mayGoOn: boolean) => void,
+  ): void {
+    const run = this.begin(call, 'change', { kind: 'brief' });
+    wait((result) => {
+      step(result, run.end() && this.mayBegin(call, 'change'));
+    });
+  }
+
+  /** A kind that is registered later gets the slot of a call first. */
+  register(kind: Resumable): void {
+    this.#resumables.unshift(kind);
+  }
+
+  /** This pod has taken a call over. */
+  resume(call: Call, isDoubtful: boolean): void {
+    for (const kind of this.#resumables) kind.resume(call, isDoubtful);
+  }
+
+  /**
+   * Saves a call until any next owner would know it. `done` gets true under the lease, and false once the call has left, or its state is no
+   * longer `isWanted`.
+   */
+  untilCopied(call: Call, isWanted: () => boolean, done: (isCopied: boolean) => void): void {
+    const { mesh, monotonicMs, wheel, writer } = this.#parts;
+    const sinceMs = monotonicMs();
+    const isHere = (): boolean => isWanted() && (call.phase.name === 'up' || call.phase.name === 'ending');
+    const mayAct = (): boolean => isHere() && mesh.mayAct(call.record.shard);
+    const saved = (isSafe: boolean): void => {
+      if (isSafe && mayAct() && !mayBeCutOff(this.#parts, call, sinceMs)) done(true);
+      else if (isHere()) wheel.set(RETRY_MS, save);
+      else done(false);
+    };
+    const save = (): void => {
+      if (mayAct()) writer.save(call, 'remote', saved);
+      else saved(false);
+    };
+    save();
+  }
+}

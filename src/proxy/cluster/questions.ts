@@ -1,0 +1,79 @@
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+
+/** What waits for the answer of another pod. */
+export interface Question {
+  /** After this time it is given up. */
+  readonly limitMs: number;
+  /** The age of one that is repeated. It is counted in rounds, so that a stall of this pod does not count. */
+  ageMs?: number;
+}
+
+/** What becomes of the questions of one kind. */
+export interface QuestionRules<Open extends Question> {
+  /** Without it, a question is asked only once. */
+  readonly repeat?: { readonly everyMs: number; readonly ask: (question: Open) => void };
+  /** Gets a question that has been closed for its age. */
+  readonly expired: (question: Open) => void;
+}
+
+/** Times and repeats the open questions of one kind. A message to another pod is lost if its stream breaks, or that pod dies. */
+export class Questions<Id, Open extends Question> {
+  readonly #wheel: TimingWheel;
+  readonly #expired: QuestionRules<Open>['expired'];
+  readonly #open = new Map<Id, Open>();
+  readonly #timers = new Map<Id, TimerEntry>();
+  readonly #rounds: RepeatedTask | undefined;
+
+  constructor(wheel: TimingWheel, { expired, repeat }: QuestionRules<Open>) {
+    this.#wheel = wheel;
+    this.#expired = expired;
+    this.#rounds = repeat && new RepeatedTask(wheel, repeat.everyMs, this.#round.bind(this, repeat));
+  }
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  /** A question has been asked. */
+  open(id: Id, question: Open): void {
+    this.close(id);
+    this.#open.set(id, question);
+    if (this.#rounds) this.#rounds.wake();
+    else this.#timers.set(id, this.#wheel.set(question.limitMs, this.#expire.bind(this, id)));
+  }
+
+  get(id: Id): Open | undefined {
+    return this.#open.get(id);
+  }
+
+  /** Returns the question that needs no further answer; undefined if it is not open. */
+  close(id: Id): Open | undefined {
+    const question = this.#open.get(id);
+    this.#open.delete(id);
+    this.#wheel.clear(this.#timers.get(id));
+    this.#timers.delete(id);
+    return question;
+  }
+
+  /** Returns all that were open. */
+  closeAll(): Open[] {
+    return [...this.#open.keys()].flatMap((id) => this.close(id) ?? []);
+  }
+
+  #expire(id: Id): void {
+    const question = this.close(id);
+    if (question) this.#expired(question);
+  }
+
+  /** Returns whether questions are left. */
+  #round({ ask, everyMs }: NonNullable<QuestionRules<Open>['repeat']>): boolean {
+    for (const [id, question] of [...this.#open]) {
+      if (this.#open.get(id) !== question) continue;
+      question.ageMs = (question.ageMs ?? 0) + everyMs;
+      if (question.ageMs <= question.limitMs) ask(question);
+      else this.#expire(id);
+    }
+    return this.#open.size > 0;
+  }
+}
