@@ -10,7 +10,6 @@ export interface Session {
   readonly readPod: (pod: ObjectRef, port: number, path: string) => Promise<string>;
 }
 
-/** Dependencies of the commands. */
 export interface ConsoleContext extends ConsoleOutput {
   /** The cluster that kubectl would use with the same options. Rejects with KubeconfigError if there is none. */
   readonly connect: (line: CommandLine) => Promise<Session>;

@@ -1,6 +1,6 @@
 import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { readConnectionUri } from '../proxy/calls/cdr/postgres-receiver.ts';
+import { readConnectionUri } from '../proxy/cdr/postgres-receiver.ts';
 import { DocumentPosition } from '../schema/base/document-position.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import type { ProxyConfig } from '../schema/config/proxy-config.ts';

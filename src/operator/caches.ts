@@ -30,7 +30,6 @@ import { targetServices } from './target-services.ts';
 import { named, TargetWatches } from './target-watches.ts';
 import { trimMetadata, trimOwn } from './trimmed-objects.ts';
 
-/** Dependencies of `Caches`. */
 export interface CachesParts extends InformerParts {
   /** Empty for all namespaces. */
   readonly namespace: string;

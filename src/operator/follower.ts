@@ -28,7 +28,6 @@ const NO_LEADER: ObservedOperator = {
   vote: undefined,
 };
 
-/** Dependencies of `Follower`. */
 export interface FollowerParts extends OperatorRuntime {
   readonly caches: Caches;
   readonly signing: SigningKeys;

@@ -52,7 +52,6 @@ export interface Leadership extends OperatorRuntime {
   readonly leads: () => boolean;
 }
 
-/** Dependencies of `ManagedCluster`. */
 export interface ManagedClusterParts extends Leadership {
   /** Asks for a new plan. */
   onChange: () => void;

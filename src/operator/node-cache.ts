@@ -9,7 +9,6 @@ import { trimLease, trimNode } from './trimmed-objects.ts';
 /** A kubelet renews its Lease every 10 s. If no Lease of any node was renewed for this long, the operator cannot see Leases. */
 const LEASES_TIMEOUT_MS = 20_000;
 
-/** Dependencies of `NodeCache`. */
 export interface NodeCacheParts extends InformerParts {
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;

@@ -20,7 +20,6 @@ const LEASE_NAME = 'rehome-operator';
 const RETRY_MS = 1000;
 const SYNC_PAUSE_MS = 20;
 
-/** Dependencies of `Operator`. */
 export interface OperatorParts extends OperatorRuntime {
   /** For the Lease, so that a dead connection of `api` cannot cost the leadership. Default: `api`. */
   readonly leaseApi?: KubeApi;

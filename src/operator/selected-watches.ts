@@ -2,7 +2,6 @@ import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { ResourceKind, Selection } from '../kube/api.ts';
 import { Informer, type AnyInformer, type InformerParts } from '../kube/informer.ts';
 
-/** Dependencies of `SelectedWatches`. */
 export interface SelectedWatchesParts<T extends KubeObject> extends InformerParts {
   readonly kind: ResourceKind<T>;
   /** Returns the part of an object that is kept. */

@@ -13,7 +13,6 @@ import { trimRelayPod, trimService, trimMetadata } from './trimmed-objects.ts';
 /** Label of an EndpointSlice with the name of its Service. */
 const SERVICE_LABEL = 'kubernetes.io/service-name';
 
-/** Dependencies of `TargetWatches`. */
 export interface TargetWatchesParts extends InformerParts {
   /** Empty for all namespaces. */
   readonly namespace: string;

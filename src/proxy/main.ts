@@ -14,27 +14,27 @@ import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ControlState } from '../schema/reports/control.ts';
 import { followsLists, type ProxyConfig } from '../schema/config/proxy-config.ts';
-import { newAdminLayer, type AdminLayer } from './admin/layer.ts';
+import { buildAdmin, type AdminServices } from './admin/services.ts';
 import { newVoterStore } from './admin/voter-store.ts';
 import { warningsAbout } from './base/config-warnings.ts';
 import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, writeToOutput, type Runtime } from './base/runtime.ts';
-import { CDR_PREFIX, rankOnDisk } from './calls/cdr/cdr-record.ts';
-import { HistoryFiles } from './calls/cdr/history-files.ts';
-import { HttpReceiver } from './calls/cdr/http-receiver.ts';
-import { PostgresReceiver } from './calls/cdr/postgres-receiver.ts';
+import { CDR_PREFIX, rankOnDisk } from './cdr/cdr-record.ts';
+import { HistoryFiles } from './cdr/history-files.ts';
+import { HttpReceiver } from './cdr/http-receiver.ts';
+import { PostgresReceiver } from './cdr/postgres-receiver.ts';
 import { HepExport } from './capture/hep-export.ts';
 import { MeshView } from './cluster/mesh-view.ts';
 import { ConfigReload, type ConfigFile } from './control/config-reload.ts';
 import type { Control } from './control/control.ts';
 import { ReportFeed } from './control/control-reports.ts';
 import { withState } from './control/desired-state.ts';
-import { newControlLayer } from './control/layer.ts';
+import { buildControl } from './control/services.ts';
 import { ListedShards } from './control/listed-shards.ts';
 import { SavedState } from './control/saved-state.ts';
 import { RelayClient } from './media/relay-client.ts';
-import { openNumbersLayer, type NumbersLayer } from './numbers/layer.ts';
+import { openNumbers, type NumbersServices } from './numbers/services.ts';
 import { newPod, type Pod } from './pod.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
@@ -42,7 +42,7 @@ import { followNetworkSettings, newTransports, type PodNetwork } from './transpo
 import { reportReceiveBuffers } from './transport/receive-buffers.ts';
 import { TargetTls } from './transport/target-tls.ts';
 import type { Transports } from './transport/transports.ts';
-import { newWarmUpLayer } from './warm-up/layer.ts';
+import { buildWarmUp } from './warm-up/services.ts';
 
 const VOTER_FILE = 'voter';
 const LISTS_FILE = 'lists';
@@ -60,7 +60,7 @@ const EXIT_REMOVED = 3;
 
 /** What a proxy starts and stops. */
 interface ProxyProcess {
-  readonly admin: AdminLayer;
+  readonly admin: AdminServices;
   readonly assignment: AddressAssignment;
   readonly configWatch: FollowedFile;
   readonly control: Control | undefined;
@@ -69,7 +69,7 @@ interface ProxyProcess {
   readonly history: HistoryFiles;
   readonly keys: PodKeys;
   readonly node: MeshNode;
-  readonly numbers: NumbersLayer;
+  readonly numbers: NumbersServices;
   readonly pod: Pod;
   readonly saved: SavedState;
   readonly transports: Transports;
@@ -106,7 +106,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   if (!config.managed) void built.configWatch.start(file.firstState);
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
   reportReceiveBuffers(runtime, { mesh: node.receiveBuffer, sip: transports.receiveBuffer });
-  const warmUp = newWarmUpLayer(pod, node);
+  const warmUp = buildWarmUp(pod, node);
   warmUp.start();
   await stop;
   warmUp.stop();
@@ -166,7 +166,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const feed = new ReportFeed(runtime.wheel, node.bootId);
   const memory = new MemoryBudget(MEMORY_SHARES, PROCESS_MEMORY);
   const { targetHosts, targetTls, transports } = await openTransports(config, runtime, memory);
-  const numbers = await openNumbersLayer({ config, file, runtime, touchReport: feed.touch });
+  const numbers = await openNumbers({ config, file, runtime, touchReport: feed.touch });
   const pod: Pod = newPod({
     config: numbers.tables.config,
     memory,
@@ -182,11 +182,11 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const listed: ListedShards | undefined = newListedShards(pod, node);
   const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, log);
   const network: PodNetwork = { assignment, targetTls, transports };
-  const admin = newAdminLayer(pod, { network, node, numbers, voterFile });
+  const admin = buildAdmin(pod, { network, node, numbers, voterFile });
   const hep = new HepExport(runtime, { config, events: pod.events });
   followSettings(pod, { hep, keys, node });
   followNetworkSettings(network, pod.live);
-  const control = newControlLayer(pod, { admin, feed, keys, network, node, numbers, saved });
+  const control = buildControl(pod, { admin, feed, keys, network, node, numbers, saved });
   return {
     admin,
     assignment,
@@ -235,7 +235,7 @@ async function openTransports(
 }
 
 /** Reloads the config file of a pod without an operator, once it is started. */
-function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: AdminLayer): FollowedFile {
+function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: AdminServices): FollowedFile {
   const reload = new ConfigReload(runtime, live, (status) => {
     reports.configFile = status;
   });

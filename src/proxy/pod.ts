@@ -1,31 +1,38 @@
-import { newAdmissionLayer } from './admission/layer.ts';
+import { buildAdmission, type AdmissionServices } from './admission/services.ts';
 import type { HookClient } from './asking/hook-client.ts';
-import { newAskingLayer } from './asking/layer.ts';
-import { newBalancingLayer } from './balancing/layer.ts';
-import { newBaseLayer, type PodBasics } from './base/layer.ts';
-import { newCallsLayer } from './calls/layer.ts';
-import { newCaptureLayer } from './capture/layer.ts';
-import { newClusterLayer } from './cluster/layer.ts';
+import { buildAsking } from './asking/services.ts';
+import { buildBalancing, type BalancingServices } from './balancing/services.ts';
+import { buildBase, type PodBasics } from './base/services.ts';
+import type { Core } from './calls/core.ts';
+import { buildCalls } from './calls/services.ts';
+import { buildCapture, type CaptureServices } from './capture/services.ts';
+import { buildCdrs } from './cdr/services.ts';
+import { buildCluster } from './cluster/services.ts';
 import type { MeshView } from './cluster/mesh-view.ts';
-import { newInboundLayer } from './inbound/layer.ts';
-import { newMediaLayer } from './media/layer.ts';
+import { buildInbound, type InboundServices } from './inbound/services.ts';
+import { buildMedia } from './media/services.ts';
 import type { RelayChannel } from './media/engines/relay-channel.ts';
-import { newPhonesLayer } from './phones/layer.ts';
-import { newProxyingLayer } from './proxying/layer.ts';
-import { newRehomingLayer } from './rehoming/layer.ts';
-import { newRelayMovesLayer } from './relay-moves/layer.ts';
-import { newReplacementLayer } from './replacement/layer.ts';
-import { newRoutesLayer } from './routes/layer.ts';
-import { newServersLayer } from './servers/layer.ts';
-import { newSteeringLayer, type SteeringLayer } from './steering/layer.ts';
-import type { Features } from './takeover/features.ts';
-import { newTakeoverLayer } from './takeover/layer.ts';
-import { newTransactionsLayer } from './transactions/layer.ts';
-import { newTransfersLayer } from './transfers/layer.ts';
+import { buildPhones } from './phones/services.ts';
+import {
+  buildDialling,
+  buildProxying,
+  type DiallingServices,
+  type ProxyingServices,
+} from './proxying/services.ts';
+import { buildRehoming, type RehomingServices } from './rehoming/services.ts';
+import { buildRelayMoves, type RelayMovesServices } from './relay-moves/services.ts';
+import { buildReplacement, type ReplacementServices } from './replacement/services.ts';
+import { buildRoutes } from './routes/services.ts';
+import { buildServers, type ServersServices } from './servers/services.ts';
+import { buildSteering, type SteeringServices } from './steering/services.ts';
+import { buildSwitching, type SwitchingServices } from './switching/services.ts';
+import { buildTakeover, type TakeoverServices } from './takeover/services.ts';
+import { buildTransactions } from './transactions/services.ts';
+import { buildTransfers } from './transfers/services.ts';
 import type { TargetHosts } from './transport/dns/target-hosts.ts';
-import { newTransportLayer } from './transport/layer.ts';
+import { buildTransport } from './transport/services.ts';
 import type { Sockets } from './transport/sockets.ts';
-import { newUpkeepLayer } from './upkeep/layer.ts';
+import { buildUpkeep, type UpkeepServices } from './upkeep/services.ts';
 
 /** What a pod has of the world around it. A simulation brings its own. */
 export interface PodEnvironment extends PodBasics {
@@ -37,35 +44,81 @@ export interface PodEnvironment extends PodBasics {
   readonly targetHosts: TargetHosts;
 }
 
-/** The SIP side of a pod: the services of all its layers, by name. */
-export interface Pod extends SteeringLayer {
+/** What stands side by side on the core. */
+type Features = AdmissionServices &
+  BalancingServices &
+  CaptureServices &
+  DiallingServices &
+  InboundServices &
+  ProxyingServices &
+  RehomingServices &
+  RelayMovesServices &
+  ReplacementServices &
+  ServersServices &
+  SwitchingServices &
+  UpkeepServices;
+
+/** The SIP side of a pod: all its services, by name. */
+export interface Pod extends Core, Features, TakeoverServices, SteeringServices {
   /** Binds the listeners and accepts calls. */
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Builds the layers, lowest first. Each adds its services to those that it gets. */
 export function newPod(environment: PodEnvironment): Pod {
-  const { hookClient, mesh, relayChannel, sockets, targetHosts } = environment;
-  const transport = newTransportLayer(newBaseLayer(environment), sockets, targetHosts);
-  const transactions = newTransactionsLayer(newClusterLayer(transport, mesh));
-  const media = newMediaLayer(newRoutesLayer(newPhonesLayer(transactions)), relayChannel);
-  const core = newBalancingLayer(newCaptureLayer(newCallsLayer(media)));
-  const rehoming = newRehomingLayer(core);
-  const replacement = newReplacementLayer(rehoming);
-  const proxying = newProxyingLayer(newAskingLayer(newAdmissionLayer(core), hookClient), replacement);
-  const features: Features = {
-    ...newInboundLayer(proxying),
-    ...newRelayMovesLayer(rehoming),
-    ...newServersLayer(core),
-    ...newUpkeepLayer(rehoming),
-    ...newTransfersLayer({ ...proxying, ...replacement }),
+  const core = buildCore(environment);
+  const features = { ...core, ...buildFeatures(core, environment) };
+  const takeover = { ...features, ...buildTakeover(features) };
+  const pod: Pod = {
+    ...takeover,
+    ...buildSteering(takeover),
+    start: () => start(pod),
+    stop: () => stop(pod),
   };
-  const pod = newSteeringLayer(newTakeoverLayer(features));
-  return { ...pod, start: () => start(pod), stop: () => stop(pod) };
+  return pod;
 }
 
-async function start(pod: SteeringLayer): Promise<void> {
+function buildCore(environment: PodEnvironment): Core {
+  const { mesh, relayChannel, sockets, targetHosts } = environment;
+  const base = buildBase(environment);
+  const transport = { ...base, ...buildTransport(base, sockets, targetHosts) };
+  const cluster = { ...transport, ...buildCluster(transport, mesh) };
+  const transactions = { ...cluster, ...buildTransactions(cluster) };
+  const phones = { ...transactions, ...buildPhones(transactions) };
+  const routes = { ...phones, ...buildRoutes(phones) };
+  const media = { ...routes, ...buildMedia(routes, relayChannel) };
+  const cdrs = { ...media, ...buildCdrs(media) };
+  return { ...cdrs, ...buildCalls(cdrs) };
+}
+
+function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
+  const capture = buildCapture(core);
+  const balancing = buildBalancing(core);
+  const rehoming = buildRehoming(core);
+  const switching = buildSwitching({ ...core, ...rehoming });
+  const replacement = buildReplacement({ ...core, ...balancing, ...switching });
+  const admission = buildAdmission(core);
+  const asking = buildAsking(core, hookClient);
+  const dialling = buildDialling({ ...core, ...admission, ...asking, ...balancing });
+  const transfers = buildTransfers({ ...core, ...admission, ...asking, ...dialling, ...switching });
+  const takers = { ...replacement, ...switching, ...transfers };
+  const proxying = buildProxying({ ...core, ...admission, ...asking, ...balancing, ...dialling }, takers);
+  return {
+    ...admission,
+    ...balancing,
+    ...capture,
+    ...dialling,
+    ...proxying,
+    ...rehoming,
+    ...takers,
+    ...buildInbound({ ...core, ...admission, ...dialling, ...proxying }),
+    ...buildRelayMoves({ ...core, ...rehoming }),
+    ...buildServers(core),
+    ...buildUpkeep({ ...core, ...rehoming }),
+  };
+}
+
+async function start(pod: Pod): Promise<void> {
   await pod.wire.start(pod.dispatcher.receive);
   pod.addresses.start();
   pod.timers.start();
@@ -74,7 +127,7 @@ async function start(pod: SteeringLayer): Promise<void> {
   pod.targetRegistrations.start();
 }
 
-async function stop(pod: SteeringLayer): Promise<void> {
+async function stop(pod: Pod): Promise<void> {
   pod.targets.stop();
   pod.targetRegistrations.stop();
   pod.backlog.flush();

@@ -54,7 +54,7 @@ if (existsSync(join(root, 'src/common/codec.ts'))) {
 
 if (existsSync(join(root, 'src/mesh/node/call-file.ts')))
   files['data.json'] = json(await dataDirectoryOf(root), 2);
-if (existsSync(join(root, 'src/proxy/calls/cdr/history-files.ts')))
+if (existsSync(join(root, 'src/proxy/cdr/history-files.ts')))
   files['cdrs.json'] = json(await cdrStoresOf(root), 2);
 
 mkdirSync(pathOf(release, ''));

@@ -245,12 +245,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'CDRs per second for calls that a pod refuses itself',
-      constant: ['proxy/calls/cdr/refused-calls.ts', 'MAX_PER_SECOND'],
+      constant: ['proxy/cdr/refused-calls.ts', 'MAX_PER_SECOND'],
       beyond: 'The others are only counted.',
     },
     {
       what: 'a text from an endpoint in a CDR',
-      constant: ['proxy/calls/cdr/cdr-text.ts', 'MAX_TEXT'],
+      constant: ['proxy/cdr/cdr-text.ts', 'MAX_TEXT'],
       unit: 'bytes',
       beyond: 'The text is cut off.',
     },

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { DeliveryFailure } from '../../src/proxy/calls/cdr/cdr-delivery.ts';
-import { PostgresReceiver } from '../../src/proxy/calls/cdr/postgres-receiver.ts';
+import type { DeliveryFailure } from '../../src/proxy/cdr/cdr-delivery.ts';
+import { PostgresReceiver } from '../../src/proxy/cdr/postgres-receiver.ts';
 import { testNetwork } from './network.ts';
 import { Postgres } from './postgres.ts';
 

@@ -23,7 +23,6 @@ class NoRoomError extends Error {
   readonly code: string = 'ENOSPC';
 }
 
-/** Dependencies of `CallFileWriter`. */
 export interface CallFileWriterParts {
   readonly store: CallStore;
   readonly journal: Journal;

@@ -34,7 +34,6 @@ export interface LinksEvents {
   rejected(from: string, how: LinkEnd, detail: string): void;
 }
 
-/** Dependencies of the links. */
 export interface LinksParts {
   readonly self: MeshIdentity;
   readonly keys: KeyRing;

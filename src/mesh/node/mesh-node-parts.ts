@@ -13,7 +13,6 @@ export type ProgramEffect = Exclude<
   { kind: 'probe' | 'frame' | 'peers' | 'closeStream' | 'save' | 'saveLists' }
 >;
 
-/** Dependencies of a mesh node. */
 export interface MeshNodeParts {
   readonly config: MeshConfig;
   /** Defaults to the keys of the config. Changes of the ring apply to new streams and datagrams. */

@@ -10,7 +10,6 @@ import type { ProbeSeal } from './probe-seal.ts';
 /** Holds the datagrams that arrive while this process is busy or paused. */
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
-/** Dependencies of the probe socket. */
 export interface ProbesParts {
   readonly bind: MeshAddress;
   readonly peers: ReadonlyMap<string, MeshAddress>;

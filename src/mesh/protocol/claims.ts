@@ -25,7 +25,6 @@ const VACANT_PAUSE_MS = 10;
 /** Claims per request, so that the response fits into a datagram. */
 const CLAIMS_PER_REQUEST = 8;
 
-/** Dependencies of the claimant. */
 export interface ClaimsParts extends VoterParts {
   voter: Voter;
 }

@@ -5,7 +5,6 @@ import type { ListOffer } from './message.ts';
 import type { Peer } from './peer.ts';
 import { compareLists, hasSameContent, namesPod, type SiteList } from './site-list.ts';
 
-/** Dependencies of `ListChoice`. */
 export interface ListChoiceParts {
   core: MeshCore;
   evidence: Evidence;

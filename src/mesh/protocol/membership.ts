@@ -18,7 +18,6 @@ const RTT_WEIGHT = 0.125;
 const MAX_NAMED_OWNERS = 12;
 const MAX_OLD_BOOTS = 16;
 
-/** Dependencies of the membership. */
 export interface MembershipParts extends ShardParts {
   prober: Prober;
 }

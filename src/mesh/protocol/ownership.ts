@@ -21,7 +21,6 @@ const UNOWNED_AFTER_MS = 10_000;
 /** An owner that learns of a higher grant claims a new epoch after a random 1 to 3 times this. */
 const RENEW_MS = 100;
 
-/** Dependencies of the ownership. */
 export interface OwnershipParts extends SiteWaitsParts {
   memory: VoterMemory;
   repairs: Repairs;

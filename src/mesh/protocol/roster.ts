@@ -9,7 +9,6 @@ import { digestOf, epochs, floorOf, MAX_LOST, successor } from './stored-roster.
 import type { StoredMember, StoredRoster, VoterState } from './voter-file.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
-/** Dependencies of the roster. */
 export interface RosterParts {
   core: MeshCore;
   memory: VoterMemory;

@@ -21,7 +21,6 @@ import {
 } from './site-list.ts';
 import type { SiteWaitsParts } from './site-waits.ts';
 
-/** Dependencies of the lists. */
 export interface SiteListsParts extends SiteWaitsParts {
   directory: Directory;
 }

@@ -6,7 +6,6 @@ import type { ShardState } from './shard-state.ts';
 /** An outage seems longer than it was, by the time from the last probe before it and to the first one after it. */
 const PROBE_MARGIN = { intervals: 3, mostMs: 1000 };
 
-/** Dependencies of `SiteWaits`. */
 export interface SiteWaitsParts {
   core: MeshCore;
   evidence: Evidence;

@@ -14,7 +14,6 @@ const ELECTION_MS = 200;
 /** `ELECTION_MS` starts when the grant is on disk. A disk may hang, so it starts at most this long after the last request of the claimant. */
 const DISK_WAIT_MS = 2000;
 
-/** Dependencies of the voter. */
 export interface VoterParts extends ShardParts {
   candidates: Candidates;
 }

@@ -34,7 +34,6 @@ export const NO_LINK: LinkView = {
   sentState: '',
 };
 
-/** Dependencies of `PodLink`. */
 export interface PodLinkParts {
   readonly pod: string;
   readonly client: Pick<ControlClient, 'close' | 'putState' | 'report'>;

@@ -9,7 +9,6 @@ const PAUSE_MS = 1_000;
 
 type TableClient = Pick<ControlClient, 'getTable' | 'putTable'>;
 
-/** Dependencies of `TableTransfers`. */
 export interface TableTransfersParts extends Pick<OperatorRuntime, 'clock' | 'log'> {
   readonly links: { clientOf(podUid: string): TableClient | undefined };
   readonly onChange: () => void;

@@ -9,7 +9,6 @@ import type { OperatorRuntime } from '../runtime.ts';
 export const FIELD_MANAGER = 'rehome-operator';
 export const STATUS_MANAGER = 'rehome-operator-status';
 
-/** Dependencies of the steps for one cluster. */
 export interface StepContext extends Pick<OperatorRuntime, 'api' | 'event' | 'wallMs'> {
   readonly namespace: string;
   /** Metadata of the SipCluster. */

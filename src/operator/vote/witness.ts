@@ -33,7 +33,6 @@ export interface WitnessState {
   failover: ProxyConfig['failover'];
 }
 
-/** Dependencies of `Witness`. */
 export interface WitnessParts {
   /** Opens a node with all stored votes. `onConflict` is called when they must be read again. */
   readonly open: (state: WitnessState, onConflict: () => void) => Promise<WitnessNode>;

@@ -4,7 +4,7 @@ import { SECOND_MS } from '../../common/time-units.ts';
 import type { BindingReport, BindingsReport } from '../../schema/reports/pod-report.ts';
 import { CallSelector, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
-import { textOf } from '../calls/cdr/cdr-text.ts';
+import { textOf } from '../cdr/cdr-text.ts';
 import { GRACE_MS, type Binding } from '../phones/binding.ts';
 
 const KEYS = ['shard', 'party', 'source', 'listener'];

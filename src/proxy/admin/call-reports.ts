@@ -4,6 +4,7 @@ import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { boundSites } from '../../dialog/site-binding.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type {
   DialogReport,
   DialogsReport,
@@ -12,28 +13,47 @@ import type {
   PodStatus,
 } from '../../schema/reports/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Sites } from '../base/sites.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
-import { audioOf } from '../calls/cdr/cdr.ts';
+import type { Calls } from '../calls/call-table.ts';
+import { audioOf } from '../cdr/cdr.ts';
 import { ageSeconds, factsOf, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import { hangUpKey } from '../steering/hang-ups.ts';
-import type { SteeringLayer } from '../steering/layer.ts';
+import { hangUpKey, type HangUps } from '../steering/hang-ups.ts';
 
 const ACK_OVERDUE_MS = 2_000;
 
 /** With `untilMs`, in ms since 1970, a list has the last calls that have begun by then instead of the oldest ones. */
 export type PagedFilter = DialogFilter & { untilMs?: number };
 
+export interface CallReportsParts {
+  readonly absent: AbsentEndpoints;
+  readonly calls: Calls;
+  readonly config: ProxyConfig;
+  readonly hangUps: HangUps;
+  readonly mesh: MeshView;
+  readonly runtime: Runtime;
+  readonly sites: Sites;
+  readonly tokens: TokenKeys;
+}
+
 /** Lists dialogs of this pod, oldest first. */
-export function reportDialogs(listed: SteeringLayer, filter: PagedFilter, nowMs: number): DialogsReport {
+export function reportDialogs(listed: CallReportsParts, filter: PagedFilter, nowMs: number): DialogsReport {
   const calls = selected(listed, filter, nowMs);
   const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(listed, call, nowMs));
   return { pod: listed.mesh.pod, total: calls.length, dialogs, ...partialMatches(calls, filter) };
 }
 
 /** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */
-export function reportCandidates(pod: SteeringLayer, filter: PagedFilter, nowMs: number): HangUpCandidates {
+export function reportCandidates(
+  pod: CallReportsParts,
+  filter: PagedFilter,
+  nowMs: number,
+): HangUpCandidates {
   const { config, hangUps, mesh, sites } = pod;
   const calls = selected(pod, filter, nowMs).filter(({ phase }) => phase.name !== 'relayed');
   const dialogs = calls
@@ -57,7 +77,7 @@ function partialMatches(
   return { partial: partial.map(({ record }) => publicPartOf(record.id)) };
 }
 
-function selected({ calls, mesh, runtime }: SteeringLayer, filter: PagedFilter, nowMs: number): Call[] {
+function selected({ calls, mesh, runtime }: CallReportsParts, filter: PagedFilter, nowMs: number): Call[] {
   const found = [...calls.values()].filter(
     ({ record }) =>
       record.state !== 'ended' && !record.subscription && matches(record, filter, mesh.pod, nowMs),
@@ -70,7 +90,7 @@ function selected({ calls, mesh, runtime }: SteeringLayer, filter: PagedFilter, 
 }
 
 function reportDialog(
-  { absent, mesh, runtime, sites }: SteeringLayer,
+  { absent, mesh, runtime, sites }: CallReportsParts,
   call: Call,
 
   nowMs: number,
@@ -137,7 +157,7 @@ export interface CallCounts extends Pick<PodStatus, 'dialogs' | 'legs'> {
 }
 
 /** Counts the calls of a pod. */
-export function countCalls({ calls, mesh, tokens }: SteeringLayer): CallCounts {
+export function countCalls({ calls, mesh, tokens }: CallReportsParts): CallCounts {
   const byShard = Object.fromEntries(mesh.ownedShards().map((shard) => [shard, 0]));
   const counts = {
     dialogs: { early: 0, confirmed: 0 },

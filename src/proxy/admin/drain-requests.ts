@@ -2,8 +2,9 @@ import { isIP } from 'node:net';
 import { splitHostPort } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
 import type { ServerSelector } from '../cluster/server-messages.ts';
-import type { DrainOutcome } from '../servers/drain-waits.ts';
-import type { SteeringLayer } from '../steering/layer.ts';
+import type { Servers } from '../routes/servers.ts';
+import type { DrainOutcome, DrainWaits } from '../servers/drain-waits.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Client } from './access.ts';
 
 /** A waiting connection is silent, so TCP has to show that it is in use, and whether its client is still there. In ms. */
@@ -20,9 +21,15 @@ const RESPONSES: Readonly<Record<DrainOutcome, DrainResponse>> = {
   expired: [503, 'there are still calls; ask again'],
 };
 
+export interface DrainRequestsParts {
+  readonly drainWaits: DrainWaits;
+  readonly knownTargets: KnownTargets;
+  readonly servers: Servers;
+}
+
 /** GET /servers/drain, which is answered when a server has no calls. Anybody may wait, but only the server itself and clients with access drain it. */
 export async function answerDrain(
-  pod: SteeringLayer,
+  pod: DrainRequestsParts,
   query: URLSearchParams,
   client: Client,
 ): Promise<DrainResponse> {
@@ -32,7 +39,11 @@ export async function answerDrain(
   return response;
 }
 
-async function respond(pod: SteeringLayer, query: URLSearchParams, client: Client): Promise<DrainResponse> {
+async function respond(
+  pod: DrainRequestsParts,
+  query: URLSearchParams,
+  client: Client,
+): Promise<DrainResponse> {
   const { socket } = client.request;
   const selector = selectorOf(pod, query, client);
   if (!('host' in selector)) return selector;
@@ -55,7 +66,7 @@ async function respond(pod: SteeringLayer, query: URLSearchParams, client: Clien
 
 /** A mistake must not pass for a server without calls. */
 function selectorOf(
-  pod: SteeringLayer,
+  pod: DrainRequestsParts,
   query: URLSearchParams,
   client: Client,
 ): ServerSelector | DrainResponse {
@@ -69,7 +80,7 @@ function selectorOf(
 }
 
 function atAddress(
-  pod: SteeringLayer,
+  pod: DrainRequestsParts,
   address: string | null,
   { hasAccess, isForwarded, request }: Client,
 ): ServerSelector | DrainResponse {

@@ -4,7 +4,7 @@ import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery, type ListQuery } from '../base/list-query.ts';
-import { cdrsIn, type RecentCdrs } from '../calls/cdr/recent-cdrs.ts';
+import { cdrsIn, type RecentCdrs } from '../cdr/recent-cdrs.ts';
 
 /** Lists the last CDRs that a query selects, or says what is wrong with the query. Calls go on between the blocks. */
 export async function reportEndedCalls(

@@ -2,22 +2,32 @@ import { defined, unlessEmpty } from '../../common/defined.ts';
 import { sumOf } from '../../common/sum.ts';
 import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import { VERSION } from '../../runtime/version.ts';
-import { httpAddresses } from './http-addresses.ts';
 import type {
   ConfigFileStatus,
   DialogsReport,
   MemberStatus,
-  PodDetails,
   PodStatus,
   ShardStatus,
   ListsStatus,
 } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
+import type { HeldRequests } from '../inbound/held-requests.ts';
+import type { MediaRelays } from '../media/relays.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
-import type { SteeringLayer } from '../steering/layer.ts';
-import type { PodNetwork } from '../transport/pod-network.ts';
-import { countCalls, reportDialogs, type CallCounts, type PagedFilter } from './call-reports.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
+import type { SiteDrain } from '../steering/site-drain.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { AddressAssignment } from '../transport/listeners.ts';
+import type { TargetTls } from '../transport/target-tls.ts';
+import {
+  countCalls,
+  reportDialogs,
+  type CallCounts,
+  type CallReportsParts,
+  type PagedFilter,
+} from './call-reports.ts';
 import type { Readiness } from './readiness.ts';
 
 /** The delay of the event loop is kept for this long, since more than one server may scrape the pod. */
@@ -25,10 +35,18 @@ const LAG_INTERVAL_MS = 15_000;
 const US_PER_S = 1e6;
 
 /** The parts of a pod that its reports read. */
-export interface ReportedPod extends SteeringLayer, PodNetwork {
+export interface ReportedPod extends CallReportsParts {
+  readonly assignment: AddressAssignment;
+  readonly held: HeldRequests;
   readonly node: { report(): MeshReport };
   readonly readiness: Readiness;
+  readonly rehoming: Rehoming;
+  readonly relays: MediaRelays;
+  readonly siteDrain: SiteDrain;
   readonly tables: Pick<NumberTables, 'statuses'>;
+  readonly targetRegistrations: TargetRegistrations;
+  readonly targetTls: TargetTls;
+  readonly transactions: Transactions;
 }
 
 /** Health, reports and gauges of a running pod. */
@@ -92,24 +110,6 @@ export class PodReports {
       transactions: transactions.count,
       timers: this.#runtime.wheel.size,
       heldMessages: held.size,
-    });
-  }
-
-  /** The status with what only users ask for. */
-  details(): PodDetails {
-    const { callMove, config, events, live, orders, relays, replacements, targets } = this.#pod;
-    return defined({
-      ...this.status(),
-      targets: targets.reports,
-      mediaRelays: relays.reports,
-      traffic: events.rates.reports,
-      sources: Object.fromEntries(
-        live.current.listeners.flatMap(({ name, sources }) => (sources ? [[name, sources]] : [])),
-      ),
-      httpAddresses: config.managed ? undefined : httpAddresses(config),
-      replacementsOff: unlessEmpty(replacements.reports),
-      orders: unlessEmpty(orders.inForce),
-      callMove: callMove.report,
     });
   }
 

@@ -3,13 +3,18 @@ import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/i
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { CANNOT_VOTE, SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { Sites } from '../base/sites.ts';
+import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
-import type { SteeringLayer } from '../steering/layer.ts';
-import type { PodNetwork } from '../transport/pod-network.ts';
+import type { AddressAssignment } from '../transport/listeners.ts';
+import type { Transports } from '../transport/transports.ts';
 
 /** What must be complete before a pod is ready. */
-export interface ReadinessParts extends SteeringLayer, PodNetwork {
+export interface ReadinessParts {
+  readonly assignment: AddressAssignment;
+  readonly sites: Sites;
   readonly tables: NumberTables;
+  readonly transports: Transports;
+  readonly unwritable: UnwritablePods;
   readonly voterFile: CheckedStore;
 }
 

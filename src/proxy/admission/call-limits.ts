@@ -1,8 +1,9 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { BalancingLayer } from '../balancing/layer.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { type MeterReason, CallMeter, BURST_MS } from '../routes/call-meter.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from './limited-calls.ts';
 
@@ -17,9 +18,11 @@ const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
 /** The limit that a call would exceed. */
 type LimitReason = MeterReason | 'overload';
 
-/** Dependencies of `CallLimits`. */
-export interface CallLimitsParts extends BalancingLayer {
+export interface CallLimitsParts {
+  readonly config: ProxyConfig;
+  readonly connections: SipConnections;
   readonly limitedCalls: LimitedCalls;
+  readonly monotonicMs: () => number;
   readonly sources: CallSources;
 }
 

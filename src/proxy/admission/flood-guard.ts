@@ -1,23 +1,34 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
-import type { BalancingLayer } from '../balancing/layer.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { LiveConfig } from '../base/live-config.ts';
 import { SourceTable } from '../base/source-table.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { CallSources } from './call-sources.ts';
 
 /** How long a source may exceed the rate, in ms: phones that share an address may all start at once. */
 const BURST_MS = 5_000;
 
+export interface FloodGuardParts {
+  readonly addresses: ClusterAddresses;
+  readonly config: ProxyConfig;
+  readonly limitReports: LimitReports;
+  readonly live: LiveConfig;
+  readonly monotonicMs: () => number;
+}
+
 /** Bans sources that flood the pod with requests outside calls, and scanners. Existing calls of a banned source go on. */
 export class FloodGuard {
-  readonly #parts: BalancingLayer;
+  readonly #parts: FloodGuardParts;
   readonly #sources: CallSources;
   #scanners: readonly string[] = [];
   readonly #rates = new SourceTable<TokenBucket>();
   /** When each ban ends. */
   readonly #bans = new SourceTable<number>();
 
-  constructor(parts: BalancingLayer, sources: CallSources) {
+  constructor(parts: FloodGuardParts, sources: CallSources) {
     this.#parts = parts;
     this.#sources = sources;
     // Sources that are banned stay so.

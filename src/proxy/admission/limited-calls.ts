@@ -1,7 +1,13 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { BalancingLayer } from '../balancing/layer.ts';
+import type { LiveConfig } from '../base/live-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { routeKey } from '../routes/route-key.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
@@ -11,16 +17,27 @@ const REPEAT = 10;
 /** How long the counts of a pod are valid after it last sent them, in ms. */
 const TTL_MS = 3_000;
 
+export interface LimitedCallsParts {
+  readonly calls: Calls;
+  readonly inbox: PodInbox;
+  readonly live: LiveConfig;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+  readonly ways: Ways;
+}
+
 /** The calls of routes and targets with `maxCalls`, on all pods near this one. Each pod sends the others its own counts. */
 export class LimitedCalls {
-  readonly #parts: BalancingLayer;
+  readonly #parts: LimitedCallsParts;
   readonly #announcements: RepeatedTask;
   readonly #others = new Map<string, { counts: readonly CallCount[]; untilMs: number }>();
   #limited: readonly string[] = [];
   #lastSent = '';
   #unchanged = 0;
 
-  constructor(parts: BalancingLayer) {
+  constructor(parts: LimitedCallsParts) {
     this.#parts = parts;
     this.#announcements = new RepeatedTask(parts.runtime.wheel, ANNOUNCE_MS, () => this.#announce());
     parts.calls.onAdded(this.#changed.bind(this));

@@ -18,9 +18,9 @@ import {
   type SipMessage,
   type SipUri,
 } from '../../sip/index.ts';
-import type { RoutesLayer } from '../routes/layer.ts';
+import type { Destinations } from '../routes/destinations.ts';
 import { redirectContacts, redirectedLines, redirectedValues } from '../routes/redirect-contacts.ts';
-import type { Route } from '../routes/routes.ts';
+import type { Route, RouteTable } from '../routes/routes.ts';
 import type { TargetChoice } from '../routes/target-chooser.ts';
 import { amended, refusal, type Amendment } from './amended-route.ts';
 import { failure, type ServiceReply } from './service-gate.ts';
@@ -42,8 +42,10 @@ export interface AskedCall {
   readonly invite: SipMessage;
 }
 
-/** A preview has these without a pod. */
-type Parts = Pick<RoutesLayer, 'destinations' | 'routes'>;
+export interface RedirectAnswerParts {
+  readonly destinations: Destinations;
+  readonly routes: RouteTable;
+}
 
 /** The rules that remove what only the redirect server may say of a call. */
 export function verstatRules({ origin }: Route): Rewrite {
@@ -57,7 +59,11 @@ export function verstatRules({ origin }: Route): Rewrite {
 }
 
 /** What the final response of a redirect server means for a call. */
-export function readRedirectAnswer(response: SipMessage, call: AskedCall, parts: Parts): ServiceReply {
+export function readRedirectAnswer(
+  response: SipMessage,
+  call: AskedCall,
+  parts: RedirectAnswerParts,
+): ServiceReply {
   const { route } = call;
   const { status } = response;
   const note = `ask got ${String(status)}`;
@@ -73,7 +79,7 @@ export function readRedirectAnswer(response: SipMessage, call: AskedCall, parts:
 }
 
 /** The route leads to each Contact at one of `ask.targets` in turn. Without any, it keeps its targets, and takes what the best one says. */
-function followRedirect(response: SipMessage, call: AskedCall, parts: Parts): TargetChoice {
+function followRedirect(response: SipMessage, call: AskedCall, parts: RedirectAnswerParts): TargetChoice {
   const contacts = redirectContacts(response, MAX_ASKED_CONTACTS);
   const choiceBy = (contact = ''): TargetChoice =>
     amended(parts.routes, call.route, amendmentBy(response, contact, call));
@@ -154,7 +160,7 @@ function assertedLines(asserted: readonly string[], invite: SipMessage): HeaderL
 function atContact(
   uri: SipUri,
   { invite, route: from }: AskedCall,
-  { destinations, routes }: Parts,
+  { destinations, routes }: RedirectAnswerParts,
 ): Route | undefined {
   const origin = { ...from.origin, label: from.chosenBy };
   const allowed = (origin.config.ask?.targets ?? []).flatMap(

@@ -3,16 +3,23 @@ import { skipCalleeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
-import type { AdmissionLayer } from '../admission/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Forks } from '../calls/forks.ts';
 import { InviteAttempt } from '../calls/invite-attempt.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import { hasRule } from '../routes/bound-rewrites.ts';
+import type { Credentials } from '../routes/credentials.ts';
+import type { Destinations } from '../routes/destinations.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Destination } from '../routes/next-hop.ts';
-import type { Route } from '../routes/routes.ts';
+import type { Route, RouteTable } from '../routes/routes.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { readRedirectAnswer, verstatRules, type AskedCall } from './redirect-answer.ts';
 import { failure, type ServiceReply } from './service-gate.ts';
 
@@ -37,10 +44,23 @@ interface Asking {
   readonly record: EditableRecord;
 }
 
+export interface RedirectQuestionParts {
+  readonly config: ProxyConfig;
+  readonly credentials: Credentials;
+  readonly destinations: Destinations;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly requests: OwnRequests;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+}
+
 /** Asks the redirect server of a route about one call, at one address after the other. The caller sees none of its responses. */
 export class RedirectQuestion {
   readonly #runtime: Runtime;
-  readonly #parts: AdmissionLayer;
+  readonly #parts: RedirectQuestionParts;
   readonly #start: QuestionStart;
   readonly #invite: SipMessage;
   readonly #destination: Destination | undefined;
@@ -48,7 +68,7 @@ export class RedirectQuestion {
   /** Undefined once the question is over. */
   #current: InviteAttempt | undefined;
 
-  constructor(parts: AdmissionLayer, start: QuestionStart) {
+  constructor(parts: RedirectQuestionParts, start: QuestionStart) {
     const { route } = start;
     const service = parts.routes.withTargets(route, [route.origin.config.ask?.target ?? '']);
     this.#runtime = parts.runtime;

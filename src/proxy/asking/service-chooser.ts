@@ -1,7 +1,7 @@
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { ASK_TIMEOUT_MS, HOOK_TIMEOUT_MS, shownUrl } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { AdmissionLayer } from '../admission/layer.ts';
+import type { LiveConfig } from '../base/live-config.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -10,20 +10,24 @@ import { readHookAnswer } from './hook-answer.ts';
 import type { HookClient } from './hook-client.ts';
 import { hookRequest } from './hook-request.ts';
 import { verstatRules } from './redirect-answer.ts';
-import { RedirectQuestion } from './redirect-question.ts';
+import { RedirectQuestion, type RedirectQuestionParts } from './redirect-question.ts';
 import { ServiceGate, type Question, type ServiceReply } from './service-gate.ts';
 
 type Kind = 'hook' | 'ask';
 type Use = (choice: TargetChoice) => void;
 
+export interface ServiceChooserParts extends RedirectQuestionParts {
+  readonly live: LiveConfig;
+}
+
 /** Asks the hook of a route, and then its redirect server, which thus signs the numbers that the hook has chosen. */
 export class ServiceChooser implements TargetChooser {
-  readonly #parts: AdmissionLayer;
+  readonly #parts: ServiceChooserParts;
   readonly #hooks: HookClient;
   /** By the URL of a hook, or the name of a target. */
   readonly #gates = new Map<string, ServiceGate>();
 
-  constructor(parts: AdmissionLayer, hooks: HookClient) {
+  constructor(parts: ServiceChooserParts, hooks: HookClient) {
     this.#parts = parts;
     this.#hooks = hooks;
     // The routes may no longer name the idle services.

@@ -1,10 +1,15 @@
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
 import { BALANCE_LEVEL } from '../cluster/pod-message.ts';
 import type { KeyPlace, TurnAnswer, TurnQuestion } from '../cluster/server-messages.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { isShared } from '../routes/balance-key.ts';
+import type { KeyPlaces } from '../routes/key-places.ts';
 import { KeyNews } from './key-news.ts';
 import type { ServerNews } from './server-news.ts';
 
@@ -39,6 +44,15 @@ interface Turn {
   readonly timer: SilenceTimer;
 }
 
+export interface BalanceTurnsParts {
+  readonly inbox: PodInbox;
+  readonly keyPlaces: KeyPlaces;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly shards: ShardTable;
+  readonly ways: Ways;
+}
+
 /**
  * Lets one pod at a time choose servers, with the current counts of all (Ricart and Agrawala's mutual exclusion). A pod asks all
  * others. Each answers with its counts and with the servers that have the keys in question, but only after its own turn if that has
@@ -46,7 +60,7 @@ interface Turn {
  */
 export class BalanceTurns {
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: BalanceTurnsParts;
   readonly #news: ServerNews;
   readonly #keyNews: KeyNews;
   readonly #waiting: TurnUser[] = [];
@@ -56,7 +70,7 @@ export class BalanceTurns {
   /** The first and the last of the turns in a row in which shards were missing. */
   #doubt: { sinceMs: number; lastMs: number } | undefined;
 
-  constructor(runtime: Runtime, parts: CallsLayer, news: ServerNews) {
+  constructor(runtime: Runtime, parts: BalanceTurnsParts, news: ServerNews) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#news = news;

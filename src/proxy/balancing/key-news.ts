@@ -1,9 +1,13 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { KeyPlace } from '../cluster/server-messages.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { isShared } from '../routes/balance-key.ts';
+import type { KeyPlaces } from '../routes/key-places.ts';
 
 /** Delay before changes are sent, in ms. */
 const SEND_MS = 10;
@@ -15,17 +19,25 @@ const KEYS_PER_MESSAGE = 256;
 /** Beyond this number of keys from other pods, new ones are ignored. */
 const MAX_HEARD = 100_000;
 
+export interface KeyNewsParts {
+  readonly inbox: PodInbox;
+  readonly keyPlaces: KeyPlaces;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly ways: Ways;
+}
+
 /** Tells the remote pods where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
 export class KeyNews {
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: KeyNewsParts;
   readonly #changed = new Set<string>();
   /** By key, and then by the pod that has told of it. */
   readonly #heard = new Map<string, Map<string, { places: readonly KeyPlace[]; atMs: number }>>();
   readonly #sends: RepeatedTask;
   readonly #repeats: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: CallsLayer) {
+  constructor(runtime: Runtime, parts: KeyNewsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#sends = new RepeatedTask(runtime.wheel, SEND_MS, () => this.#send());

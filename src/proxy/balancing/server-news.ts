@@ -1,9 +1,14 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { Sites } from '../base/sites.ts';
+import type { ServerCalls } from '../calls/server-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { ServerNote } from '../cluster/server-messages.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 
@@ -24,10 +29,20 @@ interface Heard {
   readonly notes: ReadonlyMap<Server, ServerNote>;
 }
 
+export interface ServerNewsParts {
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly serverCalls: ServerCalls;
+  readonly servers: Servers;
+  readonly sites: Sites;
+  readonly ways: Ways;
+}
+
 /** Tells the other pods how many calls this one has at each server and which servers do not answer it, and sums up what they tell. */
 export class ServerNews {
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: ServerNewsParts;
   readonly #rounds: RepeatedTask;
   readonly #heard = new Map<string, Heard>();
   /** The servers with calls on other pods. */
@@ -37,7 +52,7 @@ export class ServerNews {
   #hasChanged = false;
   #sent = { atMs: -Infinity, wasEmpty: true };
 
-  constructor(runtime: Runtime, parts: CallsLayer) {
+  constructor(runtime: Runtime, parts: ServerNewsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());

@@ -2,10 +2,12 @@ import type { EditableLeg, Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { EDIT, editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { keyOf } from '../cluster/reconnections.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
 import { RECONNECT_CHECK_MS, ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { Call } from './call.ts';
 
 /** Maximum memory for requests that wait, in bytes. */
@@ -36,10 +38,17 @@ interface LostEndpoint {
   readonly over: (isBack: boolean) => void;
 }
 
+export interface AbsentEndpointsParts {
+  readonly connections: SipConnections;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly reconnections: Reconnections;
+}
+
 /** Endpoints whose connection has ended, and that only they can open again: browsers, and phones behind NAT. */
 export class AbsentEndpoints {
   readonly #runtime: Runtime;
-  readonly #parts: MediaLayer;
+  readonly #parts: AbsentEndpointsParts;
   readonly #lost = new Map<Call, Map<LegIndex, LostEndpoint>>();
   /** Ended connections to other pods that have been opened again since the last check. */
   readonly #reopened = new Set<string>();
@@ -47,7 +56,7 @@ export class AbsentEndpoints {
   #unsentBytes = 0;
   readonly #checks: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: MediaLayer) {
+  constructor(runtime: Runtime, parts: AbsentEndpointsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#checks = new RepeatedTask(runtime.wheel, RECONNECT_CHECK_MS, () => {

@@ -7,20 +7,24 @@ import {
   type HangUp,
   type LegIndex,
 } from '../../dialog/record.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import type { CallWriter } from './call-writer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
 import type { CallTable } from './call-table.ts';
-import type { CdrWriter } from './cdr/cdr-writer.ts';
-import type { CallEnd } from './cdr/cdr.ts';
+import type { CdrWriter } from '../cdr/cdr-writer.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
+import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
 import type { Transfers } from './transfers.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
@@ -58,14 +62,16 @@ export interface Ending {
   readonly legs?: readonly LegIndex[];
 }
 
-/** Dependencies of `CallCloser`. */
-export interface CallCloserParts extends MediaLayer {
+export interface CallCloserParts extends ServiceGapsParts {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
   readonly lateByes: LateByes;
+  readonly media: MediaSessions;
   readonly pacer: Pacer;
   readonly requests: OwnRequests;
   readonly transfers: Transfers;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
   readonly writer: CallWriter;
 }
 
@@ -74,12 +80,14 @@ export class CallCloser {
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
   readonly #ends: RecordEnds;
+  readonly #gaps: ServiceGaps;
   readonly #listeners: ((record: EditableRecord, end: CallEnd) => void)[] = [];
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#ends = new RecordEnds(parts);
+    this.#gaps = new ServiceGaps(parts);
   }
 
   /** Calls `listener` for each answered call that ends here. */
@@ -90,6 +98,12 @@ export class CallCloser {
   /** An endpoint has sent a BYE or CANCEL, or has refused the call. */
   noteHangUp(call: Call, by: LegIndex, message: SipMessage): void {
     noteHangUp(call[EDIT], by, message, this.#runtime.wallMs());
+  }
+
+  /** The same for a BYE, which may be older than it seems. */
+  noteBye(call: Call, by: LegIndex, { flow, request }: Pick<ServerHandle, 'flow' | 'request'>): void {
+    this.noteHangUp(call, by, request);
+    this.#gaps.noteBye(call[EDIT].legs[by], flow);
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */

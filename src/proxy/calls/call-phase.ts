@@ -1,5 +1,5 @@
 import type { EarlyDialogs } from '../../dialog/early-dialogs.ts';
-import type { CallEnd } from './cdr/cdr.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import type { RingingCall } from './ringing-call.ts';
 
 /** The initial INVITE of a call, until it is answered. */

@@ -3,22 +3,28 @@ import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { EDIT, ENTER, type RecordHolder } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { CallPhase } from './call-phase.ts';
 import type { CallTable } from './call-table.ts';
 import type { Call, CopiedCSeqs } from './call.ts';
 import { protectTimeoutMs, type CopyWaits } from './copy-waits.ts';
 import type { FormerCalls } from './former-calls.ts';
 
-/** Dependencies of `CallWriter`. */
-export interface CallWriterParts extends MediaLayer {
+export interface CallWriterParts {
   readonly calls: CallTable;
+  readonly config: ProxyConfig;
   readonly copies: CopyWaits;
   readonly formerCalls: FormerCalls;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly routes: RouteTable;
 }
 
 /** When the standbys get a change, and how long what follows from it waits for them. */

@@ -1,6 +1,7 @@
 import type { RemoteCopies } from '../../mesh/protocol/index.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Call } from './call.ts';
 
 /** How long the messages of a call wait for the copy that decides a move or a replacement, in ms. */
@@ -12,11 +13,13 @@ const REMOTE_PROTECT_MS = 70;
 /** A longer round trip was measured during a stall, and would make the callee repeat its answer. */
 const MAX_ROUND_TRIP_MS = 400;
 
+export interface CopyWaitsParts {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+}
+
 /** How long a message waits for its copy. Only if all standbys in sync are in other sites does it wait for the WAN (protocol §11). */
-export function protectTimeoutMs(
-  { config, mesh }: Pick<MediaLayer, 'config' | 'mesh'>,
-  shard: string,
-): number {
+export function protectTimeoutMs({ config, mesh }: CopyWaitsParts, shard: string): number {
   const limitMs = config.replication.protectTimeoutMs;
   const remote = mesh.remoteCopies(shard);
   if (remote === undefined || remote.inSync < mesh.inSyncStandbys(shard)) return limitMs;

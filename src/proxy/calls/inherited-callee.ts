@@ -4,12 +4,15 @@ import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { transportParameter } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import type { CallsLayer } from './layer.ts';
-import type { OwnRequestUser } from './own-requests.ts';
-import { peersOf, type Turn } from './pacer.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { OwnRequests, OwnRequestUser } from './own-requests.ts';
+import { peersOf, type Pacer, type Turn } from './pacer.ts';
 
 /** How often a callee is asked, if it challenges that or is still busy with the first INVITE. */
 const MAX_QUESTIONS = 4;
@@ -18,11 +21,15 @@ const QUESTION_PAUSE_MS = 500;
 /** The numbers of the early dialogs that a copy may lack. */
 const EARLY_DIALOGS = [1, 2, 3];
 
-/** Dependencies of `InheritedCallee`. */
-export type InheritedCalleeParts = Pick<
-  CallsLayer,
-  'gateways' | 'listeners' | 'mesh' | 'pacer' | 'requests' | 'transactions' | 'wheel'
->;
+export interface InheritedCalleeParts {
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly pacer: Pacer;
+  readonly requests: OwnRequests;
+  readonly transactions: Transactions;
+  readonly wheel: TimingWheel;
+}
 
 /** The re-INVITE that asks a callee whether it has picked up. */
 export interface CalleeQuestion {

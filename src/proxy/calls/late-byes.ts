@@ -2,7 +2,9 @@ import type { LegIndex } from '../../dialog/record.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Backlog } from '../transport/backlog.ts';
 import type { Call } from './call.ts';
 
 /** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
@@ -10,13 +12,19 @@ const LATE_BYE_MS = 500;
 /** Number of calls of which the pod remembers that it has ended them without their BYE. */
 const MAX_REMEMBERED = 10_000;
 
+export interface LateByesParts {
+  readonly backlog: Backlog;
+  readonly mesh: MeshView;
+  readonly stalled: StalledPods;
+}
+
 /** The BYEs that explain a 481: the endpoint has hung up, and its BYE is still at another pod, held, or in the backlog. */
 export class LateByes {
   readonly #runtime: Runtime;
-  readonly #parts: MediaLayer;
+  readonly #parts: LateByesParts;
   readonly #missed = new RecentIds(MAX_REMEMBERED);
 
-  constructor(runtime: Runtime, parts: MediaLayer) {
+  constructor(runtime: Runtime, parts: LateByesParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,12 +1,19 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Call } from './call.ts';
-import type { MediaLayer } from '../media/layer.ts';
 
 /** A lease that still holds so long after a change was renewed since, so the standbys are not merely cut off. In ms. */
 const LEASE_PROOF_MS = 1_000;
 
+export interface LeaseProofParts {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+}
+
 /** Whether a change at `sinceMs` may be unknown to the next owner: the streams to the standbys break before the lease ends. */
 export function mayBeCutOff(
-  { config, mesh, monotonicMs }: MediaLayer,
+  { config, mesh, monotonicMs }: LeaseProofParts,
   { record }: Call,
   sinceMs: number,
 ): boolean {

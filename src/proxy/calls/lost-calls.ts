@@ -3,10 +3,12 @@ import { noteUnattended } from '../../dialog/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { Servers } from '../routes/servers.ts';
 import type { CallCloser, Ending } from './call-closer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
-import type { CallEnd } from './cdr/cdr.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import type { Server } from '../routes/server.ts';
 import type { OwedAnswers } from './owed-answers.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
@@ -34,12 +36,14 @@ export interface Rescuer {
   rescue(call: Call, loss: Loss): boolean;
 }
 
-/** Dependencies of `LostCalls`. */
-export interface LostCallParts extends MediaLayer {
+export interface LostCallParts {
   readonly closer: CallCloser;
+  readonly mesh: MeshView;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly serverCalls: ServerCalls;
+  readonly servers: Servers;
+  readonly ways: Ways;
 }
 
 /** Does with the calls of a lost server what `whenServerLost` says. */

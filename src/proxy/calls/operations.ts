@@ -1,15 +1,22 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { Servers } from '../routes/servers.ts';
 import type { CallWriter } from './call-writer.ts';
 import type { Call } from './call.ts';
-import { mayBeCutOff } from './lease-proof.ts';
+import { mayBeCutOff, type LeaseProofParts } from './lease-proof.ts';
 import type { Intent } from './operation-rules.ts';
 import { Run, type RunParts } from './operation-run.ts';
 import type { Operation, OwnOffers } from './operation-slot.ts';
 import { RETRY_MS, type Pacer } from './pacer.ts';
 
-export interface OperationsParts extends MediaLayer {
+export interface OperationsParts extends LeaseProofParts {
   readonly pacer: Pacer;
+  readonly peers: Peers;
+  readonly servers: Servers;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
   readonly writer: CallWriter;
 }
 

@@ -12,7 +12,6 @@ const IGNORE: ClientUser = {
 /** Timer C: how long an INVITE may ring without another response, in ms; more than three minutes (RFC 3261 §16.6). */
 export const TIMER_C_MS = 190_000;
 
-/** Dependencies of `OutgoingInvite`. */
 export interface OutgoingInviteParts {
   readonly transactions: Transactions;
   readonly wheel: TimingWheel;

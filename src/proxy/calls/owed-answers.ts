@@ -1,11 +1,14 @@
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { findOpen } from '../../dialog/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { Outbox } from '../transactions/outbox.ts';
-import { flowTo, type Flow } from '../transport/flow.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { flowTo, type Flow, type Send } from '../transport/flow.ts';
 import type { Call, Repeats } from './call.ts';
 import type { OwnRequests } from './own-requests.ts';
 
@@ -16,9 +19,13 @@ const FORMER_OWNER_ACK_MS = 2_000;
 /** By then, a 2xx has been sent four times, in ms. */
 const LATE_ACK_MS = 4_000;
 
-/** Dependencies of `OwedAnswers`. */
-export interface OwedAnswerParts extends MediaLayer {
+export interface OwedAnswerParts {
+  readonly mesh: MeshView;
   readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly send: Send;
+  readonly transactions: Transactions;
+  readonly wheel: TimingWheel;
 }
 
 /** Repeats a 2xx until its ACK comes, wherever its sender cannot be relied on for that (RFC 3261 §13.3.1.4). */

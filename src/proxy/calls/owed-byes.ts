@@ -13,10 +13,15 @@ import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { RecentIds } from '../base/recent-ids.ts';
-import type { KindKey, KindRecord, RecordKind } from '../cluster/record-kinds.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import { ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { Pacer, Turn } from './pacer.ts';
 
@@ -47,10 +52,17 @@ export interface ByeOptions {
 /** The dialog that a BYE ends. `hangUp` names the other leg. Earlier releases ignore such a copy, since its state is `ended`. */
 export type EndedDialog = EditableRecord & { hangUp: HangUp };
 
-/** Dependencies of `OwedByes`. */
-export interface OwedByeParts extends MediaLayer {
+export interface OwedByesParts {
   readonly absent: AbsentEndpoints;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
   readonly pacer: Pacer;
+  readonly peers: Peers;
+  readonly reconnections: Reconnections;
+  readonly records: RecordKinds;
+  readonly runtime: Runtime;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
 }
 
 /** Sends a BYE in one transaction, and reports whether it has failed. */
@@ -75,7 +87,7 @@ interface OwedBye {
  */
 export class OwedByes implements RecordKind {
   readonly keyPrefix: string = 'bye:';
-  readonly #parts: OwedByeParts;
+  readonly #parts: OwedByesParts;
   readonly #send: SendBye;
   readonly #owed = new Map<string, OwedBye>();
   readonly #over = new RecentIds(MAX_REMEMBERED);
@@ -83,7 +95,7 @@ export class OwedByes implements RecordKind {
   #bytes = 0;
   #privateByes = 0;
 
-  constructor(parts: OwedByeParts, send: SendBye) {
+  constructor(parts: OwedByesParts, send: SendBye) {
     this.#parts = parts;
     this.#send = send;
     this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => {

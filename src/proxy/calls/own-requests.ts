@@ -4,15 +4,19 @@ import { buildLegRequest } from '../../dialog/local-request.ts';
 import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { editableOf, type Dialog } from '../base/edit-key.ts';
+import type { Credentials } from '../routes/credentials.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { ClientUser } from '../transactions/handles.ts';
-import type { Flow } from '../transport/flow.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Flow, Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
 import {
   OwedByes,
   type ByeFailure,
   type ByeOptions,
   type EndedDialog,
-  type OwedByeParts,
+  type OwedByesParts,
 } from './owed-byes.ts';
 
 /** How often a BYE is repeated with credentials. */
@@ -38,12 +42,20 @@ export interface OwnRequestUser {
   failed(flow: Flow, cause: 'timeout' | 'transport'): void;
 }
 
+export interface OwnRequestsParts extends OwedByesParts {
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly nextHops: NextHops;
+  readonly send: Send;
+  readonly transactions: Transactions;
+}
+
 /** Sends requests of the pod's own inside dialogs, as their far endpoint would. */
 export class OwnRequests {
-  readonly #parts: OwedByeParts;
+  readonly #parts: OwnRequestsParts;
   readonly #byes: OwedByes;
 
-  constructor(parts: OwedByeParts) {
+  constructor(parts: OwnRequestsParts) {
     this.#byes = new OwedByes(parts, this.#sendBye.bind(this, []));
     this.#parts = parts;
   }

@@ -1,8 +1,8 @@
 import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { Pacing, type Paced } from '../../rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { LiveConfig } from '../base/live-config.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { MediaLayer } from '../media/layer.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { BOTH_LEGS } from './call.ts';
 
@@ -47,6 +47,11 @@ export interface PacedTask extends Pick<Paced, 'peers'>, Partial<Pick<Paced, 'is
   readonly run: () => Turn;
 }
 
+export interface PacerParts {
+  readonly backlog: Backlog;
+  readonly live: LiveConfig;
+}
+
 /** Gives all requests that the pod sends by itself their turns, within the limits of `rehoming`. */
 export class Pacer {
   readonly #runtime: Runtime;
@@ -58,7 +63,7 @@ export class Pacer {
   #startedAtMs = -Infinity;
   #added = 0;
 
-  constructor(runtime: Runtime, { backlog, live }: MediaLayer) {
+  constructor(runtime: Runtime, { backlog, live }: PacerParts) {
     this.#runtime = runtime;
     this.#backlog = backlog;
     this.#pacing = new Pacing(live.current.rehoming, runtime.monotonicMs());

@@ -1,17 +1,24 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { EDIT } from '../base/edit-key.ts';
-import type { PeerParts } from '../cluster/peers.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Ways } from '../cluster/ways.ts';
 
 /** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
 export const MAX_PROLONGED_ENDS = 200_000;
 
+export interface RecordEndsParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly ways: Ways;
+}
+
 /** Ends the records of dialogs. A pod beyond a network partition may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
 export class RecordEnds {
-  readonly #parts: PeerParts;
+  readonly #parts: RecordEndsParts;
   #prolonged = { count: 0, sinceMs: -Infinity };
 
-  constructor(parts: PeerParts) {
+  constructor(parts: RecordEndsParts) {
     this.#parts = parts;
   }
 

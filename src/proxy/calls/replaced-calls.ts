@@ -14,7 +14,6 @@ import {
 import type { Peers } from '../cluster/peers.ts';
 import type { Calls } from './call-table.ts';
 
-/** Dependencies of `ReplacedCalls`. */
 export interface ReplacedCallParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
   readonly calls: Calls;

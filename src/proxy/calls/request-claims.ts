@@ -2,10 +2,14 @@ import { BoundedMap } from '../../common/bounded-map.ts';
 import { clientKey, flat, serverKey, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import { MAX_KEY_LENGTH, type RemoteTransactions } from '../cluster/remote-transactions.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 
 /** How often pods that have not answered are asked again, in ms. */
 const ROUND_MS = 250;
@@ -54,13 +58,22 @@ interface OpenClaim extends Omit<RequestClaim, 'limitMs'>, Question {
   ageMs: number;
 }
 
+export interface RequestClaimsParts {
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly remote: RemoteTransactions;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+  readonly ways: Ways;
+}
+
 /**
  * Settles which pod goes on with a request that two may have: its sender has repeated it to another pod, or the next owner has taken its
  * ringing call over. The pod in doubt asks all others. One that has the request keeps it; the rest send its repeats to the asker.
  */
 export class RequestClaims {
   readonly #runtime: Runtime;
-  readonly #parts: MediaLayer;
+  readonly #parts: RequestClaimsParts;
   readonly #open: Questions<string, OpenClaim>;
   /** INVITEs whose final response another pod was about to pass on when it claimed them. */
   readonly #finishing = new RecentIds(MAX_CLAIMS);
@@ -69,7 +82,7 @@ export class RequestClaims {
   /** Apart from the reserved requests, since anyone can cause any number of refusals. */
   readonly #refusals: BoundedMap<string, KeptRefusal>;
 
-  constructor(runtime: Runtime, parts: MediaLayer) {
+  constructor(runtime: Runtime, parts: RequestClaimsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#refusals = new BoundedMap({

@@ -14,7 +14,7 @@ import {
 import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
 import type { KindKey } from '../cluster/record-kinds.ts';
-import type { CallEnd } from './cdr/cdr.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import { flowType } from '../cluster/pod-message.ts';
 import { triedServer, type TriedServer } from '../cluster/server-messages.ts';
 import type { Flow } from '../transport/flow.ts';

@@ -1,8 +1,12 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { clientKey } from '../../sip/index.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { KindKey } from '../cluster/record-kinds.ts';
-import type { MediaLayer } from '../media/layer.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Call } from './call.ts';
 import { protectTimeoutMs, type CopyWaits } from './copy-waits.ts';
 import {
@@ -16,12 +20,13 @@ import {
 /** Time between two rounds over the ringing calls, in ms. They copy early dialogs, and drop refusals that have their ACK. */
 const ROUND_MS = 100;
 
-/** Dependencies of `RingingCopies`. */
-export interface RingingCopyParts extends Pick<
-  MediaLayer,
-  'config' | 'mesh' | 'peers' | 'transactions' | 'wheel'
-> {
+export interface RingingCopyParts {
+  readonly config: ProxyConfig;
   readonly copies: CopyWaits;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly transactions: Transactions;
+  readonly wheel: TimingWheel;
 }
 
 /** What the standbys have of one INVITE that is not answered. Only `RingingCopies` changes it. */

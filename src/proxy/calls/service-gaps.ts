@@ -2,7 +2,10 @@ import { BoundedMap } from '../../common/bounded-map.ts';
 import { hasStableContact } from '../../dialog/hop.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
 import type { EditableLeg } from '../../dialog/record.ts';
-import type { MediaLayer } from '../media/layer.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
@@ -21,9 +24,17 @@ interface Gap {
   readonly untilMs: number;
 }
 
+export interface ServiceGapsParts {
+  readonly config: ProxyConfig;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly runtime: Runtime;
+}
+
 /** Knows when a BYE may be older than it seems, although its call has not changed its owner. */
 export class ServiceGaps {
-  readonly #parts: MediaLayer;
+  readonly #parts: ServiceGapsParts;
   readonly #deathsMs = new BoundedMap<string, number>({ count: MAX_DEATHS });
   /** The last silence of each pod that is back. */
   readonly #returned = new Map<string, Gap>();
@@ -31,7 +42,7 @@ export class ServiceGaps {
   #isolation: Gap | undefined;
   #isolations = 0;
 
-  constructor(parts: MediaLayer) {
+  constructor(parts: ServiceGapsParts) {
     this.#parts = parts;
     parts.mesh.onDeath(this.#died.bind(this));
     parts.mesh.onAlive(this.#heard.bind(this));

@@ -6,11 +6,15 @@ import type {
   TracedEvent,
   TraceEventsReport,
 } from '../../schema/reports/trace-report.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import { audioOf } from '../calls/cdr/cdr.ts';
+import type { Calls } from '../calls/call-table.ts';
+import { audioOf } from '../cdr/cdr.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { endsOf } from './captured-event.ts';
-import type { TracedPod } from './captured-events.ts';
 import {
   DECISION_HEAD,
   readDecision,
@@ -21,6 +25,7 @@ import {
 import type { Entry } from './event-block.ts';
 import { ALL_TRAFFIC, type Traffic } from './event-buffer.ts';
 import { ReaderView } from './reader-view.ts';
+import type { RecentEvents } from './recent-events.ts';
 import type { TraceFetch } from './trace-query.ts';
 
 /** How many of its newest entries a Call-ID gets into a report, of each kind of traffic. */
@@ -34,9 +39,18 @@ const MAX_ENTRIES: Readonly<Record<Traffic, number>> = {
 /** And how many bytes, of all kinds together. */
 const MAX_CALL_BYTES = 262_144;
 
+export interface CallEventsParts {
+  readonly calls: Calls;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly recent: RecentEvents;
+  readonly runtime: Runtime;
+  readonly tokens: TokenKeys;
+}
+
 /** Collects the messages and decisions of some Call-IDs for one report. */
 export class CallEvents {
-  readonly #parts: TracedPod;
+  readonly #parts: CallEventsParts;
   readonly #fetch: TraceFetch;
   readonly #reader: ReaderView | undefined;
   /** The time of the query by the steady clock, and what turns that into one of the system clock. */
@@ -45,7 +59,7 @@ export class CallEvents {
   readonly #bytes = new Map<number, number>();
   readonly #shortened = new Set<number>();
 
-  constructor(parts: TracedPod, fetch: TraceFetch) {
+  constructor(parts: CallEventsParts, fetch: TraceFetch) {
     this.#parts = parts;
     this.#fetch = fetch;
     this.#reader = fetch.isAdmin ? undefined : new ReaderView(parts.tokens);

@@ -4,20 +4,28 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { TraceMatch } from '../../schema/reports/trace-report.ts';
 import { H, parseMessage, SipMessage } from '../../sip/index.ts';
 import { dialledIn, type CallFacts } from '../base/call-selector.ts';
+import type { Calls } from '../calls/call-table.ts';
 import { factsOf } from '../calls/dialog-filter.ts';
 import type { Dialings } from '../routes/dialings.ts';
-import type { TracedPod } from './captured-events.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import { DECISION_HEAD, readDecision, readMessageHead } from './entry-format.ts';
 import type { Entry } from './event-block.ts';
 import { ALL_TRAFFIC, type Traffic } from './event-buffer.ts';
+import type { RecentEvents } from './recent-events.ts';
 import type { TraceSearch } from './trace-query.ts';
 
 /** Methods that belong to an earlier request. Their responses do not say how a call went. */
 const FOLLOWING: ReadonlySet<string> = new Set(['ACK', 'BYE', 'CANCEL', 'PRACK']);
 
+export interface CallSearchParts {
+  readonly calls: Calls;
+  readonly recent: RecentEvents;
+  readonly routes: RouteTable;
+}
+
 /** One search for calls and other requests: in their first messages, in the outlines of calls, and in the call table. */
 export class CallSearch {
-  readonly #parts: TracedPod;
+  readonly #parts: CallSearchParts;
   readonly #search: TraceSearch;
   /** What turns a time of the steady clock into one of the system clock. */
   readonly #offsetMs: number;
@@ -28,7 +36,7 @@ export class CallSearch {
   /** Nothing older than this can be among the matches, by the system clock. */
   #sinceMs: number;
 
-  constructor(parts: TracedPod, search: TraceSearch, offsetMs: number) {
+  constructor(parts: CallSearchParts, search: TraceSearch, offsetMs: number) {
     this.#parts = parts;
     this.#search = search;
     this.#offsetMs = offsetMs;

@@ -4,9 +4,10 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
-import { reportFailure } from '../base/runtime.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { Calls } from '../calls/call-table.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { MessageTap } from '../transport/wire.ts';
 import { endsOf, type CapturedEvent, type Direction } from './captured-event.ts';
 import type { RecentEvents } from './recent-events.ts';
@@ -17,9 +18,11 @@ const MAX_MASKS = 1_024;
 /** A longer Call-ID is not remembered there. */
 const MAX_MASKED_LENGTH = 256;
 
-/** The layers below, with the messages and decisions that the pod remembers. */
-export interface TracedPod extends CallsLayer {
+export interface CapturedEventsParts {
+  readonly calls: Calls;
+  readonly listeners: Listeners;
   readonly recent: RecentEvents;
+  readonly runtime: Runtime;
 }
 
 /** Gives every message and decision of the pod to the buffer of recent events, and to whoever listens. */
@@ -29,11 +32,11 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   /** Sees all events. An error of it is counted, and affects no call. */
   listener: ((event: CapturedEvent) => void) | undefined;
   readonly rates: TargetRates;
-  readonly #parts: TracedPod;
+  readonly #parts: CapturedEventsParts;
   /** The caller's Call-ID, by the one that hides it. */
   readonly #masks = new BoundedMap<string, string>({ count: MAX_MASKS });
 
-  constructor(parts: TracedPod) {
+  constructor(parts: CapturedEventsParts) {
     this.#parts = parts;
     this.rates = new TargetRates(parts.runtime.monotonicMs);
   }

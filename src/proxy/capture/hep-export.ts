@@ -2,24 +2,30 @@ import { isDeepStrictEqual } from 'node:util';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { HepSettings } from '../../schema/config/capture-settings.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { cseqMethodIn } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CapturedEvent } from './captured-event.ts';
+import type { CapturedEvents } from './captured-events.ts';
 import { logContent, messageContent } from './hep-content.ts';
 import { HepSender } from './hep/hep-sender.ts';
-import type { CaptureLayer } from './layer.ts';
 
 /** Probes would outnumber the calls of most clusters. */
 const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
 
+export interface HepExportParts {
+  readonly config: ProxyConfig;
+  readonly events: CapturedEvents;
+}
+
 /** Sends the messages, decisions and CDRs of a pod to the HEP collector, while the settings name one. */
 export class HepExport {
   readonly #runtime: Runtime;
-  readonly #parts: Pick<CaptureLayer, 'config' | 'events'>;
+  readonly #parts: HepExportParts;
   #running: { settings: HepSettings; sender: HepSender } | undefined;
 
-  constructor(runtime: Runtime, parts: Pick<CaptureLayer, 'config' | 'events'>) {
+  constructor(runtime: Runtime, parts: HepExportParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,8 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TraceEventsReport, TraceSearchReport } from '../../schema/reports/trace-report.ts';
-import { CallEvents } from './call-events.ts';
-import { CallSearch } from './call-search.ts';
-import type { TracedPod } from './captured-events.ts';
+import { CallEvents, type CallEventsParts } from './call-events.ts';
+import { CallSearch, type CallSearchParts } from './call-search.ts';
 import { readTraceFetch, readTraceSearch } from './trace-query.ts';
 
 /** How long a query runs before the pod handles messages again, in ms. */
@@ -19,15 +18,17 @@ export interface QueryRefusal {
 
 const BUSY: QueryRefusal = { status: 429, problem: 'too many traces are running; try again' };
 
+export interface TraceReportsParts extends CallEventsParts, CallSearchParts {}
+
 /** Answers the queries of `rehome trace`, one after the other and in slices of time. */
 export class TraceReports {
-  readonly #parts: TracedPod;
+  readonly #parts: TraceReportsParts;
   readonly #startedMs: number;
   #queries = 0;
   /** Settles when the last query so far is done. */
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: TracedPod) {
+  constructor(parts: TraceReportsParts) {
     this.#parts = parts;
     this.#startedMs = parts.runtime.wallMs();
   }

@@ -2,9 +2,15 @@ import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
-import type { PeerParts } from './peers.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { Peers } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
+import type { Ways } from './ways.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -15,12 +21,23 @@ const NAMED_MS = 3_600_000;
 
 type Announcement = PodMessage & { kind: 'addresses' };
 
+export interface ClusterAddressesParts {
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+  readonly tokens: TokenKeys;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
+}
+
 /**
  * The SIP addresses of all pods of the cluster. Each pod sends the others its own, and those that it knows, so that a pod that has
  * just started recognises those of pods that died before.
  */
 export class ClusterAddresses {
-  readonly #parts: PeerParts;
+  readonly #parts: ClusterAddressesParts;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
   /** The same for private addresses that may mean any other host here. */
@@ -28,7 +45,7 @@ export class ClusterAddresses {
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
 
-  constructor(parts: PeerParts) {
+  constructor(parts: ClusterAddressesParts) {
     this.#parts = parts;
   }
 

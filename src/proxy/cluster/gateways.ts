@@ -10,7 +10,6 @@ import type { MeshView } from './mesh-view.ts';
 /** Methods whose request and 2xx show each endpoint a Contact that it sends to from then on. */
 const REFRESH_TARGET: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'NOTIFY']);
 
-/** Dependencies of `Gateways`. */
 export interface GatewayParts {
   readonly leaving: Pick<LeavingPods, 'has'>;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isAlive' | 'pod'>;

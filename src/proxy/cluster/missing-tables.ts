@@ -1,7 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { lacksTable } from '../../schema/routing/number-settings.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import type { PeerParts } from './peers.ts';
+import type { Peers } from './peers.ts';
 
 const ANNOUNCE_INTERVAL_MS = 250;
 /** How long an announcement is valid, in ms: as long as its pod may stall. */
@@ -9,16 +10,22 @@ const TTL_MS = 5_000;
 /** A new pod may have its copies before its first announcement arrives. In ms. */
 const NEW_POD_MS = 1_000;
 
+export interface MissingTablesParts {
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly wheel: TimingWheel;
+}
+
 /** The pods that cannot route new calls yet, because they wait for a number table. */
 export class MissingTables {
-  readonly #parts: PeerParts;
+  readonly #parts: MissingTablesParts;
   readonly #announcements: RepeatedTask;
   /** Until when each of the other ones counts as waiting. */
   readonly #untilMs = new Map<string, number>();
   #areUsed = false;
   #areMissingHere = false;
 
-  constructor(parts: PeerParts) {
+  constructor(parts: MissingTablesParts) {
     this.#parts = parts;
     this.#announcements = new RepeatedTask(parts.wheel, ANNOUNCE_INTERVAL_MS, () => {
       this.#announce();

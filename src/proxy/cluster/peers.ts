@@ -1,11 +1,9 @@
 import { buildRequest, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { TransportLayer } from '../transport/layer.ts';
 import type { MeshView } from './mesh-view.ts';
 import { encodePodMessage, MESSAGE_LEVEL, type GatewayOrder, type PodMessage } from './pod-message.ts';
 import { Questions, type Question } from './questions.ts';
-import type { Ways } from './ways.ts';
 
 /** How long to wait until a pod takes an offered request, or all decline it, in ms. */
 const OFFER_TIMEOUT_MS = 500;
@@ -36,13 +34,6 @@ type Outcome = Finder | 'declined' | 'unanswered';
 interface OpenOffer extends Question {
   readonly waitsFor: Set<string>;
   readonly settle: (outcome: Outcome) => void;
-}
-
-/** What the services need that talk to other pods. */
-export interface PeerParts extends TransportLayer {
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly ways: Ways;
 }
 
 /** Sends messages to the other pods. */

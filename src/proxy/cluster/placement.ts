@@ -64,7 +64,6 @@ export type Placement =
   | { kind: 'later'; shard: string }
   | { kind: 'nowhere' };
 
-/** Dependencies of `NewCallPlacement`. */
 export interface PlacementParts {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;

@@ -3,7 +3,8 @@ import type { EditableLeg, Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Gateways } from './gateways.ts';
-import type { PeerParts } from './peers.ts';
+import type { MeshView } from './mesh-view.ts';
+import type { Peers } from './peers.ts';
 
 /** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
 const TTL_MS = 600_000;
@@ -19,19 +20,25 @@ export interface Reconnection {
   readonly to: Flow;
 }
 
+export interface ReconnectionsParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+}
+
 /**
  * The connections over which phones have registered again after theirs had ended. Only a phone whose REGISTER a registrar has
  * accepted gets the requests of its calls over another connection.
  */
 export class Reconnections {
-  readonly #parts: PeerParts;
+  readonly #parts: ReconnectionsParts;
   readonly #gateways: Gateways;
   /** By the old connection; the oldest come first. */
   readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
 
-  constructor(parts: PeerParts, gateways: Gateways) {
+  constructor(parts: ReconnectionsParts, gateways: Gateways) {
     this.#parts = parts;
     this.#gateways = gateways;
   }

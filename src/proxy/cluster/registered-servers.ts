@@ -1,5 +1,6 @@
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { PeerParts } from './peers.ts';
+import type { MeshView } from './mesh-view.ts';
+import type { Peers } from './peers.ts';
 import type { PodMessage } from './pod-message.ts';
 
 /** An account at a target. */
@@ -21,17 +22,23 @@ interface Registration extends TargetAccount, RegisteredServer {
   readonly untilMs: number;
 }
 
+export interface RegisteredServersParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+}
+
 /**
  * The servers at which the cluster is registered. One pod registers at a target and all send calls there, so it tells the
  * others. They keep what it has said until the registration expires, even if that pod dies.
  */
 export class RegisteredServers {
-  readonly #parts: PeerParts;
+  readonly #parts: RegisteredServersParts;
   /** By target: those that this pod keeps up, and those of other pods. */
   readonly #own = new Map<string, Registration>();
   readonly #heard = new Map<string, Registration>();
 
-  constructor(parts: PeerParts) {
+  constructor(parts: RegisteredServersParts) {
     this.#parts = parts;
   }
 

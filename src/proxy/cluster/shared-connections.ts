@@ -1,8 +1,11 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { clientKey, type SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { PeerParts } from './peers.ts';
+import type { SipConnections } from '../transport/sockets.ts';
+import type { Wire } from '../transport/wire.ts';
+import type { Peers } from './peers.ts';
 import { keyOf } from './reconnections.ts';
 
 /** How long a response may take, in ms: a re-INVITE may wait for someone to accept video. */
@@ -16,16 +19,24 @@ export const ABSENT_MS = 300_000;
 /** Maximum number of ended connections that other pods wait for. */
 const MAX_ENDED = 20_000;
 
+export interface SharedConnectionsParts {
+  readonly connections: SipConnections;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly wheel: TimingWheel;
+  readonly wire: Wire;
+}
+
 /** The connections of this pod over which other pods send requests: only the endpoint can open another one (design §4). */
 export class SharedConnections {
-  readonly #parts: PeerParts;
+  readonly #parts: SharedConnectionsParts;
   /** The pods that wait for responses, by the keys of their client transactions. */
   readonly #open: BoundedMap<string, string>;
   /** Ended connections that another pod needed. */
   readonly #ended = new Map<string, { pod: string; flow: Flow; untilMs: number }>();
   readonly #checks: RepeatedTask;
 
-  constructor(parts: PeerParts) {
+  constructor(parts: SharedConnectionsParts) {
     const { monotonicMs, wheel } = parts;
     this.#parts = parts;
     this.#open = new BoundedMap({ count: MAX_OPEN, age: { ms: ANSWERED_WITHIN_MS, nowMs: monotonicMs } });

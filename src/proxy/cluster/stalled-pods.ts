@@ -1,6 +1,9 @@
 import { STALL_LIMIT_MS, type Owner } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { PeerParts } from './peers.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from './mesh-view.ts';
+import type { Peers } from './peers.ts';
 
 /** How long a living pod may take to catch up, in ms. */
 const CATCH_UP_LIMIT_MS = 16_000;
@@ -19,9 +22,17 @@ interface Waiter {
   leftMs: number;
 }
 
+export interface StalledPodsParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+  readonly wheel: TimingWheel;
+}
+
 /** Tells pods that have only stalled from those that are gone. What a pod has begun is left to it until that is known (protocol §4). */
 export class StalledPods {
-  readonly #parts: PeerParts;
+  readonly #parts: StalledPodsParts;
   /** The pods that have fallen silent lately: since when each counts as dead, and how much time it has left. */
   readonly #silent = new Map<string, { diedMs: number; leftMs: number }>();
   /** The process from which this pod has got each of its shards, and when. */
@@ -32,7 +43,7 @@ export class StalledPods {
   /** When there last was a pod that might come back. */
   #doubtedMs = -Infinity;
 
-  constructor(parts: PeerParts) {
+  constructor(parts: StalledPodsParts) {
     this.#parts = parts;
     this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => this.#round());
   }

@@ -1,20 +1,31 @@
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS, TAKEOVER_AFTER_MS } from '../../mesh/protocol/index.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { distanceOf } from '../../sites/distance.ts';
 import { contactIn, whenHeard, whenSilent, type Outage } from '../../sites/outage.ts';
 import * as rules from '../../sites/rules.ts';
 import { NO_SITE, type Contact, type Place, type Receiver, type SiteView } from '../../sites/view.ts';
-import type { BaseLayer } from '../base/layer.ts';
+import type { LiveConfig } from '../base/live-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Sites } from '../base/sites.ts';
 import type { MeshView } from './mesh-view.ts';
 
 export type { Place };
+
+export interface WaysParts {
+  readonly config: ProxyConfig;
+  readonly live: LiveConfig;
+  readonly monotonicMs: () => number;
+  readonly runtime: Runtime;
+  readonly sites: Sites;
+}
 
 /**
  * Keeps this pod's view of the sites, and answers by the rules of `src/sites` how it reaches a leg, server or relay, and what their
  * silence means (protocol §11). Without sites, everything is near and nothing is cut off.
  */
 export class Ways {
-  readonly #parts: BaseLayer;
+  readonly #parts: WaysParts;
   readonly #mesh: MeshView;
   readonly #view: SiteView;
   /** By site. */
@@ -22,7 +33,7 @@ export class Ways {
   readonly #everHeard = new Set<string>();
   #isDrained: (site: string) => boolean = () => false;
 
-  constructor(parts: BaseLayer, mesh: MeshView) {
+  constructor(parts: WaysParts, mesh: MeshView) {
     const { live, sites } = parts;
     this.#parts = parts;
     this.#mesh = mesh;

@@ -4,10 +4,14 @@ import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
 import { UNDERSTOOD_FIELDS } from '../../schema/reports/understanding.ts';
-import type { AdminLayer } from '../admin/layer.ts';
+import type { PodReports } from '../admin/pod-reports.ts';
 import type { PodKeys } from '../base/keys.ts';
-import type { SteeringLayer } from '../steering/layer.ts';
-import type { PodNetwork } from '../transport/pod-network.ts';
+import type { Credentials } from '../routes/credentials.ts';
+import type { Handovers } from '../takeover/handovers.ts';
+import type { RequestedMoves } from '../takeover/requested-moves.ts';
+import type { TakeoverHistory } from '../takeover/takeover-progress.ts';
+import type { TargetTls } from '../transport/target-tls.ts';
+import type { Transports } from '../transport/transports.ts';
 import type { DesiredState } from './desired-state.ts';
 import type { OperatorTables } from './operator-tables.ts';
 
@@ -17,11 +21,18 @@ const COUNTS_MAX_AGE_MS = 1_000;
 const COALESCE_MS = 20;
 
 /** The parts of a pod that its reports read. */
-export interface ControlReportParts extends SteeringLayer, PodNetwork, AdminLayer {
+export interface ControlReportParts {
+  readonly credentials: Credentials;
   readonly desired: DesiredState;
+  readonly handovers: Handovers;
+  readonly history: TakeoverHistory;
   readonly keys: PodKeys;
   readonly node: MeshNode;
+  readonly reports: PodReports;
+  readonly requestedMoves: RequestedMoves;
   readonly tables: OperatorTables;
+  readonly targetTls: TargetTls;
+  readonly transports: Transports;
 }
 
 /** All that makes a new version of the report: everything but numbers that change with each call. */

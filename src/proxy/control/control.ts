@@ -2,11 +2,14 @@ import { setImmediate } from 'node:timers/promises';
 import { serverSettings } from '../../mesh/node/tls-settings.ts';
 import { MountPaths } from '../../runtime/mount-paths.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   parseControlState,
   readControlStateAhead,
   type ControlReport,
 } from '../../schema/reports/control.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import { controlReport, fingerprintOf, type ControlReportParts, type ReportFeed } from './control-reports.ts';
 import { ControlServer, Refused, type ControlActions } from './control-server.ts';
@@ -16,10 +19,12 @@ import type { SavedState } from './saved-state.ts';
 /** How often the report is compared, besides after known changes, in ms. */
 const REFRESH_INTERVAL_MS = 1_000;
 
-/** Dependencies of `Control`. */
 export interface ControlParts extends ControlReportParts {
   readonly applier: StateApplier;
+  readonly config: ProxyConfig;
   readonly feed: ReportFeed;
+  readonly limitReports: LimitReports;
+  readonly runtime: Runtime;
   readonly saved: SavedState;
 }
 

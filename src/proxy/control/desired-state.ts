@@ -8,11 +8,14 @@ import { proxySchema } from '../../schema/config/proxy-config-schema.ts';
 import { sitedTargets, type ListenerConfig, type ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { splitChange } from '../../schema/config/restart-fields.ts';
 import type { ControlState } from '../../schema/reports/control.ts';
-import type { AdminLayer } from '../admin/layer.ts';
+import type { Readiness } from '../admin/readiness.ts';
+import type { LiveConfig } from '../base/live-config.ts';
+import type { NewCallPlacement } from '../cluster/placement.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
-import type { SteeringLayer } from '../steering/layer.ts';
-import { withAddresses } from '../transport/listeners.ts';
-import type { PodNetwork } from '../transport/pod-network.ts';
+import type { HangUps } from '../steering/hang-ups.ts';
+import type { Handovers } from '../takeover/handovers.ts';
+import type { RequestedMoves } from '../takeover/requested-moves.ts';
+import { withAddresses, type AddressAssignment, type Listeners } from '../transport/listeners.ts';
 
 /** Far more than the leaders that an operator has in its lifetime. */
 const MAX_TERM_STEP = 1_000_000;
@@ -48,8 +51,16 @@ export class DesiredState {
 }
 
 /** The parts of a pod that a state changes. Its settings reach the layers through `live`. */
-export interface ConfiguredPod extends SteeringLayer, PodNetwork, AdminLayer {
+export interface ConfiguredPod {
+  readonly assignment: AddressAssignment;
+  readonly handovers: Handovers;
+  readonly hangUps: HangUps;
+  readonly listeners: Listeners;
+  readonly live: LiveConfig;
   readonly node: MeshNode;
+  readonly placement: NewCallPlacement;
+  readonly readiness: Readiness;
+  readonly requestedMoves: RequestedMoves;
 }
 
 /** Applies the desired state to the pod. Calls that are up are not affected. */

@@ -4,17 +4,27 @@ import { isSkipped, skipAgain } from '../../dialog/skipped-cseqs.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import { entersDialog } from '../proxying/enter-dialog.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { InDialogRequests } from '../proxying/in-dialog.ts';
+import type { RequestMarks } from '../proxying/request-marks.ts';
 import { LATE_ANSWER_MS, mayFollowAnswer } from '../proxying/unknown-dialog.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { RequestLimits } from './request-limits.ts';
 
-/** Dependencies of `CallRequests`. */
-export interface CallRequestParts extends ProxyingLayer {
+export interface CallRequestParts {
+  readonly claims: RequestClaims;
   readonly held: HeldRequests;
+  readonly inDialog: InDialogRequests;
   readonly limits: RequestLimits;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
+  readonly owedAnswers: OwedAnswers;
+  readonly writer: CallWriter;
 }
 
 /** How a request gets another turn. */

@@ -1,38 +1,55 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { H, identifyingPart, parseMessage, SipMessage, clientKey, serverKey } from '../../sip/index.ts';
+import { SipMessage } from '../../sip/index.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { PodMessage } from '../cluster/pod-message.ts';
-import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
-import type { NewRequest } from '../proxying/new-requests.ts';
-import { acknowledgesStateless, type Answer } from '../proxying/responder.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { PHONE_WAIT_MS, type FlowProbes } from '../phones/flow-probes.ts';
+import type { Refreshes } from '../phones/refreshes.ts';
+import type { NewRequest, NewRequests } from '../proxying/new-requests.ts';
+import type { RequestMarks } from '../proxying/request-marks.ts';
+import { acknowledgesStateless, type Answer, type Responder } from '../proxying/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Backlog } from '../transport/backlog.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
-import { type CallRequestParts, CallRequests } from './call-requests.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { CallRequests, type LaterTurns } from './call-requests.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
-import type { Forwarder } from './forwarder.ts';
+import type { ForwardedWith, Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
 import { canGoElsewhere, isOverdue, type PendingRequest } from './pending-request.ts';
+import type { Reception } from './reception.ts';
+import type { RequestLimits } from './request-limits.ts';
 import { mayBeInCall, overloaded, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
-import type { StunKeepAlives } from './stun-keep-alives.ts';
+import type { OfferOutcomes, RequestOffers } from './request-offers.ts';
 
-/** Dependencies of `Dispatcher`. */
-export interface DispatcherParts extends CallRequestParts {
+export interface DispatcherParts {
+  readonly backlog: Backlog;
+  readonly flowProbes: FlowProbes;
   readonly forwarded: ForwardedRequests;
   readonly forwarder: Forwarder;
   readonly held: HeldRequests;
+  readonly limitReports: LimitReports;
+  readonly limits: RequestLimits;
+  readonly listeners: Listeners;
   readonly locator: RequestLocator;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
   readonly misrouted: MisroutedResponses;
+  readonly newCallRequests: (later: LaterTurns) => CallRequests;
+  readonly newRequests: NewRequests;
   readonly notes: LocationNotes;
-  readonly stun: StunKeepAlives;
+  readonly offers: RequestOffers;
+  readonly reception: Reception;
+  readonly refreshes: Refreshes;
+  readonly responder: Responder;
+  readonly transactions: Transactions;
 }
-
-/** What a pod sends along with a request that it forwards. */
-export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isLate' | 'isResumed'>;
 
 /** Requests are held under this name until every pod has said whether it knows them. */
 const UNKNOWN_SHARD = '';
@@ -52,7 +69,7 @@ export class Dispatcher {
   constructor(runtime: Runtime, parts: DispatcherParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#callRequests = new CallRequests(runtime, parts, {
+    this.#callRequests = parts.newCallRequests({
       hold: this.#hold.bind(this),
       retry: this.#retry.bind(this),
     });
@@ -70,15 +87,9 @@ export class Dispatcher {
   /** A message from a socket of this pod. */
   readonly receive = (text: string, flow: Flow): void => {
     this.#guard(() => {
-      const { floodGuard, listeners, stun } = this.#parts;
-      if (stun.receive(text, flow)) return;
-      if (floodGuard.drops(text, flow)) {
-        this.#parts.notes.banned(text);
-        return;
-      }
-      const message = this.#parse(text, flow);
-      if (!message || (!message.isRequest && this.#parts.sharedConnections.passBack(message, flow))) return;
-      this.#runtime.decisions.tap?.parsed?.(message);
+      const { listeners, reception } = this.#parts;
+      const message = reception.read(text, flow);
+      if (!message) return;
       const replyFlow = message.isRequest
         ? responseFlow(message, flow, listeners.reachOf(flow.listener))
         : flow;
@@ -89,25 +100,15 @@ export class Dispatcher {
 
   /** A message that the pod `from` forwarded, and what that pod knows of it. */
   receiveForwarded(from: string, text: string, flow: Flow, sent: ForwardedWith = {}): void {
-    const { binding, isResumed } = sent;
-    const message = this.#parse(text);
-    if (!message) return;
-    const nowMs = this.#runtime.monotonicMs();
-    const hasReturned = message.isRequest && flow.via === undefined;
-    if (hasReturned && !this.#parts.forwarded.takeBack(message, from, isResumed === true, nowMs)) {
-      this.#runtime.metrics.drops.inc({ reason: 'returned_late' });
-      return;
-    }
-    if (binding) this.#parts.phones.received(message, binding);
-    this.#parts.marks.add(message, sent);
-    // The pod that had the request has let go of it, or is gone.
-    if (isResumed === true && message.toTag !== '') this.#parts.remote.delete(serverKey(message) ?? '');
-    this.#dispatchInOrder(message, flow);
+    const { forwarder, reception } = this.#parts;
+    const message = reception.parse(text);
+    if (message && forwarder.accept(from, { request: message, flow }, sent))
+      this.#dispatchInOrder(message, flow);
   }
 
   /** Whether a request that another pod offers belongs to something here; undefined while this pod cannot tell. */
   hasPlaceFor(text: string, flow: Flow): boolean | undefined {
-    const request = this.#parse(text);
+    const request = this.#parts.reception.parse(text);
     if (request?.isRequest !== true) return false;
     const { kind } = this.#parts.locator.locate(request, flow);
     return kind === 'hold' ? undefined : TAKEN.has(kind);
@@ -139,7 +140,7 @@ export class Dispatcher {
 
   /** Starts the call of an INVITE again that rang at a pod that has died, with the record `former`. False if it cannot go on. */
   resumeInvite(text: string, flow: Flow, former: DialogRecord): boolean {
-    const request = this.#parse(text);
+    const request = this.#parts.reception.parse(text);
     if (request?.isRequest !== true) return false;
     const location = this.#parts.locator.locate(request, flow);
     if (location.kind === 'transaction') return true;
@@ -150,21 +151,6 @@ export class Dispatcher {
       return true;
     }
     return false;
-  }
-
-  /**
-   * Of a string with unreadable lines, only what identifies it, so that its sender gets 400. `source` is left out for what
-   * another pod has received and marked with its source.
-   */
-  #parse(text: string, source?: Flow): SipMessage | undefined {
-    const message = parseMessage(text, source);
-    if (message instanceof SipMessage)
-      return source ? this.#parts.trustBoundary.admit(message, source.listener) : message;
-    this.#runtime.metrics.drops.inc({ reason: message.code });
-    this.#parts.notes.malformed(text, message.code);
-    if (source && !this.#parts.floodGuard.admits(source)) return undefined;
-    const part = parseMessage(identifyingPart(text, message.code) ?? '', source);
-    return part instanceof SipMessage ? part : undefined;
   }
 
   /** Runs the handler of one message. An exception must not affect other messages. */
@@ -213,19 +199,10 @@ export class Dispatcher {
     const location = this.#parts.locator.locate(request, flow);
     if (mayBeInCall(location, request)) this.#act(location, request, flow);
     else if (
-      this.#isAdmitted(request, flow) &&
+      this.#parts.reception.admits(request, flow) &&
       (location.kind === 'refuse' || !this.#parts.responder.repeatRefusal(request, flow))
     )
       this.#act(location, request, flow);
-  }
-
-  /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */
-  #isAdmitted(request: SipMessage, flow: Flow): boolean {
-    const { floodGuard, forwarded, held } = this.#parts;
-    if (flow.via !== undefined || held.wasHeld(request) || forwarded.hasReturned(request)) return true;
-    const isAdmitted = floodGuard.admits(flow, request.get(H.UserAgent));
-    if (!isAdmitted) this.#parts.notes.banned(request.text);
-    return isAdmitted;
   }
 
   #act(location: RequestLocation, request: SipMessage, flow: Flow): void {
@@ -275,11 +252,11 @@ export class Dispatcher {
    * passed over as stalled when the 2xx left.
    */
   #receiveAgain(server: ServerEntry, request: SipMessage, flow: Flow): void {
-    const { peers, transactions } = this.#parts;
+    const { forwarder, transactions } = this.#parts;
     const { via } = flow;
     transactions.receiveAgain(server, request, flow);
     if (via !== undefined && (via !== server.flow.via || server.tx.state === 'accepted'))
-      peers.send(via, { kind: 'copied', key: clientKey(request) ?? '' });
+      forwarder.confirm(via, request);
   }
 
   #answer(request: SipMessage, flow: Flow, answer: Answer): void {
@@ -303,46 +280,26 @@ export class Dispatcher {
     this.#retries.wake();
   }
 
-  #askOthers(
-    { isTransfer, otherwise }: RequestLocation & { kind: 'offer' },
-    request: SipMessage,
-    flow: Flow,
-  ): void {
-    if (isTransfer)
-      this.#parts.replaced.ask(request, () => {
-        this.#retry(request, flow);
-      });
-    else if (otherwise) this.#offerBefore(this.#act.bind(this, otherwise, request, flow), request, flow);
-    else this.#offer(request, flow);
-  }
-
-  #offerBefore(goOn: () => void, request: SipMessage, flow: Flow): void {
-    if (!this.#parts.peers.offer(request, flow, { declined: goOn, unanswered: goOn })) goOn();
+  #askOthers(location: RequestLocation & { kind: 'offer' }, request: SipMessage, flow: Flow): void {
+    const { offers, reception } = this.#parts;
+    const act = (next: RequestLocation): void => {
+      this.#act(next, request, flow);
+    };
+    const outcomes: OfferOutcomes = {
+      act,
+      hold: this.#hold.bind(this, UNKNOWN_SHARD, request, flow, true),
+      retry: this.#retry.bind(this, request, flow),
+      unknown: () => {
+        if (reception.admits(request, flow)) act(unknownDialog(request));
+      },
+    };
+    offers.ask(location, { request, flow }, outcomes);
   }
 
   #refuse({ answer, reason }: RequestLocation & { kind: 'refuse' }, request: SipMessage, flow: Flow): void {
     if (reason === 'forbidden_source') this.#parts.limitReports.forbid(flow);
     else this.#runtime.metrics.drops.inc({ reason });
     this.#parts.responder.respondStateless(request, flow, answer);
-  }
-
-  /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
-  #offer(request: SipMessage, flow: Flow): void {
-    const { forwarded, limitReports, peers, stalled, ways } = this.#parts;
-    const isOffered = peers.offer(request, flow, {
-      declined: () => {
-        // An INVITE that this pod has forwarded may still wait somewhere, without a transaction.
-        const mayFindInvite =
-          stalled.areCallsInDoubt || ways.hasOutage || forwarded.podOf(request) !== undefined;
-        const mayBeKnown = (request.method === 'CANCEL' && mayFindInvite) || !this.#parts.locator.isSettled;
-        if (mayBeKnown) this.#hold(UNKNOWN_SHARD, request, flow, true);
-        else if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
-      },
-      unanswered: () => {
-        this.#hold(UNKNOWN_SHARD, request, flow, true);
-      },
-    });
-    if (!isOffered) limitReports.add('offer_limit', flow.address);
   }
 
   #cancel(invite: ServerEntry, cancel: SipMessage, flow: Flow): void {

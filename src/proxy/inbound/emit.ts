@@ -2,12 +2,16 @@ import { withGatewayAddress } from '../../dialog/gateway-address.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { localFlow } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { SharedConnections } from '../cluster/shared-connections.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { Wire } from '../transport/wire.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 
-/** Dependencies of `emit`. */
-export interface EmitParts extends ProxyingLayer {
+export interface EmitParts {
   readonly forwarded: ForwardedRequests;
+  readonly listeners: Listeners;
+  readonly sharedConnections: SharedConnections;
+  readonly wire: Wire;
 }
 
 /** Sends what the pod `from` has written: a request to an endpoint, or the answer to a request that this pod forwarded. */

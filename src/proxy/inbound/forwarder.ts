@@ -1,12 +1,21 @@
-import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
+import { buildResponse, clientKey, serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { copyOf } from '../calls/call-writer.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
+import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { encodeBinding } from '../phones/binding.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
-import { beginsCall } from '../proxying/responder.ts';
+import type { Phones } from '../phones/phones.ts';
+import type { RequestMarks } from '../proxying/request-marks.ts';
+import { beginsCall, type Responder } from '../proxying/responder.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Wire } from '../transport/wire.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import { type RequestLocation, overloaded } from './request-location.ts';
@@ -18,12 +27,25 @@ const LONGEST_WAIT_MS = 12_000;
 
 type Handle = PodMessage & { kind: 'handle' };
 
-/** Dependencies of `Forwarder`. */
-export interface ForwarderParts extends ProxyingLayer {
+/** What a pod sends along with a request that it forwards. */
+export type ForwardedWith = Pick<Handle, 'binding' | 'isLate' | 'isResumed'>;
+
+export interface ForwarderParts {
+  readonly addresses: ClusterAddresses;
+  readonly claims: RequestClaims;
   readonly forwarded: ForwardedRequests;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly phones: Phones;
+  readonly remote: RemoteTransactions;
+  readonly responder: Responder;
+  readonly stalled: StalledPods;
+  readonly ways: Ways;
+  readonly wire: Wire;
 }
 
-/** Forwards requests to the pods that handle them. */
+/** Forwards requests to the pods that handle them, and takes those of other pods. */
 export class Forwarder {
   readonly #runtime: Runtime;
   readonly #parts: ForwarderParts;
@@ -50,6 +72,27 @@ export class Forwarder {
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
     else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
     return true;
+  }
+
+  /** Notes what the pod `from` knows of a message that it has forwarded. False if that has come back too late. */
+  accept(from: string, { flow, request: message }: PendingRequest, sent: ForwardedWith): boolean {
+    const { forwarded, marks, phones, remote } = this.#parts;
+    const { binding, isResumed = false } = sent;
+    const hasReturned = message.isRequest && flow.via === undefined;
+    if (hasReturned && !forwarded.takeBack(message, from, isResumed, this.#runtime.monotonicMs())) {
+      this.#runtime.metrics.drops.inc({ reason: 'returned_late' });
+      return false;
+    }
+    if (binding) phones.received(message, binding);
+    marks.add(message, sent);
+    // The pod that had the request has let go of it, or is gone.
+    if (isResumed && message.toTag !== '') remote.delete(serverKey(message) ?? '');
+    return true;
+  }
+
+  /** Tells the pod that has forwarded a request that it is taken care of. */
+  confirm(pod: string, request: SipMessage): void {
+    this.#parts.peers.send(pod, { kind: 'copied', key: clientKey(request) ?? '' });
   }
 
   /**

@@ -2,24 +2,39 @@ import { fnv1a } from '../../common/fnv.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { accountOf, type Binding } from '../phones/binding.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import { isForFlow, lacksOutboundHop } from '../phones/outbound.ts';
+import type { Phones } from '../phones/phones.ts';
+import type { Refreshes } from '../phones/refreshes.ts';
 import { ALL_PHONES, registeredContacts, type RegisteredContact } from '../phones/registered-contact.ts';
-import { bindingKey } from '../phones/registrations.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { RegistrationRoom } from '../phones/registration-room.ts';
+import { bindingKey, type Registrations } from '../phones/registrations.ts';
 import type { Addressee } from '../routes/destinations.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { UNKNOWN_FOR_NOW, type PodLocator } from './locate-pod.ts';
 import { beyond, NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
-/** Dependencies of `PhoneLocator`. */
-export interface PhoneLocatorParts extends ProxyingLayer {
+export interface PhoneLocatorParts {
   readonly held: HeldRequests;
+  readonly mesh: MeshView;
+  readonly phones: Phones;
+  readonly refreshes: Refreshes;
+  readonly registrationRoom: RegistrationRoom;
+  readonly registrations: Registrations;
+  readonly routes: RouteTable;
+  readonly shards: ShardTable;
+  readonly tokens: TokenKeys;
+  readonly ways: Ways;
 }
 
 /** RFC 3261 §21.4.18. */

@@ -1,19 +1,33 @@
 import { type SipMessage, cancelKey, serverKey } from '../../sip/index.ts';
+import type { CallRoom } from '../admission/call-room.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import { NO_GROUP } from '../cluster/placement.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { NO_GROUP, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
+import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { PendingRequest } from './pending-request.ts';
 import { beyond, UNAVAILABLE, UNTIL_TABLE, type RequestLocation } from './request-location.ts';
 
-/** Dependencies of `PodLocator`. */
-export interface PodLocatorParts extends ProxyingLayer {
+export interface PodLocatorParts {
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly placement: NewCallPlacement;
+  readonly remote: RemoteTransactions;
+  readonly ringing: RingingCopies;
+  readonly room: CallRoom;
+  readonly shards: ShardTable;
+  readonly stalled: StalledPods;
+  readonly ways: Ways;
 }
 
 /** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */
@@ -106,11 +120,18 @@ export class PodLocator {
     return flow.via === undefined || this.#parts.held.wasHeld(request);
   }
 
+  /** The location of a request, unless an earlier copy of it or an earlier request of its call has gone another way. */
+  inOrder(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
+    const { forwarded, held, remote } = this.#parts;
+    if (held.size + forwarded.size + remote.size === 0) return location;
+    return this.#unlessAhead(this.#unlessRepeated(location, request, flow), request);
+  }
+
   /**
    * The location of a request, unless another pod has had it before: only the transaction there keeps it from being carried out twice.
    * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further.
    */
-  unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
+  #unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const pod = this.#podThatHad(request);
     if (pod === undefined || pod === flow.via) return location;
     const { mesh, stalled, ways } = this.#parts;
@@ -133,7 +154,7 @@ export class PodLocator {
   }
 
   /** The location of a request in a call, unless it would overtake an earlier one of its sender. An ACK belongs to an open exchange. */
-  unlessAhead(location: RequestLocation, request: SipMessage): RequestLocation {
+  #unlessAhead(location: RequestLocation, request: SipMessage): RequestLocation {
     const { forwarded, held, mesh } = this.#parts;
     if (request.method === 'ACK' || (location.kind !== 'call' && location.kind !== 'pod')) return location;
     const pod = location.kind === 'pod' ? location.pod : mesh.pod;

@@ -3,6 +3,7 @@ import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   cancelKey,
   H,
@@ -11,16 +12,29 @@ import {
   type RequestRules,
   type SipMessage,
 } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
+import type { CallRoom } from '../admission/call-room.ts';
+import type { CallSources } from '../admission/call-sources.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { Call } from '../calls/call.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { LateByes } from '../calls/late-byes.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { Transfers } from '../calls/transfers.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import { phoneToken } from '../phones/phones.ts';
 import { dialsAnother } from '../routes/called-endpoint.ts';
 import type { Addressee } from '../routes/destinations.ts';
+import type { RouteTable } from '../routes/routes.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
-import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
-import { type PodLocatorParts, PodLocator } from './locate-pod.ts';
-import { TransferLocator, type TransferLocatorParts } from './locate-transfer.ts';
+import type { HeldRequests } from './held-requests.ts';
+import { PhoneLocator } from './locate-phone.ts';
+import { PodLocator } from './locate-pod.ts';
+import { TransferLocator } from './locate-transfer.ts';
 import {
   beyond,
   NOT_ALLOWED,
@@ -31,8 +45,27 @@ import {
 } from './request-location.ts';
 import { unlessUnrewritable } from './unrewritable.ts';
 
-/** Dependencies of `RequestLocator`. */
-export interface LocatorParts extends PhoneLocatorParts, PodLocatorParts, TransferLocatorParts {}
+export interface LocatorParts {
+  readonly addresses: ClusterAddresses;
+  readonly calls: Calls;
+  readonly config: ProxyConfig;
+  readonly held: HeldRequests;
+  readonly lateByes: LateByes;
+  readonly mesh: MeshView;
+  readonly phoneLocator: PhoneLocator;
+  readonly placement: NewCallPlacement;
+  readonly podLocator: PodLocator;
+  readonly ringing: RingingCopies;
+  readonly room: CallRoom;
+  readonly routes: RouteTable;
+  readonly shards: ShardTable;
+  readonly sources: CallSources;
+  readonly stalled: StalledPods;
+  readonly tokens: TokenKeys;
+  readonly transactions: Transactions;
+  readonly transferLocator: TransferLocator;
+  readonly transfers: Transfers;
+}
 
 /** Whom a request is for, or the answer of its route; undefined without a route. */
 type Routed = Addressee | RouteAnswered | undefined;
@@ -110,22 +143,20 @@ export class RequestLocator {
   readonly #phones: PhoneLocator;
   readonly #transfers: TransferLocator;
 
-  constructor(parts: LocatorParts, monotonicMs: Runtime['monotonicMs']) {
+  constructor(parts: LocatorParts) {
     this.#parts = parts;
-    this.#pods = new PodLocator(parts, monotonicMs);
-    this.#phones = new PhoneLocator(parts, monotonicMs, this.#pods);
-    this.#transfers = new TransferLocator(parts, this.#pods);
+    this.#pods = parts.podLocator;
+    this.#phones = parts.phoneLocator;
+    this.#transfers = parts.transferLocator;
   }
 
   locate(request: SipMessage, flow: Flow): RequestLocation {
-    const { forwarded, held, remote, transactions } = this.#parts;
-    const server = transactions.find(request);
+    const server = this.#parts.transactions.find(request);
     if (server) return { kind: 'transaction', server };
     const found = this.#locateNew(request, flow);
     const lacksTable = found.kind === 'routeAnswer' && found.answer.rule === 'no_number_table';
     const location = lacksTable ? this.#pods.withoutTable(request, flow, found) : found;
-    if (held.size + forwarded.size + remote.size === 0) return location;
-    return this.#pods.unlessAhead(this.#pods.unlessRepeated(location, request, flow), request);
+    return this.#pods.inOrder(location, request, flow);
   }
 
   /** Whether the calls of every shard are known to a pod that is heard. */

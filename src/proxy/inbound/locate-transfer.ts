@@ -1,14 +1,18 @@
 import { H, type SipMessage } from '../../sip/index.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { ReplacedCalls } from '../calls/replaced-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { PodLocator } from './locate-pod.ts';
 import { UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
-/** Dependencies of `TransferLocator`. */
-export interface TransferLocatorParts extends ProxyingLayer {
+export interface TransferLocatorParts {
+  readonly calls: Calls;
   readonly forwarded: ForwardedRequests;
+  readonly mesh: MeshView;
+  readonly replaced: ReplacedCalls;
 }
 
 /** Decides where an INVITE that replaces a call is handled (RFC 3891). Changes nothing. */

@@ -3,7 +3,10 @@ import { SIP_PORT } from '../../common/transport.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SourceTable } from '../base/source-table.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { Peers } from '../cluster/peers.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -13,17 +16,24 @@ export const MAX_PER_SECOND = { total: 500, source: 100 } as const;
 export const MAX_BYTES = 8_000;
 const BURST_MS = 1_000;
 
+export interface MisroutedResponsesParts {
+  readonly addresses: ClusterAddresses;
+  readonly calls: Calls;
+  readonly peers: Peers;
+  readonly requests: OwnRequests;
+}
+
 /**
  * Forwards responses that belong to another pod. A request to an endpoint may appear to come from the Service through which that endpoint
  * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5).
  */
 export class MisroutedResponses {
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: MisroutedResponsesParts;
   readonly #total: TokenBucket;
   readonly #bySource = new SourceTable<TokenBucket>();
 
-  constructor(runtime: Runtime, parts: CallsLayer) {
+  constructor(runtime: Runtime, parts: MisroutedResponsesParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);

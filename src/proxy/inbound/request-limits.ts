@@ -1,7 +1,11 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
+import type { TransactionLimits } from '../admission/transaction-limits.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Call } from '../calls/call.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { RequestMarks } from '../proxying/request-marks.ts';
+import type { Responder } from '../proxying/responder.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import { overloaded } from './request-location.ts';
@@ -13,11 +17,20 @@ export interface Entered {
   left: () => void;
 }
 
+export interface RequestLimitsParts {
+  readonly callLimits: CallLimits;
+  readonly limitReports: LimitReports;
+  readonly marks: RequestMarks;
+  readonly responder: Responder;
+  readonly subscriptionLimits: CallLimits;
+  readonly transactionLimits: TransactionLimits;
+}
+
 /** Applies the limits of the pod to a request, and answers it with 503 if there is no room for it. */
 export class RequestLimits {
-  readonly #parts: ProxyingLayer;
+  readonly #parts: RequestLimitsParts;
 
-  constructor(parts: ProxyingLayer) {
+  constructor(parts: RequestLimitsParts) {
     this.#parts = parts;
   }
 

@@ -1,20 +1,30 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
+import type { CallSources } from '../admission/call-sources.ts';
+import type { FloodGuard } from '../admission/flood-guard.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import { SourceTable } from '../base/source-table.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import { bindingResponse, isBindingRequest } from '../transport/stun.ts';
+import type { Wire } from '../transport/wire.ts';
 
 /** Answers to one source in a second, enough for 2,500 phones behind one NAT. The source may be forged, and an answer may be longer than its request. */
 const MAX_PER_SECOND = 100;
 const BURST_MS = 1_000;
 
+export interface StunKeepAlivesParts {
+  readonly floodGuard: FloodGuard;
+  readonly limitReports: LimitReports;
+  readonly sources: CallSources;
+  readonly wire: Wire;
+}
+
 /** Answers the STUN keep-alives that phones send to a SIP port over UDP (RFC 5626 §8), if their source may register. */
 export class StunKeepAlives {
-  readonly #parts: ProxyingLayer;
+  readonly #parts: StunKeepAlivesParts;
   readonly #monotonicMs: () => number;
   readonly #rates = new SourceTable<TokenBucket>();
 
-  constructor(parts: ProxyingLayer, monotonicMs: () => number) {
+  constructor(parts: StunKeepAlivesParts, monotonicMs: () => number) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
   }

@@ -1,19 +1,28 @@
-import type { RoutesLayer } from '../routes/layer.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
 const FORMER_MS = 5_000;
 
-type Parts = RoutesLayer & { readonly media: MediaSessions };
+export interface FormerRelaysParts {
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly wheel: TimingWheel;
+}
 
 /** Ends the session of a call at a relay, unless the call is there or belongs to another pod. */
-export function leaveRelay({ media, mesh }: Parts, { record }: MediaCall, relay: RelayAddress): void {
+export function leaveRelay(
+  { media, mesh }: FormerRelaysParts,
+  { record }: MediaCall,
+  relay: RelayAddress,
+): void {
   if (!media.isAt(record, relay) && mesh.mayAct(record.shard)) media.commands.end(record, relay);
 }
 
 /** The same, when no more media is on its way there. */
-export function leaveRelayLater(parts: Parts, call: MediaCall, relay: RelayAddress): void {
+export function leaveRelayLater(parts: FormerRelaysParts, call: MediaCall, relay: RelayAddress): void {
   parts.wheel.set(FORMER_MS, () => {
     leaveRelay(parts, call, relay);
   });

@@ -1,6 +1,8 @@
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { RoutesLayer } from '../routes/layer.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
@@ -19,10 +21,12 @@ const VERBATIM: RelayProtocol<Pick<RelayCommand, 'ping' | 'text'>, string> = {
   pingAhead: ({ ping }) => (ping === '' ? undefined : { ping: '', text: ping }),
 };
 
-/** Dependencies of `GatewayChannel`. */
-export interface GatewayChannelParts extends RoutesLayer {
+export interface GatewayChannelParts {
   /** The channel to the relays that this pod reaches. */
   readonly direct: RelayChannel;
+  readonly peers: Peers;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
 }
 
 interface OpenCommand extends Question {

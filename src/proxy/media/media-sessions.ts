@@ -18,7 +18,7 @@ import type { Description } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
-import { SessionCommands, type SessionParts } from './session-commands.ts';
+import { SessionCommands, type SessionCommandsParts } from './session-commands.ts';
 
 /** A call as its media session sees it. */
 export interface MediaCall extends RelayedCall {
@@ -43,18 +43,20 @@ interface Offer {
   original: string;
 }
 
+export type MediaSessionsParts = SessionCommandsParts;
+
 /**
  * Puts media relays between the endpoints of calls. A session description is changed on its way into the pod, so the record
  * has what the other endpoint gets, and the next owner of the call can repeat it without asking the relay.
  */
 export class MediaSessions {
   readonly #runtime: Runtime;
-  readonly #parts: SessionParts;
+  readonly #parts: MediaSessionsParts;
   readonly commands: SessionCommands;
   readonly #attempts: RelayAttempts;
   #losses = 0;
 
-  constructor(runtime: Runtime, parts: SessionParts) {
+  constructor(runtime: Runtime, parts: MediaSessionsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.commands = new SessionCommands(parts);

@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Sites } from '../base/sites.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { RoutesLayer } from '../routes/layer.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */
@@ -8,9 +11,16 @@ const REPEAT_ROUNDS = 4;
 /** Commands that wait for a silent site: how many are kept, and how many its pods get in one round. */
 const POSTPONED = { most: 20_000, perRound: 100 };
 
+export interface RelaysAbroadParts {
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly sites: Sites;
+  readonly ways: Ways;
+}
+
 /** Which media relays of other sites work. Only the pods there can tell that from a fault of the WAN, so each site tells the others. */
 export class RelaysAbroad {
-  readonly #parts: RoutesLayer;
+  readonly #parts: RelaysAbroadParts;
   /** By pod. */
   readonly #heard = new Map<string, readonly RelayNote[]>();
   /** By site. */
@@ -21,7 +31,7 @@ export class RelaysAbroad {
   /** Which sites were gone or drained in the last round. */
   #states = '';
 
-  constructor(parts: RoutesLayer) {
+  constructor(parts: RelaysAbroadParts) {
     this.#parts = parts;
   }
 

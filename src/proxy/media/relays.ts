@@ -5,8 +5,9 @@ import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/
 import { ABROAD, distanceOf, nearestFirst } from '../../sites/distance.ts';
 import { NO_SITE, type Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Sites } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { RoutesLayer } from '../routes/layer.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';
 import { Rtpengine } from './engines/rtpengine.ts';
@@ -34,10 +35,12 @@ interface Relay {
   isUp: boolean;
 }
 
-/** Dependencies of `MediaRelays`. */
-export interface MediaRelayParts extends RoutesLayer {
+export interface MediaRelayParts {
   readonly abroad: RelaysAbroad;
   readonly client: RelayChannel;
+  readonly sites: Sites;
+  readonly touchReport: () => void;
+  readonly ways: Ways;
 }
 
 /** The media relays of the targets that this pod reaches, and which of them work. About those of other sites, it asks `abroad`. */

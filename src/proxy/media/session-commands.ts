@@ -3,7 +3,9 @@ import { fnv1a } from '../../common/fnv.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
-import type { RoutesLayer } from '../routes/layer.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type {
   Description,
@@ -19,18 +21,20 @@ import type { MediaRelays } from './relays.ts';
 /** Each failure of a relay adds about one, so these last for longer than calls do. */
 const MAX_SUSPECTS = 256;
 
-/** What the sessions of calls need. */
-export interface SessionParts extends RoutesLayer {
+export interface SessionCommandsParts {
+  readonly knownTargets: KnownTargets;
+  readonly limitReports: LimitReports;
+  readonly listeners: Listeners;
   readonly relays: MediaRelays;
 }
 
 /** Tells media relays about the sessions of calls. */
 export class SessionCommands {
-  readonly #parts: SessionParts;
+  readonly #parts: SessionCommandsParts;
   /** Session descriptions that may have crashed a relay, and would do the same to the next one. */
   readonly #suspects = new BoundedMap<string, true>({ count: MAX_SUSPECTS });
 
-  constructor(parts: SessionParts) {
+  constructor(parts: SessionCommandsParts) {
     this.#parts = parts;
   }
 

@@ -8,7 +8,6 @@ import { numberedRouting, type Routing } from './numbered-routing.ts';
 import { PodTable } from './pod-table.ts';
 import type { SavedTables } from './saved-tables.ts';
 
-/** Dependencies of `NumberTables`. */
 export interface NumberTablesParts {
   /** Memory for all tables in force. Refused ones may take as much again. */
   readonly maxBytes: number;

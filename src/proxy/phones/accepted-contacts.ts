@@ -1,9 +1,10 @@
 import { isSameUri, uriOf } from '../../sip/index.ts';
-import { keyOf, type Reconnection } from '../cluster/reconnections.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import { keyOf, type Reconnection, type Reconnections } from '../cluster/reconnections.ts';
 import { flowOf, isSamePhone, type Binding, type NewBinding } from './binding.ts';
-import type { PhonesLayer } from './layer.ts';
 import { ALL_PHONES, isSameBinding } from './registered-contact.ts';
-import { displaced } from './registration-room.ts';
+import { displaced, type RegistrationRoom } from './registration-room.ts';
+import type { Registrations } from './registrations.ts';
 
 /** What the 2xx of a registrar says about the Contacts of one REGISTER. */
 export interface AcceptedContacts {
@@ -15,8 +16,15 @@ export interface AcceptedContacts {
   readonly listed: readonly string[];
 }
 
+export interface AcceptedContactsParts {
+  readonly limitReports: LimitReports;
+  readonly reconnections: Reconnections;
+  readonly registrationRoom: RegistrationRoom;
+  readonly registrations: Registrations;
+}
+
 /** Stores and ends bindings as a registrar has, and tells all pods of changed flows. False if there is no room for one of them. */
-export function applyAccepted(parts: PhonesLayer, accepted: AcceptedContacts): boolean {
+export function applyAccepted(parts: AcceptedContactsParts, accepted: AcceptedContacts): boolean {
   const { reconnections, registrations } = parts;
   const { account, added, listed, removed } = accepted;
   const before = registrations.ofAccount(account);
@@ -39,7 +47,7 @@ function removes(removal: NewBinding, known: Binding, listed: readonly string[])
 }
 
 /** Stores a binding in the place of those that it replaces; false if there is no room. */
-function store(parts: PhonesLayer, binding: NewBinding, accepted: AcceptedContacts): boolean {
+function store(parts: AcceptedContactsParts, binding: NewBinding, accepted: AcceptedContacts): boolean {
   const { limitReports, registrationRoom, registrations } = parts;
   const { account, added, listed } = accepted;
   const known = registrations.find(binding.shard, account, binding);

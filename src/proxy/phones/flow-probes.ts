@@ -1,16 +1,21 @@
 import { orderForCall } from '../../common/rendezvous.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { flowOf, type Binding } from './binding.ts';
-import { pingPhone } from './phone-pings.ts';
-import type { BindingServices } from './registrations.ts';
+import { pingPhone, type PhonePingsParts } from './phone-pings.ts';
+import type { Registrations } from './registrations.ts';
 
 /** How long requests wait for a phone whose flow has ended, in ms. */
 export const PHONE_WAIT_MS = 10_000;
 /** Shortest time between two probes of one phone, in ms. */
 const PAUSE_MS = 4_000;
 
-/** The bindings, and the probes of their flows. */
-export interface FlowServices extends BindingServices {
-  readonly flowProbes: FlowProbes;
+export interface FlowProbesParts extends PhonePingsParts {
+  readonly mesh: MeshView;
+  readonly reconnections: Reconnections;
+  readonly registrations: Registrations;
+  readonly ways: Ways;
 }
 
 /**
@@ -18,11 +23,11 @@ export interface FlowServices extends BindingServices {
  * in neither. The first one that the phone answers has its flow from then on.
  */
 export class FlowProbes {
-  readonly #parts: BindingServices;
+  readonly #parts: FlowProbesParts;
   /** Ids of the bindings that were probed a moment ago. */
   readonly #probed = new Set<string>();
 
-  constructor(parts: BindingServices) {
+  constructor(parts: FlowProbesParts) {
     this.#parts = parts;
   }
 
@@ -50,11 +55,16 @@ export class FlowProbes {
   }
 }
 
+export interface SparePodOfParts {
+  readonly mesh: MeshView;
+  readonly ways: Ways;
+}
+
 /**
  * The pod that takes over the flow of a phone over UDP if the one that has it dies; undefined if there is no other. Every pod finds the
  * same one, before and after that death. It is near that pod if any is.
  */
-export function sparePodOf(binding: Binding, { mesh, ways }: BindingServices): string | undefined {
+export function sparePodOf(binding: Binding, { mesh, ways }: SparePodOfParts): string | undefined {
   const { id, pod } = binding;
   const others = [mesh.pod, ...mesh.alivePods()].filter((each) => each !== pod);
   const inOrder = orderForCall(others, id, (key) => ({ key, weight: 1 }));

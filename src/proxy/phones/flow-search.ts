@@ -1,8 +1,12 @@
 import { isSameDestination } from '../../sip/index.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
 import type { Flow } from '../transport/flow.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
-import type { FlowServices } from './flow-probes.ts';
+import type { FlowProbes } from './flow-probes.ts';
 import { instanceOf } from './registered-contact.ts';
+import type { Registrations } from './registrations.ts';
 
 /** What a call knows of an endpoint that may be a registered phone. */
 export interface SoughtPhone {
@@ -11,11 +15,19 @@ export interface SoughtPhone {
   readonly flow: Flow;
 }
 
+export interface FlowSearchParts {
+  readonly flowProbes: FlowProbes;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly reconnections: Reconnections;
+  readonly registrations: Registrations;
+}
+
 /** Finds a living flow to the phone of a call. The owner of its binding announces that flow to all pods, as it does after a REGISTER. */
 export class FlowSearch {
-  readonly #parts: FlowServices;
+  readonly #parts: FlowSearchParts;
 
-  constructor(parts: FlowServices) {
+  constructor(parts: FlowSearchParts) {
     this.#parts = parts;
   }
 

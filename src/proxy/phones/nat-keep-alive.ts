@@ -1,8 +1,14 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { LiveConfig } from '../base/live-config.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
-import { sparePodOf, type FlowServices } from './flow-probes.ts';
-import { openNat, pingPhone } from './phone-pings.ts';
+import { sparePodOf, type FlowProbes } from './flow-probes.ts';
+import { openNat, pingPhone, type PhonePingsParts } from './phone-pings.ts';
+import type { Registrations } from './registrations.ts';
 
 /** Without `registrations.keepAlive`, in ms. Many NATs forget a flow over UDP after 30 s. */
 const DEFAULT_INTERVAL_MS = 20_000;
@@ -25,9 +31,20 @@ interface Watched {
   misses: number;
 }
 
+export interface NatKeepAliveParts extends PhonePingsParts {
+  readonly config: ProxyConfig;
+  readonly flowProbes: FlowProbes;
+  readonly live: LiveConfig;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly registrations: Registrations;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
+}
+
 /** Keeps the NATs of this pod's phones over UDP open, for the pod with the flow and for a spare one, and notices phones that have gone. */
 export class NatKeepAlive {
-  readonly #parts: FlowServices;
+  readonly #parts: NatKeepAliveParts;
   #intervalMs: number;
   /** By the id of the binding. */
   readonly #watched = new Map<string, Watched>();
@@ -38,7 +55,7 @@ export class NatKeepAlive {
   /** The bindings that have not taken a new interval yet. */
   #outdated: Binding[] = [];
 
-  constructor(parts: FlowServices) {
+  constructor(parts: NatKeepAliveParts) {
     this.#parts = parts;
     this.#intervalMs = parts.config.registrations.keepAliveMs ?? DEFAULT_INTERVAL_MS;
     this.#steps = new RepeatedTask(parts.wheel, 1_000 / STEPS_PER_SECOND, this.#step.bind(this));

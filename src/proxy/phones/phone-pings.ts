@@ -1,15 +1,23 @@
 import { bracketed } from '../../common/host-port.ts';
 import { H, MessageEdit, parseMessage, SipMessage, withParam } from '../../sip/index.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { writeOptions } from '../transactions/options-request.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { Binding } from './binding.ts';
 
 /** How long a phone may take to answer, in ms. */
 const ANSWER_MS = 4_000;
 
+export interface PhonePingsParts {
+  readonly listeners: Listeners;
+  readonly runtime: Runtime;
+  readonly transactions: Transactions;
+}
+
 /** Sends OPTIONS to a phone over UDP, through whichever pod its flow names. Calls `done` once, with whether any response has come. */
 export function pingPhone(
-  { listeners, runtime, transactions }: TransactionsLayer,
+  { listeners, runtime, transactions }: PhonePingsParts,
   phone: Pick<Binding, 'contact' | 'flow'>,
   done: (isAnswered: boolean) => void,
   change = (options: string): string => options,
@@ -38,7 +46,7 @@ export function pingPhone(
 }
 
 /** Has a phone send its response to this pod instead of the one with its flow. Its NAT then lets this pod in, too. */
-export function openNat(parts: TransactionsLayer, phone: Pick<Binding, 'contact' | 'flow'>): void {
+export function openNat(parts: PhonePingsParts, phone: Pick<Binding, 'contact' | 'flow'>): void {
   pingPhone(parts, phone, () => undefined, withMaddr);
 }
 

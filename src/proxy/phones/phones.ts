@@ -1,8 +1,12 @@
 import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import { decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
-import type { BindingServices } from './registrations.ts';
+import type { Registrations } from './registrations.ts';
 
 /** Where the flow of a registered phone is, as one pod sees it. */
 export type PhoneLocation =
@@ -18,9 +22,13 @@ export type PhoneLocation =
   | { kind: 'owner'; ended?: Binding | undefined }
   | { kind: 'unregistered' };
 
-/** Dependencies of `Phones`. */
-export interface PhoneParts extends BindingServices {
+export interface PhoneParts {
+  readonly connections: SipConnections;
   readonly keepAlive: NatKeepAlive;
+  readonly mesh: MeshView;
+  readonly registrations: Registrations;
+  readonly runtime: Runtime;
+  readonly shards: ShardTable;
 }
 
 /** Finds the flow over which a registered phone is reached: the pod that has it sends the requests (RFC 5626 §5.3). */

@@ -1,15 +1,23 @@
 import { hash } from 'node:crypto';
 import { H, MessageEdit, parseMessage, SipMessage, withoutParam } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
 import { GRACE_MS, hasFlow, loginOf, type Binding } from './binding.ts';
 import { registeredContacts } from './registered-contact.ts';
-import type { BindingServices } from './registrations.ts';
+import type { Registrations } from './registrations.ts';
+
+export interface RefreshesParts {
+  readonly mesh: MeshView;
+  readonly registrations: Registrations;
+  readonly runtime: Runtime;
+}
 
 /** Answers phones that refresh a registration which lasts longer at the registrar (`registrations.expires`). */
 export class Refreshes {
-  readonly #parts: BindingServices;
+  readonly #parts: RefreshesParts;
 
-  constructor(parts: BindingServices) {
+  constructor(parts: RefreshesParts) {
     this.#parts = parts;
   }
 

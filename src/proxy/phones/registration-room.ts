@@ -1,8 +1,8 @@
-import type { MemoryAccount } from '../../runtime/memory-budget.ts';
+import type { MemoryAccount, MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Binding, NewBinding } from './binding.ts';
 import { isListed } from './listed-contact.ts';
-import type { BindingServices, Registrations } from './registrations.ts';
+import type { Registrations } from './registrations.ts';
 
 /** Maximum number of phones of one account. */
 const MAX_PHONES = 50;
@@ -14,13 +14,19 @@ const OPEN_FACTOR = 1.1;
 /** The limit that a new phone would exceed. */
 export type RegistrationLimit = 'phone_limit' | 'registration_limit';
 
+export interface RegistrationRoomParts {
+  readonly config: ProxyConfig;
+  readonly memory: MemoryBudget;
+  readonly registrations: Registrations;
+}
+
 /** The room that this pod has for bindings. */
 export class RegistrationRoom {
   readonly #registrations: Registrations;
   readonly #config: Pick<ProxyConfig, 'limits'>;
   readonly #memory: MemoryAccount;
 
-  constructor({ config, memory, registrations }: BindingServices) {
+  constructor({ config, memory, registrations }: RegistrationRoomParts) {
     this.#registrations = registrations;
     this.#config = config;
     this.#memory = memory.open('registrations', () => registrations.bytes);

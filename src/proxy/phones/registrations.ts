@@ -1,8 +1,12 @@
 import { SetMap } from '../../common/set-map.ts';
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { KindKey, RecordKind } from '../cluster/record-kinds.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { KindKey, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import {
   bindingBytes,
   decodeBinding,
@@ -20,18 +24,22 @@ const EXPIRY_MS = 5_000;
 /** More at once would delay calls. */
 const COPIES_PER_SWEEP = 2_000;
 
-/** The services of the lower layers, and the bindings. */
-export interface BindingServices extends TransactionsLayer {
-  readonly registrations: Registrations;
-}
-
 /** Told of each binding that is stored; `binding` is undefined if it has ended, or left with its shard. */
 type BindingListener = (id: string, binding: Binding | undefined) => void;
+
+export interface RegistrationsParts {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly records: RecordKinds;
+  readonly runtime: Runtime;
+  readonly wheel: TimingWheel;
+}
 
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations implements RecordKind {
   readonly keyPrefix: string = KEY_PREFIX;
-  readonly #parts: TransactionsLayer;
+  readonly #parts: RegistrationsParts;
   readonly #expiry: RepeatedTask;
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new SetMap<Binding>();
@@ -41,7 +49,7 @@ export class Registrations implements RecordKind {
   #bytes = 0;
   #bytesWithCopy = 0;
 
-  constructor(parts: TransactionsLayer) {
+  constructor(parts: RegistrationsParts) {
     this.#parts = parts;
     this.#expiry = new RepeatedTask(parts.wheel, EXPIRY_MS, () => {
       this.#sweep();

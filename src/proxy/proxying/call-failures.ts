@@ -1,4 +1,4 @@
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import type { Destination } from '../routes/next-hop.ts';
 
 // The ways in which the pod gives up a new call.

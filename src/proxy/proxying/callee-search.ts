@@ -7,20 +7,27 @@ import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import { flat, H, type SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
+import type { BalanceTurns } from '../balancing/balance-turns.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
+import type { Gateways } from '../cluster/gateways.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Credentials } from '../routes/credentials.ts';
 import { LogIn, type LogInStep } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
 import { firstLimit, shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import {
   CANCELLED,
   CREDENTIALS_REJECTED,
@@ -62,10 +69,23 @@ export interface SearchStart {
   readonly invite: SipMessage;
 }
 
+export interface CalleeSearchParts {
+  readonly calls: Calls;
+  readonly connections: SipConnections;
+  readonly credentials: Credentials;
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+  readonly turns: BalanceTurns;
+  readonly writer: CallWriter;
+}
+
 /** Sends the INVITE of a new call to one address after the other, and answers their challenges, until one takes or refuses it. */
 export class CalleeSearch {
   readonly #runtime: Runtime;
-  readonly #parts: AskingLayer;
+  readonly #parts: CalleeSearchParts;
   readonly #start: SearchStart;
   readonly #notes: SearchNotes;
   #current: InviteAttempt | undefined;
@@ -74,7 +94,7 @@ export class CalleeSearch {
   #invitesSent = 0;
   #lastFailure = '';
 
-  constructor(runtime: Runtime, parts: AskingLayer, start: SearchStart) {
+  constructor(runtime: Runtime, parts: CalleeSearchParts, start: SearchStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;

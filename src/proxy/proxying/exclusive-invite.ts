@@ -2,11 +2,15 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
-import type { RequestClaim } from '../calls/request-claims.ts';
-import type { RingingCopy } from '../calls/ringing-copies.ts';
+import type { RequestClaim, RequestClaims } from '../calls/request-claims.ts';
+import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import { STALL_LIMIT_MS } from '../../mesh/protocol/index.ts';
-import type { ResponderParts } from './responder.ts';
+import type { RequestMarks } from './request-marks.ts';
 
 /** By then, a pod that has taken a ringing call over has ended the callee's first dialog, in ms. */
 const UNDECIDED_LIMIT_MS = STALL_LIMIT_MS + 3_000;
@@ -19,10 +23,20 @@ export interface ExclusiveStart {
   readonly withdraw: () => void;
 }
 
+export interface ExclusiveInviteParts {
+  readonly claims: RequestClaims;
+  readonly leaving: LeavingPods;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly ringing: RingingCopies;
+  readonly ways: Ways;
+}
+
 /** Keeps one INVITE from becoming two calls: after a stall, the outbox of its call waits until no other pod has it (design §4). */
 export class ExclusiveInvite {
   readonly #runtime: Runtime;
-  readonly #parts: ResponderParts;
+  readonly #parts: ExclusiveInviteParts;
   readonly #start: ExclusiveStart;
   /** Pods that counted as dead before this time cannot have the INVITE. How long it has waited at another pod is not known here. */
   readonly #rivalsSinceMs: number;
@@ -38,7 +52,7 @@ export class ExclusiveInvite {
   /** The pod that goes on with the INVITE instead of this one. */
   #winner: string | undefined;
 
-  constructor(runtime: Runtime, parts: ResponderParts, start: ExclusiveStart) {
+  constructor(runtime: Runtime, parts: ExclusiveInviteParts, start: ExclusiveStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;

@@ -2,28 +2,41 @@ import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../.
 import { replacementAt } from '../../dialog/either-leg.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
-import { noteHangUp } from '../../dialog/hang-up.ts';
 import { viaOver, type Hop, type LegHop } from '../../dialog/hop.ts';
 import { isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { connectionOf } from '../calls/absent-endpoints.ts';
+import type { Sites } from '../base/sites.ts';
+import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call, WaitingRequest } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
+import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
-import type { SentRequest } from '../routes/credentials.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { ClientUser, ServerHandle } from '../transactions/handles.ts';
 import { acceptsInvite } from '../transactions/responses.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
-import { awaitOwner, needsCopy } from './save-changes.ts';
-import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
-import { judgeUnknown, mayFollowAnswer } from './unknown-dialog.ts';
+import type { RequestMarks } from './request-marks.ts';
+import { awaitOwner, needsCopy } from './request-waits.ts';
+import type { Responder } from './responder.ts';
+import { beginHangUp, finishUndelivered } from './undelivered-bye.ts';
+import { judgeUnknown, mayFollowAnswer, type UnknownDialogParts } from './unknown-dialog.ts';
 
 /** A request inside a dialog that may pass. */
 export interface ExchangeStart {
@@ -32,6 +45,8 @@ export interface ExchangeStart {
   readonly server: ServerHandle;
   /** The request for the other endpoint, without the headers that its leg will set. */
   readonly request: SipMessage;
+  /** The Refer-To for the other endpoint, if it differs. */
+  readonly referTo: string | undefined;
   /** This pod's address as the sender sees it. */
   readonly back: LegHop;
   /** Has the request located again, once this pod has a lease, knows the new owner, or has the callee's 2xx. */
@@ -44,14 +59,33 @@ type Written = Pick<ForwardedRequest, 'branch' | 'text'>;
 const UNUSABLE = formatReason({ protocol: 'SIP', cause: 502, text: 'Malformed answer' });
 const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an endpoint' });
 
+export interface InDialogExchangeParts extends UnknownDialogParts {
+  readonly absent: AbsentEndpoints;
+  readonly closer: CallCloser;
+  readonly credentials: Credentials;
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly marks: RequestMarks;
+  readonly media: MediaSessions;
+  readonly nextHops: NextHops;
+  readonly owedAnswers: OwedAnswers;
+  readonly requests: OwnRequests;
+  readonly responder: Responder;
+  readonly runtime: Runtime;
+  readonly sites: Sites;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
+}
+
 /** One request inside a dialog and its responses: a server transaction on one leg, and a client transaction on the other. */
 export class InDialogExchange implements WaitingRequest {
   readonly #runtime: Runtime;
-  readonly #parts: UndeliveredByeParts;
+  readonly #parts: InDialogExchangeParts;
   readonly #start: ExchangeStart;
   readonly #logIn: LogIn;
-  /** The Refer-To for the other endpoint, if it differs. */
-  #referTo: string | undefined;
+
   /** The CSeq with which the request was last sent, and how often it was sent. */
   #cseqOut = 0;
   #sendings = 0;
@@ -59,7 +93,7 @@ export class InDialogExchange implements WaitingRequest {
   #wasHeld = false;
   #isInterrupted = false;
 
-  constructor(runtime: Runtime, parts: UndeliveredByeParts, start: ExchangeStart) {
+  constructor(runtime: Runtime, parts: InDialogExchangeParts, start: ExchangeStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;
@@ -68,16 +102,7 @@ export class InDialogExchange implements WaitingRequest {
 
   /** Finds the next hop, and sends the request there. */
   start(): void {
-    const { call, request } = this.#start;
-    const { replaced } = this.#parts;
-    if (request.method !== 'REFER') {
-      this.#withNextHop(this.#forward.bind(this));
-      return;
-    }
-    call.outbox.after<string | undefined>(replaced.translate.bind(replaced, request), (referTo) => {
-      this.#referTo = referTo;
-      this.#withNextHop(this.#forward.bind(this));
-    });
+    this.#withNextHop(this.#forward.bind(this));
   }
 
   #withNextHop(use: (onward: Flow) => void): void {
@@ -120,7 +145,7 @@ export class InDialogExchange implements WaitingRequest {
     const { applied, forwarded } = writer.edit(call, (record) => this.#applyRequest(record, hop));
     this.#cseqOut = forwarded.cseqOut;
     this.#sendings++;
-    const referTo = this.#referTo;
+    const { referTo } = this.#start;
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
     const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
     if (needsCopy(call, server)) writer.save(call, 'request', deliver);
@@ -128,14 +153,11 @@ export class InDialogExchange implements WaitingRequest {
   }
 
   #applyRequest(record: EditableRecord, hop: Hop): { applied: Applied; forwarded: ForwardedRequest } {
-    const { from, request, server } = this.#start;
-    const { gaps, gateways, mesh } = this.#parts;
+    const { call, from, request, server } = this.#start;
+    const { closer, gateways, mesh } = this.#parts;
     const sender = record.legs[from];
     const forwarded = forwardRequest(record, from, request, hop);
-    if (request.method === 'BYE') {
-      noteHangUp(record, from, request, this.#runtime.wallMs());
-      gaps.noteBye(sender, server.flow);
-    }
+    if (request.method === 'BYE') closer.noteBye(call, from, server);
     gateways.noteRequest(sender, server.flow);
     const { connectedTo, peer, transport } = sourceOf(server.flow, sender, mesh);
     const context = { ...forwarded, vias: request.vias, connectedTo, peer, transport };

@@ -6,34 +6,53 @@ import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { ReplacedCalls } from '../calls/replaced-calls.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import type { FormerLegs } from '../switching/former-legs.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash } from '../transactions/request-hash.ts';
-import { sourceOf, type Flow } from '../transport/flow.ts';
-import type { CalleeChanges } from './callee-changes.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { playKey } from './played-keys.ts';
 import { statusOfRefusal } from './refused-request.ts';
+import type { ConsentTaker, ReceivedRequest, ReferTaker } from './request-takers.ts';
 import type { Responder } from './responder.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
-import type { UndeliveredByeParts } from './undelivered-bye.ts';
 
 /** A re-INVITE gets its 100 as late as RFC 3261 §17.2.1 allows, in ms: until then, its sender would repeat it to a pod that has restarted. */
 const TRYING_MS = 200;
 
-/** Dependencies of `InDialogRequests`. */
-export interface InDialogParts extends UndeliveredByeParts, CalleeChanges {
+export interface InDialogParts {
+  readonly consents: ConsentTaker;
+  readonly formerLegs: FormerLegs;
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newExchange: (start: ExchangeStart) => InDialogExchange;
+  readonly nextHops: NextHops;
+  readonly owedAnswers: OwedAnswers;
   readonly reconnected: ReconnectedCallers;
+  readonly referrals: ReferTaker;
+  readonly replaced: ReplacedCalls;
+  readonly responder: Responder;
+  readonly send: Send;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
 }
 
-/** A request that may concern a transfer. `from` is undefined if it belongs to neither leg. */
-export interface ReceivedRequest extends Pick<ExchangeStart, 'call' | 'postpone' | 'server'> {
-  readonly from: LegIndex | undefined;
-}
+/** A request of one of the endpoints. */
+type OwnRequest = ReceivedRequest & { readonly from: LegIndex };
 
 /** Takes the requests inside dialogs: refuses those that may not pass, passes on each ACK, and starts an exchange for any other. */
 export class InDialogRequests {
-  /** Gets each REFER, and each request during a transfer. Returns whether it answers that. */
-  takeForTransfer: (received: ReceivedRequest) => boolean = () => false;
   readonly #runtime: Runtime;
   readonly #parts: InDialogParts;
 
@@ -60,14 +79,21 @@ export class InDialogRequests {
   #take(received: ReceivedRequest): void {
     const { call, from, postpone, server } = received;
     const { request } = server;
-    if ((call.record.transfer || ANY_REFER.test(request.method)) && this.takeForTransfer(received)) return;
+    const passOn = (sender: LegIndex): void => {
+      this.#passOn({ call, from: sender, server, postpone });
+    };
+    if (
+      (call.record.transfer || ANY_REFER.test(request.method)) &&
+      this.#parts.referrals.take(received, passOn)
+    )
+      return;
     if (from === undefined)
       this.#parts.responder.respond(server, this.#parts.formerLegs.answer(call, request));
-    else this.passOn({ call, from, server, postpone });
+    else passOn(from);
   }
 
   /** Passes a request on to the other endpoint, if the call can take it. */
-  passOn(received: Omit<ExchangeStart, 'back' | 'request'>): void {
+  #passOn(received: OwnRequest): void {
     const { call, from, server } = received;
     const { consents, responder } = this.#parts;
     const { request } = server;
@@ -92,8 +118,8 @@ export class InDialogRequests {
     else this.#relay(received);
   }
 
-  #relay({ call, from, server, postpone }: Omit<ExchangeStart, 'back' | 'request'>): void {
-    const { listeners, responder } = this.#parts;
+  #relay({ call, from, server, postpone }: OwnRequest): void {
+    const { listeners, media, newExchange, replaced, responder } = this.#parts;
     const { request } = server;
     const leg = call.record.legs[from];
     const back = listeners.hop(leg.listener, leg.transport);
@@ -101,9 +127,12 @@ export class InDialogRequests {
       responder.respond(server, 503);
       return;
     }
-    this.#parts.media.translate(call, from, request, (translated) => {
-      const start = { call, from, server, postpone, back, request: translated };
-      new InDialogExchange(this.#runtime, this.#parts, start).start();
+    media.translate(call, from, request, (translated) => {
+      const start = (referTo?: string): void => {
+        newExchange({ call, from, server, postpone, back, referTo, request: translated }).start();
+      };
+      if (request.method === 'REFER') call.outbox.after(replaced.translate.bind(replaced, translated), start);
+      else start();
     });
   }
 

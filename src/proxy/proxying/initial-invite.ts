@@ -6,30 +6,63 @@ import { findOpen } from '../../dialog/open-request.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { H, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
 import type { Setup } from '../calls/call-phase.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
+import type { CdrWriter } from '../cdr/cdr-writer.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
+import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
-import type { RingingCopy } from '../calls/ringing-copies.ts';
+import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import type { ClientRequest, ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
-import type { CalleeChanges } from './callee-changes.ts';
 import { applyCalleeResponse } from './callee-response.ts';
-import { CalleeSearch, countWithTarget, isHungUp, type SearchUser } from './callee-search.ts';
-import { ExclusiveInvite } from './exclusive-invite.ts';
+import {
+  CalleeSearch,
+  countWithTarget,
+  isHungUp,
+  type SearchStart,
+  type SearchUser,
+} from './callee-search.ts';
+import { ExclusiveInvite, type ExclusiveStart } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
 import { LateAnswers } from './late-answers.ts';
-import { continueRecord, newRecord, type NewCall } from './new-call.ts';
+import { continueRecord, type NewCall, type NewRecord } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
+import type { RequestMarks } from './request-marks.ts';
+import type { ConsentTaker } from './request-takers.ts';
 import type { RequestTargets } from './request-targets.ts';
-import { RETRY_AFTER, type Responder, type ResponderParts } from './responder.ts';
+import { RETRY_AFTER, type Responder } from './responder.ts';
 
-/** Dependencies of `InitialInvite`. */
-export interface InitialInviteParts extends CalleeChanges, ResponderParts {
+export interface InitialInviteParts {
+  readonly calls: Calls;
+  readonly cdrs: CdrWriter;
+  readonly claims: RequestClaims;
+  readonly closer: CallCloser;
+  readonly consents: ConsentTaker;
+  readonly limitReports: LimitReports;
+  readonly marks: RequestMarks;
+  readonly media: MediaSessions;
+  readonly newExclusive: (start: ExclusiveStart) => ExclusiveInvite;
+  readonly newRecord: NewRecord;
+  readonly newSearch: (start: SearchStart) => CalleeSearch;
+  readonly owedAnswers: OwedAnswers;
   readonly reconnected: ReconnectedCallers;
+  readonly requests: OwnRequests;
   readonly responder: Responder;
+  readonly ringing: RingingCopies;
+  readonly runtime: Runtime;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
 }
 
 /** Reason of the CANCEL by the next owner: phones then list no missed call (RFC 3326). */
@@ -69,14 +102,14 @@ export class InitialInvite implements SearchUser, Setup {
     this.#targets = start.targets;
     this.#callerHop = start.callerHop;
     this.#invite = server.request;
-    this.#call = parts.calls.add(newRecord(runtime, parts, server, start), { name: 'ringing', setup: this });
+    this.#call = parts.calls.add(parts.newRecord(server, start), { name: 'ringing', setup: this });
     this.#copy = parts.ringing.watch(server, start.shard, this.#call);
     this.#readMs = runtime.monotonicMs();
     this.#left = start.left;
     const former = parts.marks.formerRecords.get(server.request);
     if (former) parts.writer.change(this.#call, continueRecord.bind(undefined, former));
     this.#forks = new Forks(parts.requests);
-    this.#exclusive = new ExclusiveInvite(runtime, parts, {
+    this.#exclusive = parts.newExclusive({
       call: this.#call,
       copy: this.#copy,
       server,
@@ -129,7 +162,7 @@ export class InitialInvite implements SearchUser, Setup {
 
   #seekCallee(invite: SipMessage): void {
     this.#invite = invite;
-    this.#search = new CalleeSearch(this.#runtime, this.#parts, {
+    this.#search = this.#parts.newSearch({
       call: this.#call,
       targets: this.#targets,
       exclusive: this.#exclusive,

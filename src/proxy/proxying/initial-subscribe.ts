@@ -6,18 +6,30 @@ import { forwardResponse } from '../../dialog/forward-response.ts';
 import { confirmSubscription, newSubscription } from '../../dialog/subscription.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { SentRequest } from '../routes/credentials.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import { newRecord, type NewCall } from './new-call.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { NewCall, NewRecord } from './new-call.ts';
 import type { Responder } from './responder.ts';
 
-/** Dependencies of `InitialSubscribe`. */
-export interface InitialSubscribeParts extends AskingLayer {
+export interface InitialSubscribeParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly credentials: Credentials;
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly newRecord: NewRecord;
   readonly responder: Responder;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
 }
 
 /**
@@ -36,7 +48,7 @@ export class InitialSubscribe {
     this.#parts = parts;
     this.#server = server;
     this.#start = start;
-    const record = newRecord(runtime, parts, server, start);
+    const record = parts.newRecord(server, start);
     record.subscription = newSubscription(server.request, runtime.wallMs());
     this.#call = parts.calls.add(record, { name: 'up' });
     this.#call.left = start.left;

@@ -2,11 +2,15 @@ import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
-import type { AskingLayer } from '../asking/layer.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
+import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { legAt } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { RequestTargets } from './request-targets.ts';
 
 /** How a call or subscription starts, besides its request. */
@@ -26,7 +30,7 @@ export interface NewCall {
 }
 
 /** What the record of a call is made from. */
-type RecordStart = Pick<NewCall, 'epoch' | 'id' | 'isResumed' | 'shard'> & {
+export type RecordStart = Pick<NewCall, 'epoch' | 'id' | 'isResumed' | 'shard'> & {
   targets: Pick<RequestTargets, 'current'>;
 };
 
@@ -35,10 +39,25 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
   return { callId: random.hex(32), tag: random.hex(16) };
 }
 
+/** `newRecord` with the services of a pod. */
+export type NewRecord = (
+  source: Pick<ServerHandle, 'flow' | 'request'>,
+  start: RecordStart,
+) => EditableRecord;
+
+export interface NewCallParts {
+  readonly config: ProxyConfig;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly routes: RouteTable;
+}
+
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, gateways, knownTargets, listeners, mesh, routes }: AskingLayer,
+  { config, gateways, knownTargets, listeners, mesh, routes }: NewCallParts,
   { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
   { epoch, id, shard, targets, isResumed }: RecordStart,
 ): EditableRecord {

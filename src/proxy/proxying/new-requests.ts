@@ -1,20 +1,26 @@
-import type { LegStart } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
-import { beginsSubscription } from '../../dialog/subscription.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { CallRoom } from '../admission/call-room.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RingingCopy } from '../calls/ringing-copies.ts';
+import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { NewCallPlacement } from '../cluster/placement.ts';
 import type { Binding } from '../phones/binding.ts';
-import type { Addressee } from '../routes/destinations.ts';
+import type { Refreshes } from '../phones/refreshes.ts';
+import type { Addressee, Destinations } from '../routes/destinations.ts';
 import type { Route } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { ContactTranslation } from './contact-translation.ts';
-import { InitialInvite, type InitialInviteParts } from './initial-invite.ts';
-import { InitialSubscribe, type InitialSubscribeParts } from './initial-subscribe.ts';
-import { epochOf, newMask, newRecord, type NewCall } from './new-call.ts';
-import { RegisterTranslation } from './register-translation.ts';
-import { RequestTargets } from './request-targets.ts';
-import type { Answer } from './responder.ts';
-import { StandaloneRequest } from './standalone-request.ts';
+import { InitialInvite } from './initial-invite.ts';
+import { InitialSubscribe } from './initial-subscribe.ts';
+import { epochOf, newMask, type NewCall, type NewRecord } from './new-call.ts';
+import { RegisterTranslation, type RegisterStart } from './register-translation.ts';
+import type { RequestMarks } from './request-marks.ts';
+import type { ReferTaker } from './request-takers.ts';
+import { RequestTargets, type TargetsStart } from './request-targets.ts';
+import { StandaloneRequest, type StandaloneRequestParts } from './standalone-request.ts';
 import type { TargetChoices } from './target-choices.ts';
 
 /** What the owner of a shard knows of a REGISTER. */
@@ -36,15 +42,27 @@ export type NewRequest =
 /** How a new call has entered the pod. */
 type Entry = Pick<NewCall, 'isResumed' | 'left'>;
 
-/** Dependencies of `NewRequests`. */
-export type NewRequestParts = InitialInviteParts &
-  InitialSubscribeParts & { readonly choices: TargetChoices };
+export interface NewRequestParts extends StandaloneRequestParts {
+  readonly choices: TargetChoices;
+  readonly config: ProxyConfig;
+  readonly destinations: Destinations;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
+  /** For an INVITE, or a request that begins a subscription. */
+  readonly newDialog: (server: ServerHandle, call: NewCall) => InitialInvite | InitialSubscribe;
+  readonly newRecord: NewRecord;
+  readonly newRegister: (server: ServerHandle, start: RegisterStart) => RegisterTranslation;
+  readonly newTargets: (request: SipMessage, start: TargetsStart) => RequestTargets;
+  readonly placement: NewCallPlacement;
+  readonly referrals: ReferTaker;
+  readonly refreshes: Refreshes;
+  readonly ringing: RingingCopies;
+  readonly room: CallRoom;
+  readonly tokens: TokenKeys;
+}
 
 /** Passes on what is outside dialogs: calls, subscriptions, registrations and single requests. */
 export class NewRequests {
-  /** Gets each REFER, and the first address that it is for. Returns its refusal, if it must not go there. */
-  refusalOfRefer: (server: ServerHandle, recipient: LegStart | undefined) => Answer | undefined = () =>
-    undefined;
   readonly #runtime: Runtime;
   readonly #parts: NewRequestParts;
 
@@ -105,7 +123,7 @@ export class NewRequests {
       numbers: origin.request?.numbers,
     };
     const start = { id: this.#newToken(shard), shard, targets: { current }, isResumed: false };
-    const record = newRecord(this.#runtime, this.#parts, server, start);
+    const record = this.#parts.newRecord(server, start);
     const { marks, ringing } = this.#parts;
     const copy = ringing.watch(server, shard);
     const readMs = this.#runtime.monotonicMs();
@@ -157,23 +175,17 @@ export class NewRequests {
     parts.destinations.find(addressee, request, (destination) => {
       if (isCancelled) return;
       const refusal =
-        request.method === 'REFER' ? this.refusalOfRefer(server, destination.hops[0]) : undefined;
+        request.method === 'REFER' ? parts.referrals.refusalOf(server, destination.hops[0]) : undefined;
       if (refusal) {
         parts.responder.refuse(server, refusal);
         entry.left();
         return;
       }
-      const targets = new RequestTargets(
-        parts,
-        server,
-        { addressee, destination, isResumed: entry.isResumed },
-        this.#runtime.monotonicMs,
-      );
+      const targets = parts.newTargets(request, { addressee, destination, isResumed: entry.isResumed });
       if (start.kind === 'newCall') {
         const { shard, callerHop, epoch } = start;
         const call: NewCall = { targets, shard, epoch, id: this.#newToken(shard), callerHop, ...entry };
-        if (beginsSubscription(request)) new InitialSubscribe(this.#runtime, parts, server, call).start();
-        else new InitialInvite(this.#runtime, parts, server, call).start();
+        parts.newDialog(server, call).start();
       } else if (start.register) {
         // A registrar tells the bindings of a phone apart by their Call-IDs, so these are never masked.
         const translation = this.#register(server, start.register);
@@ -198,7 +210,7 @@ export class NewRequests {
 
   #register(server: ServerHandle, { media, shard }: Registering): RegisterTranslation {
     const newId = (): string => this.#newToken(shard);
-    return new RegisterTranslation(this.#runtime, this.#parts, server, { media, newId, shard });
+    return this.#parts.newRegister(server, { media, newId, shard });
   }
 
   #newToken(shard: string): string {

@@ -1,12 +1,20 @@
 import { otherLeg } from '../../dialog/record.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { keyPressIn } from '../../sip/index.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import type { ExchangeStart } from './in-dialog-exchange.ts';
-import type { UndeliveredByeParts } from './undelivered-bye.ts';
+import type { Responder } from './responder.ts';
+
+export interface PlayedKeysParts {
+  readonly media: MediaSessions;
+  readonly responder: Responder;
+  readonly writer: CallWriter;
+}
 
 /** Has the relay play the key in an INFO to a server with `dtmf: RFC4733`. Calls `passOn` if the server has to get the INFO itself. */
 export function playKey(
-  { media, responder, writer }: UndeliveredByeParts,
+  { media, responder, writer }: PlayedKeysParts,
   { call, from, server }: Pick<ExchangeStart, 'call' | 'from' | 'server'>,
   passOn: () => void,
 ): void {

@@ -1,19 +1,30 @@
 import { findOpen } from '../../dialog/open-request.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { AskingLayer } from '../asking/layer.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Call } from '../calls/call.ts';
-import { keyOf } from '../cluster/reconnections.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, legAt } from '../transport/flow.ts';
 
 const CHECK_INTERVAL_MS = 250;
 
+export interface ReconnectedCallersParts {
+  readonly mesh: MeshView;
+  readonly reconnections: Reconnections;
+  readonly routes: RouteTable;
+  readonly transactions: Transactions;
+  readonly wheel: TimingWheel;
+}
+
 /** Gives a phone the responses to its INVITE after it has registered again over another flow. */
 export class ReconnectedCallers {
-  readonly #parts: AskingLayer;
+  readonly #parts: ReconnectedCallersParts;
 
-  constructor(parts: AskingLayer) {
+  constructor(parts: ReconnectedCallersParts) {
     this.#parts = parts;
   }
 

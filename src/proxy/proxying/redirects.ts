@@ -11,7 +11,6 @@ const MAX_CONTACTS = 16;
 /** The Contacts of a 305 are proxies, and a 380 offers another service (RFC 3261 §21.3). */
 const FOLLOWED: ReadonlySet<number> = new Set([300, 301, 302]);
 
-/** Dependencies of `Redirects`. */
 export interface RedirectParts {
   readonly destinations: Destinations;
   readonly runtime: Runtime;

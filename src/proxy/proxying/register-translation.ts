@@ -1,6 +1,7 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   flat,
   H,
@@ -13,10 +14,11 @@ import {
   type MessageEdit,
   type SipMessage,
 } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import { localFlow } from '../cluster/peers.ts';
-import { applyAccepted } from '../phones/accepted-contacts.ts';
+import { applyAccepted, type AcceptedContactsParts } from '../phones/accepted-contacts.ts';
 import { isBehindNat } from '../phones/behind-nat.ts';
 import { accountOf, GRACE_MS, loginOf, type AcceptedRegister, type NewBinding } from '../phones/binding.ts';
 import { isFirstHop, namesFlow, setFlowTimer } from '../phones/outbound.ts';
@@ -30,6 +32,7 @@ import {
 import { grantOf, shownContacts, type Grant } from '../phones/shown-contacts.ts';
 import { tokenContact } from '../phones/token-contact.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { Translation } from './standalone-request.ts';
 
 /** Longest response that is kept to answer refreshes. */
@@ -38,6 +41,19 @@ const MAX_RESPONSE = 2_000;
 /** A Contact of the REGISTER, and the token of its binding; '' if it removes one that has none. */
 type NamedContact = RegisteredContact & { readonly id: string };
 
+export interface RegisterStart {
+  readonly media: string;
+  readonly newId: () => string;
+  readonly shard: string;
+}
+
+export interface RegisterTranslationParts extends AcceptedContactsParts {
+  readonly config: ProxyConfig;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly tokens: TokenKeys;
+}
+
 /**
  * Puts the way back to a phone into its REGISTER, and stores it when the registrar accepts. Nothing else makes a binding or gives
  * it another address, so nobody gets the calls of a phone without its credentials.
@@ -45,7 +61,7 @@ type NamedContact = RegisteredContact & { readonly id: string };
 export class RegisterTranslation implements Translation {
   isRefused = false;
   readonly #runtime: Runtime;
-  readonly #parts: AskingLayer;
+  readonly #parts: RegisterTranslationParts;
   readonly #server: ServerHandle;
   readonly #shard: string;
   readonly #media: string;
@@ -58,9 +74,9 @@ export class RegisterTranslation implements Translation {
   /** `newId` makes the token of a phone that has none. */
   constructor(
     runtime: Runtime,
-    parts: AskingLayer,
+    parts: RegisterTranslationParts,
     server: ServerHandle,
-    { media, newId, shard }: { media: string; newId: () => string; shard: string },
+    { media, newId, shard }: RegisterStart,
   ) {
     this.#runtime = runtime;
     this.#parts = parts;

@@ -1,20 +1,31 @@
 import type { DialogRecord } from '../../dialog/record.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Wire } from '../transport/wire.ts';
 
 /** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
 const LATE_INVITE_MS = 250;
 /** Number of postponed requests whose retransmissions are recognised. */
 const MAX_POSTPONED = 2_000;
 
+export interface RequestMarksParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly runtime: Runtime;
+  readonly transactions: Transactions;
+  readonly wire: Wire;
+}
+
 /** What is known of the way that requests have come, while they are held, located again or forwarded; see `PodMessage`. */
 export class RequestMarks {
-  readonly #parts: AskingLayer;
+  readonly #parts: RequestMarksParts;
   /** The records of INVITEs that rang at a pod that has died. They were within the limits on calls there. */
   readonly formerRecords: WeakMap<SipMessage, DialogRecord> = new WeakMap();
   readonly #resumed = new WeakSet<SipMessage>();
@@ -22,7 +33,7 @@ export class RequestMarks {
   /** By key, because a retransmission may get to the owner first. */
   readonly #postponed = new RecentIds(MAX_POSTPONED);
 
-  constructor(parts: AskingLayer) {
+  constructor(parts: RequestMarksParts) {
     this.#parts = parts;
   }
 

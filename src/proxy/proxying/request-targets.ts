@@ -3,15 +3,18 @@ import type { PeerAddress } from '../../dialog/record.ts';
 import { relayedStatus } from '../../dialog/unavailable.ts';
 import { listsStatus } from '../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
 import { tracedBlockOf } from '../routes/blocked-targets.ts';
-import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
+import type { Challenges } from '../routes/challenges.ts';
+import type { Addressee, Destinations, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import { rewritingSteps } from '../routes/number-steps.ts';
-import type { Route } from '../routes/routes.ts';
+import type { Route, RouteTable } from '../routes/routes.ts';
 import { shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
-import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
+import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { mayFollow, Redirects } from './redirects.ts';
 import { afterChallenge, isAmong, serverOf } from './resumed-search.ts';
 
@@ -24,13 +27,28 @@ interface Stop {
 /** Why a request leaves a target. */
 type TurnCause = 'failed' | 'full';
 
+export interface TargetsStart {
+  readonly addressee: Addressee;
+  readonly destination: Destination;
+  readonly isResumed: boolean;
+}
+
+export interface RequestTargetsParts {
+  readonly callLimits: CallLimits;
+  readonly challenges: Challenges;
+  readonly destinations: Destinations;
+  readonly limitReports: LimitReports;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+}
+
 /**
  * Where a request outside dialogs is sent: the addresses of its target in order, then the further targets of its route, each
  * once. Those that are down come last. The Contacts of a redirect take the place of the target that has sent it. A request
  * that answers a challenge goes on where the one without credentials has stopped.
  */
 export class RequestTargets {
-  readonly #parts: AskingLayer;
+  readonly #parts: RequestTargetsParts;
   readonly #request: SipMessage;
   readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
@@ -51,13 +69,9 @@ export class RequestTargets {
   hasTimeouts: boolean;
 
   constructor(
-    parts: AskingLayer,
-    { request }: Pick<ServerHandle, 'request'>,
-    {
-      addressee,
-      destination,
-      isResumed,
-    }: { addressee: Addressee; destination: Destination; isResumed: boolean },
+    parts: RequestTargetsParts,
+    request: SipMessage,
+    { addressee, destination, isResumed }: TargetsStart,
     nowMs: () => number,
   ) {
     this.#nowMs = nowMs;

@@ -1,11 +1,17 @@
 import { ALLOW } from '../../dialog/allow.ts';
 import { buildResponse, H, reasonPhrase, type HeaderLine, type SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
+import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import { REFUSAL_RULES, type RefusalRule } from '../base/refusal-rules.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { RefusedCalls } from '../cdr/refused-calls.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
 import { readingSteps } from '../routes/number-steps.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
-import type { Flow } from '../transport/flow.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Flow, Send } from '../transport/flow.ts';
 import type { RequestMarks } from './request-marks.ts';
 
 /** Tells a caller after how many seconds it may try again, if there is no room for its call now. */
@@ -28,9 +34,16 @@ export interface Answer {
   readonly chosenBy?: string;
 }
 
-/** Dependencies of `Responder`. */
-export interface ResponderParts extends AskingLayer {
+export interface ResponderParts {
+  readonly claims: RequestClaims;
   readonly marks: RequestMarks;
+  readonly refusedCalls: RefusedCalls;
+  readonly ringing: RingingCopies;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+  readonly send: Send;
+  readonly transactionLimits: TransactionLimits;
+  readonly transactions: Transactions;
 }
 
 /** Answers requests with responses of the pod's own. */

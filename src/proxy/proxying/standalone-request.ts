@@ -9,18 +9,21 @@ import { routedTarget } from '../../dialog/route-set.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { hideIdentities, withheldIn } from '../../dialog/withheld-identity.ts';
 import { H, MessageEdit, withParam, withTag, type SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
-import type { SentRequest } from '../routes/credentials.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { RequestTargets } from './request-targets.ts';
 import type { Responder } from './responder.ts';
 
-/** Dependencies of `StandaloneRequest`. */
-export interface StandaloneRequestParts extends AskingLayer {
+export interface StandaloneRequestParts {
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
   readonly responder: Responder;
+  readonly transactions: Transactions;
 }
 
 /** What a method changes in its request and final response, besides what every relayed message needs. */

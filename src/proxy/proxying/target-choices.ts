@@ -1,20 +1,27 @@
 import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { RingingCopy } from '../calls/ringing-copies.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
+import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
 import { tracedBlockOf } from '../routes/blocked-targets.ts';
 import type { RouteAnswer } from '../routes/route-answer.ts';
 import type { Route } from '../routes/routes.ts';
-import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
+import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Responder, ResponderParts } from './responder.ts';
+import type { RequestMarks } from './request-marks.ts';
+import type { Responder } from './responder.ts';
 
 /** How long a choice may take, in ms: more than a hook and a redirect server together, and less than the transaction of the sender. */
 export const CHOICE_LIMIT_MS: number = 2.5 * MAX_SERVICE_TIMEOUT_MS;
 
-/** Dependencies of `TargetChoices`. */
-export interface TargetChoiceParts extends ResponderParts {
+export interface TargetChoiceParts {
+  readonly callLimits: CallLimits;
+  readonly chooser: TargetChooser;
+  readonly claims: RequestClaims;
+  readonly marks: RequestMarks;
   readonly responder: Responder;
+  readonly ringing: RingingCopies;
 }
 
 /** A request whose targets are to be chosen. */

@@ -1,15 +1,17 @@
 import { endsCall } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { RequestMarks } from './request-marks.ts';
 import type { Responder } from './responder.ts';
 
-/** Dependencies of `beginHangUp` and `finishUndelivered`. */
-export interface UndeliveredByeParts extends AskingLayer {
-  readonly marks: RequestMarks;
+export interface UndeliveredByeParts {
+  readonly closer: CallCloser;
+  readonly requests: OwnRequests;
   readonly responder: Responder;
+  readonly ways: Ways;
 }
 
 /** A BYE from the endpoint of leg `from`. */

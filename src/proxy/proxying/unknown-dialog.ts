@@ -2,8 +2,10 @@ import { replacementAt } from '../../dialog/either-leg.ts';
 import { legOfRequest, makesOffer } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
+import type { LateByes } from '../calls/late-byes.ts';
+import type { LostCalls } from '../calls/lost-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */
 const NEED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'INFO', 'MESSAGE', 'REFER']);
@@ -18,12 +20,18 @@ export interface UnknownDialog {
   readonly response: SipMessage;
 }
 
+export interface UnknownDialogParts {
+  readonly lateByes: LateByes;
+  readonly lostCalls: LostCalls;
+  readonly mesh: MeshView;
+}
+
 /**
  * Tells `done` whether the sender of the request gets the 481, which ends the call if it has made an offer. It does not if the call goes on
  * at another server. The BYE that explains the 481 may still be on its way.
  */
 export function judgeUnknown(
-  parts: AskingLayer,
+  parts: UnknownDialogParts,
   { call, from, response }: UnknownDialog,
   done: (isPassedOn: boolean) => void,
 ): void {
@@ -41,7 +49,7 @@ export function judgeUnknown(
 
 /** Another pod that acts for the call may have replaced the server already. */
 function goesOnElsewhere(
-  { mesh, lostCalls }: AskingLayer,
+  { mesh, lostCalls }: UnknownDialogParts,
   call: Call,
   leg: LegIndex,
   { callId }: SipMessage,

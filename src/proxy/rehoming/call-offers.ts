@@ -9,21 +9,52 @@ import {
   type RehomeJob,
 } from '../../rehoming/index.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { LateByes } from '../calls/late-byes.ts';
+import type { LostCalls } from '../calls/lost-calls.ts';
 import type { Run } from '../calls/operation-run.ts';
 import type { OwnOffers } from '../calls/operation-slot.ts';
-import type { Turn } from '../calls/pacer.ts';
-import { flowTo, type Flow } from '../transport/flow.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Pacer, Turn } from '../calls/pacer.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { noteLeg } from './leg-notes.ts';
 import type { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
 
-/** Dependencies of `CallOffers`. */
-export interface CallOfferParts extends CallsLayer {
-  readonly reached: ReachedPeers;
+export interface CallOfferParts {
+  readonly absent: AbsentEndpoints;
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly gateways: Gateways;
+  readonly lateByes: LateByes;
+  readonly listeners: Listeners;
+  readonly lostCalls: LostCalls;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly nextHops: NextHops;
+  readonly operations: Operations;
+  readonly pacer: Pacer;
   /** The number of legs of all calls that wait for their turn. */
   readonly queued: { legs: number };
+  readonly reached: ReachedPeers;
+  readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly send: Send;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
 }
 
 /** Methods that re-home a leg. */

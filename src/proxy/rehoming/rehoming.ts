@@ -7,19 +7,33 @@ import {
   type RehomeJob,
   type RehomePolicy,
 } from '../../rehoming/index.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { EDIT } from '../base/edit-key.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallsLayer } from '../calls/layer.ts';
-import { CallOffers, offersOf, type CallOfferParts } from './call-offers.ts';
-import { ReachedPeers } from './reached-peers.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { CallOffers, offersOf } from './call-offers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
+
+export interface RehomingParts {
+  readonly config: ProxyConfig;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newOffers: (call: Call, job: RehomeJob, observer: RehomeObserver) => CallOffers;
+  /** The number of legs of all calls that wait for their turn. */
+  readonly queued: { readonly legs: number };
+  readonly runtime: Runtime;
+}
 
 /** Begins the offers by which this pod re-homes a call, refreshes its session, or tells its endpoints of a change. */
 export class Rehoming {
-  readonly #parts: CallOfferParts;
+  readonly #parts: RehomingParts;
 
-  constructor(below: CallsLayer) {
-    this.#parts = { ...below, queued: { legs: 0 }, reached: new ReachedPeers() };
+  constructor(parts: RehomingParts) {
+    this.#parts = parts;
   }
 
   /** Which requests are sent. Jobs that have begun keep theirs. */
@@ -38,7 +52,7 @@ export class Rehoming {
     const { record } = call;
     const job = this.#newJob(call, owner);
     if (!job || (legsAway(record, job.owner).length === 0 && !isBusy(record))) return false;
-    const offers = new CallOffers(this.#parts, call, job, observer);
+    const offers = this.#parts.newOffers(call, job, observer);
     // The former owner may have given the media relay an offer that is refused now.
     if (job.inherited.some(({ kind }) => kind === 'refusal')) this.#parts.media.restore(call);
     offers.notify({ type: 'begin' });
@@ -55,7 +69,7 @@ export class Rehoming {
   /** Sends these legs a re-INVITE, because what they are offered has changed. */
   reoffer(call: Call, legs: readonly LegIndex[], observer: RehomeObserver = {}): void {
     const job = call.slot.offers ? undefined : this.#newJob(call, this.#sameOwner(call));
-    const offers = job ? new CallOffers(this.#parts, call, job, {}) : offersOf(call);
+    const offers = job ? this.#parts.newOffers(call, job, {}) : offersOf(call);
     offers?.reoffer(legs, observer);
   }
 

@@ -1,20 +1,28 @@
 import type { Call } from '../calls/call.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { MediaRelays } from '../media/relays.ts';
 
 /** Number of calls whose sessions each check asks for: normally, and after a lost one, because then the relay has probably restarted. */
 const STEADY = 8;
 const FAST = 250;
 
+export interface LostSessionsParts {
+  readonly calls: Calls;
+  readonly media: MediaSessions;
+  readonly relays: MediaRelays;
+}
+
 /** Finds calls that a working relay does not know: it was restarted, or has dropped a session without packets. */
 export class LostSessions {
-  readonly #parts: RehomingLayer;
+  readonly #parts: LostSessionsParts;
   /** Ids of the calls that this round still has to ask for. An iterator that waits for its next step would keep all calls that end. */
   #waiting: string[] = [];
   /** Number of calls that are still to be checked at the higher rate. */
   #toCheckFast = 0;
 
-  constructor(parts: RehomingLayer) {
+  constructor(parts: LostSessionsParts) {
     this.#parts = parts;
   }
 

@@ -1,12 +1,18 @@
 import { descriptionFor } from '../../dialog/continued-session.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { asOffer } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
-import { leaveRelay, leaveRelayLater } from '../media/former-relays.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { Ways } from '../cluster/ways.ts';
+import { leaveRelay, leaveRelayLater, type FormerRelaysParts } from '../media/former-relays.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
+import type { MediaRelays } from '../media/relays.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 import { LostSessions } from './lost-sessions.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 
@@ -42,12 +48,23 @@ const FORGOTTEN_MS = 10_000;
 /** Interval of the searches through all calls while nothing changes, in ms. They find calls whose relay was removed just as it accepted them. */
 const SEARCH_MS = 5_000;
 
+export interface MediaMovesParts extends FormerRelaysParts {
+  readonly calls: Calls;
+  readonly monotonicMs: () => number;
+  readonly operations: Operations;
+  readonly rehoming: Rehoming;
+  readonly relays: MediaRelays;
+  readonly runtime: Runtime;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
+}
+
 /**
  * Moves the media of calls to other relays (RFC 3264 §8.3.1), by itself if theirs is silent, no longer in the config, or has lost them, or if
  * the pods near it are gone or drained.
  */
 export class MediaMoves {
-  readonly #parts: RehomingLayer;
+  readonly #parts: MediaMovesParts;
   /** The number of calls that are being described to a relay. */
   #open = 0;
   /** Steps whose turn comes when other calls have been described. */
@@ -60,7 +77,7 @@ export class MediaMoves {
   #changesSeen = 0;
   #nextSearchMs = -Infinity;
 
-  constructor(parts: RehomingLayer) {
+  constructor(parts: MediaMovesParts) {
     this.#parts = parts;
     this.#lost = new LostSessions(parts);
   }

@@ -4,15 +4,18 @@ import { FAILURES, type Failure } from '../../replacement/policy.ts';
 import { newSearch, noteLoss } from '../../replacement/search.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import type { Loss } from '../calls/lost-calls.ts';
+import type { Loss, LostCalls } from '../calls/lost-calls.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import type { Run } from '../calls/operation-run.ts';
 import type { Operation } from '../calls/operation-slot.ts';
+import type { Operations } from '../calls/operations.ts';
 import { peersOf } from '../calls/pacer.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { placeOfServer, policyOf } from './policy-of.ts';
-import { ServerSearch, type ReplacementParts } from './server-search.ts';
-import { ServerSwitch } from '../switching/server-switch.ts';
-import { standIn } from '../switching/stand-in.ts';
+import type { ReplacementNotes } from './replacement-notes.ts';
+import { ServerSearch, type SearchStart } from './server-search.ts';
+import { ServerSwitch, type SwitchStart } from '../switching/server-switch.ts';
+import { standIn, type StandInParts } from '../switching/stand-in.ts';
 
 /** How a replacement has ended. `interrupted`: the call has ended, or another pod acts for it. */
 export type ReplacementResult = 'replaced' | 'interrupted' | Failure;
@@ -28,11 +31,21 @@ export interface ReplacementRequest {
   readonly settled?: (result: ReplacementResult) => void;
 }
 
+export interface CallReplacementParts extends StandInParts {
+  readonly lostCalls: LostCalls;
+  readonly monotonicMs: () => number;
+  readonly newServerSearch: (start: SearchStart) => ServerSearch;
+  readonly newSwitch: (start: SwitchStart) => ServerSwitch;
+  readonly notes: ReplacementNotes;
+  readonly operations: Operations;
+  readonly ways: Ways;
+}
+
 /** The replacement of one call's server: a search, then a switch. A call that is left without a server is ended. */
 export class CallReplacement implements Operation {
   readonly kind = 'switching';
   readonly leg: LegIndex;
-  readonly #parts: ReplacementParts;
+  readonly #parts: CallReplacementParts;
   readonly #call: Call;
   readonly #request: ReplacementRequest;
   readonly #run: Run;
@@ -42,7 +55,7 @@ export class CallReplacement implements Operation {
   /** How the leg was lost; undefined while its server is there. */
   #loss: Loss | undefined;
 
-  constructor(parts: ReplacementParts, call: Call, intent: Intent, request: ReplacementRequest) {
+  constructor(parts: CallReplacementParts, call: Call, intent: Intent, request: ReplacementRequest) {
     this.#parts = parts;
     this.#call = call;
     this.#request = request;
@@ -88,7 +101,7 @@ export class CallReplacement implements Operation {
     const { cause, isStranded = false, wanted } = this.#request;
     const call = this.#call;
     const search = newSearch(this.leg, cause, policyOf(call, this.leg), this.#parts.monotonicMs());
-    this.#stage = new ServerSearch(this.#parts, {
+    this.#stage = this.#parts.newServerSearch({
       run: this.#run,
       search,
       wanted,
@@ -122,7 +135,7 @@ export class CallReplacement implements Operation {
       this.#fail(cause, failure);
     };
     const patienceMs = policyOf(call, this.leg).giveUpAfterMs;
-    this.#stage = new ServerSwitch(this.#parts, {
+    this.#stage = this.#parts.newSwitch({
       run: this.#run,
       leg: this.leg,
       cause,

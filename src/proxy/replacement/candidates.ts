@@ -3,16 +3,28 @@ import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { LegIndex, ReplacementCause } from '../../dialog/record.ts';
 import { uriAtNewServer } from '../../replacement/request-uri.ts';
 import type { Call } from '../calls/call.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { isShared } from '../routes/balance-key.ts';
+import type { Balancer } from '../routes/balancer.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { Server } from '../routes/server.ts';
-import type { RoutedServer } from '../routes/targets.ts';
+import type { RoutedServer, Targets } from '../routes/targets.ts';
+import type { PausedServers } from '../transactions/paused-servers.ts';
+
+export interface CandidatesParts {
+  readonly balancer: Balancer;
+  readonly monotonicMs: () => number;
+  readonly paused: PausedServers;
+  readonly routes: RouteTable;
+  readonly targets: Targets;
+  readonly ways: Ways;
+}
 
 /** The servers that a call may go on at. */
 export class Candidates {
-  readonly #parts: RehomingLayer;
+  readonly #parts: CandidatesParts;
 
-  constructor(parts: RehomingLayer) {
+  constructor(parts: CandidatesParts) {
     this.#parts = parts;
   }
 

@@ -7,15 +7,24 @@ import { consentIn, hasLongKey, hasToWait, noteConsent, STATE_HEADER } from '../
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { ConsentTaker } from '../proxying/request-takers.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
-import type { ReplacementParts } from './server-search.ts';
+import type { ReplacementNotes } from './replacement-notes.ts';
+
+export interface ConsentsParts {
+  readonly notes: ReplacementNotes;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
+}
 
 /** Stores what servers say in `X-Rehome-State`, and what else a later replacement needs of the start of a call. */
-export class Consents {
-  readonly #parts: ReplacementParts;
+export class Consents implements ConsentTaker {
+  readonly #parts: ConsentsParts;
 
-  constructor(parts: ReplacementParts) {
+  constructor(parts: ConsentsParts) {
     this.#parts = parts;
   }
 

@@ -1,8 +1,12 @@
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { ServerCalls } from '../calls/server-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { Server } from '../routes/server.ts';
+import type { Servers } from '../routes/servers.ts';
 import { placeOfServer } from './policy-of.ts';
 import type { Replacements } from './replacements.ts';
 
@@ -11,9 +15,13 @@ const ROUND_MS = 100;
 /** Their calls are looked at again after so many rounds. A server may consent at any time, and another one may start. */
 const RETRY_ROUNDS = 2;
 
-/** Dependencies of `Evacuations`. */
-export interface EvacuationParts extends RehomingLayer {
+export interface EvacuationParts {
+  readonly mesh: MeshView;
   readonly replacements: Replacements;
+  readonly serverCalls: ServerCalls;
+  readonly servers: Servers;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
 }
 
 /**

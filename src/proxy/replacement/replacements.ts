@@ -4,25 +4,45 @@ import { otherLeg, type EditableLeg, type EditableRecord, type LegIndex } from '
 import { doubtConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import { InheritedCallee } from '../calls/inherited-callee.ts';
+import type { InheritedCallee } from '../calls/inherited-callee.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import type { Resumable } from '../calls/operations.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
-import { CallReplacement, type ReplacementRequest, type ReplacementResult } from './call-replacement.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { FormerLegs } from '../switching/former-legs.ts';
+import {
+  CallReplacement,
+  type CallReplacementParts,
+  type ReplacementRequest,
+  type ReplacementResult,
+} from './call-replacement.ts';
+import type { Candidates } from './candidates.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
-import type { ReplacementParts } from './server-search.ts';
 
 /** How long a call stays as it is after no server has taken it, in ms. */
 const PAUSE_MS = 30_000;
 
+export interface ReplacementsParts extends CallReplacementParts {
+  readonly candidates: Candidates;
+  readonly config: ProxyConfig;
+  readonly formerLegs: FormerLegs;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly peers: Peers;
+}
+
 /** Begins to give calls another server (protocol §10). */
 export class Replacements implements Rescuer, Resumable {
-  readonly #parts: ReplacementParts;
+  readonly #parts: ReplacementsParts;
 
-  constructor(parts: ReplacementParts) {
+  constructor(parts: ReplacementsParts) {
     this.#parts = parts;
   }
 
@@ -132,7 +152,7 @@ export class Replacements implements Rescuer, Resumable {
         const rewrites = leg === 1 ? record.rewrites : [];
         return { ...record, legs: [record.legs[otherLeg(leg)], called], rewrites };
       });
-      const callee = new InheritedCallee(this.#parts, draft, text);
+      const callee = this.#parts.newInheritedCallee(draft, text);
       // A former owner that is only cut off may be using that server.
       const isOrphan = mesh.silentPods().length === 0;
       callee.cancel(() => {

@@ -7,14 +7,20 @@ import type { EditableRecord } from '../../dialog/record.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../replacement/invite.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import { Forks } from '../calls/forks.ts';
 import { InviteAttempt } from '../calls/invite-attempt.ts';
 import type { Run } from '../calls/operation-run.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Credentials } from '../routes/credentials.ts';
 import { LogIn, type LogInStep } from '../routes/log-in.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 
 /** Repeats of a 2xx for which a pod that has lost the call leaves the ACK to the next owner. */
 const MAX_ORPHANED_REPEATS = 3;
@@ -34,6 +40,16 @@ export interface InviteStart {
   readonly failed: (failure: AttemptFailure) => void;
 }
 
+export interface ServerInviteParts {
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
+}
+
 /** The call to one new server, up to its 2xx. Each INVITE leaves when a standby knows how to cancel it. */
 export class ServerInvite {
   readonly start: InviteStart;
@@ -43,7 +59,7 @@ export class ServerInvite {
   answer = '';
   /** The server has sent nothing for a while, or no final response. */
   isSilent = false;
-  readonly #parts: RehomingLayer;
+  readonly #parts: ServerInviteParts;
   readonly #forks: Forks;
   readonly #logIn: LogIn;
   #attempt: InviteAttempt | undefined;
@@ -51,7 +67,7 @@ export class ServerInvite {
   #isAbandoned = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(parts: RehomingLayer, start: InviteStart) {
+  constructor(parts: ServerInviteParts, start: InviteStart) {
     this.#parts = parts;
     this.start = start;
     this.#forks = new Forks(parts.requests);

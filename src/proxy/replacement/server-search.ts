@@ -13,25 +13,28 @@ import {
   type SearchStep,
 } from '../../replacement/search.ts';
 import { noteCalling, type NewServer } from '../../replacement/steps.ts';
+import type { BalanceTurns } from '../balancing/balance-turns.ts';
 import type { Call } from '../calls/call.ts';
 import type { Run } from '../calls/operation-run.ts';
-import type { Turn } from '../calls/pacer.ts';
-import { leaveRelay } from '../media/former-relays.ts';
-import type { NextRelay, ServerDescriptions } from '../media/new-servers.ts';
+import type { Pacer, Turn } from '../calls/pacer.ts';
+import { leaveRelay, type FormerRelaysParts } from '../media/former-relays.ts';
+import type { NewServers, NextRelay, ServerDescriptions } from '../media/new-servers.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
 import { dependsOnCalls } from '../routes/balance-key.ts';
 import type { Candidates } from './candidates.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
-import { ServerInvite } from './server-invite.ts';
-import type { ServerSwitchParts } from '../switching/server-switch.ts';
+import { ServerInvite, type ServerInviteParts } from './server-invite.ts';
 
 /** How soon a search without a server looks for one again, in ms. Nothing announces that a server or a target has room. */
 const LOOK_AGAIN_MS = 50;
 
-/** What a replacement needs. */
-export interface ReplacementParts extends ServerSwitchParts {
+export interface ServerSearchParts extends FormerRelaysParts, ServerInviteParts {
   readonly candidates: Candidates;
+  readonly monotonicMs: () => number;
+  readonly newServers: NewServers;
   readonly notes: ReplacementNotes;
+  readonly pacer: Pacer;
+  readonly turns: BalanceTurns;
 }
 
 /** The call that needs a server, and who is told the result. */
@@ -49,7 +52,7 @@ export interface SearchStart {
 
 /** Calls one server after the other for a call, until one answers: performs the steps of its `Search`. */
 export class ServerSearch {
-  readonly #parts: ReplacementParts;
+  readonly #parts: ServerSearchParts;
   readonly #start: SearchStart;
   readonly #call: Call;
   #invite: ServerInvite | undefined;
@@ -62,7 +65,7 @@ export class ServerSearch {
   /** The call waits until this pod may choose a server. */
   #isChoosing = false;
 
-  constructor(parts: ReplacementParts, start: SearchStart) {
+  constructor(parts: ServerSearchParts, start: SearchStart) {
     this.#parts = parts;
     this.#start = start;
     this.#call = start.run.call;

@@ -2,9 +2,11 @@ import type { Hop } from '../../dialog/hop.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetProbe } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { writeProbe } from './probe-request.ts';
 import type { ServerPath } from './server.ts';
 
@@ -29,10 +31,16 @@ export interface ProbedAddress extends ServerPath {
   readonly probe: TargetProbe;
 }
 
+export interface AddressProberParts {
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly transactions: Transactions;
+}
+
 /** Probes one address with OPTIONS (RFC 3261 §11), one request at a time. */
 export class AddressProber {
   readonly #runtime: Runtime;
-  readonly #parts: PhonesLayer;
+  readonly #parts: AddressProberParts;
   readonly #user: ProbeUser;
   #probed: ProbedAddress;
   #isUp = true;
@@ -46,7 +54,7 @@ export class AddressProber {
   #count = 0;
   #sentMs = -Infinity;
 
-  constructor(runtime: Runtime, parts: PhonesLayer, probed: ProbedAddress, user: ProbeUser) {
+  constructor(runtime: Runtime, parts: AddressProberParts, probed: ProbedAddress, user: ProbeUser) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#probed = probed;

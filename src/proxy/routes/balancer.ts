@@ -9,7 +9,6 @@ import type { Server } from './server.ts';
 import type { Servers } from './servers.ts';
 import type { RoutedServer } from './targets.ts';
 
-/** Dependencies of `Balancer`. */
 export interface BalancerParts {
   readonly keyPlaces: KeyPlaces;
   readonly paused: PausedServers;

@@ -84,7 +84,6 @@ function mayCarry({ transport }: RoutedServer, { requestUri }: SipMessage): bool
   return isSecure(transport) || !isSips(requestUri);
 }
 
-/** Dependencies of `Destinations`. A preview has these without a pod. */
 export interface DestinationParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
   readonly balancer: Pick<Balancer, 'callsAt' | 'rank'>;

@@ -16,9 +16,18 @@ import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { EDIT, type RecordHolder } from '../base/edit-key.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
+import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import { usesTransport } from '../transport/known-targets.ts';
+import { usesTransport, type KnownTargets } from '../transport/known-targets.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { NamedSources } from '../transport/named-sources.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { RankReason } from './balancer.ts';
 import type { RouteAnswer } from './route-answer.ts';
 
@@ -62,11 +71,25 @@ export interface Destination extends TargetStart {
 /** A record whose legs follow their endpoints to other connections. */
 type Addressed = Omit<DialogRecord, 'legs'> & Pick<EditableRecord, 'legs'>;
 
+export interface NextHopsParts {
+  readonly addresses: ClusterAddresses;
+  readonly connections: SipConnections;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly limitReports: LimitReports;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly named: NamedSources;
+  readonly names: EndpointNames;
+  readonly reconnections: Reconnections;
+  readonly targetHosts: TargetHosts;
+}
+
 /** Finds where a request to a leg's endpoint is sent (design §5). */
 export class NextHops {
-  readonly #parts: PhonesLayer;
+  readonly #parts: NextHopsParts;
 
-  constructor(parts: PhonesLayer) {
+  constructor(parts: NextHopsParts) {
     this.#parts = parts;
   }
 

@@ -1,8 +1,9 @@
 import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { H, isSameDestination, parseUri, uriOf, uriPort, type SipMessage } from '../../sip/index.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { listedWithUri } from '../phones/listed-contact.ts';
+import type { Listeners } from '../transport/listeners.ts';
 
 /** What the 2xx to a REGISTER of the pod lists. */
 export interface RegisteredContacts {
@@ -12,11 +13,16 @@ export interface RegisteredContacts {
   stale: string[];
 }
 
+export interface RegisteredContactsParts {
+  readonly addresses: ClusterAddresses;
+  readonly listeners: Listeners;
+}
+
 /** Reads the response to a REGISTER for the URI `contact` (RFC 3261 §10.2.4). `isInUse`: another pod maintains a Contact, which leads to `pod`. */
 export function registeredContacts(
   response: SipMessage,
   contact: string,
-  { addresses, listeners }: PhonesLayer,
+  { addresses, listeners }: RegisteredContactsParts,
   isInUse: (uri: string, pod: string) => boolean,
 ): RegisteredContacts {
   // A Contact with a token leads to a phone that has the same account.

@@ -1,20 +1,21 @@
 import { DEFAULT_PROBE, formatTarget, type TargetProbe } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
-import { AddressProber, type ProbeResult } from './address-prober.ts';
+import { AddressProber, type AddressProberParts, type ProbeResult } from './address-prober.ts';
 import type { Server, ServerPath } from './server.ts';
+
+export type ServerProbesParts = AddressProberParts;
 
 /** Probes each server over each of its transports, and writes the results into it. */
 export class ServerProbes {
   /** The servers whose last probe has had no answer, or whose first one has had none yet. */
   readonly unanswering: Set<Server> = new Set();
   readonly #runtime: Runtime;
-  readonly #parts: PhonesLayer;
+  readonly #parts: ServerProbesParts;
   readonly #changed: (server: Server) => void;
   readonly #probers = new Map<Server, readonly AddressProber[]>();
 
-  constructor(runtime: Runtime, parts: PhonesLayer, changed: (server: Server) => void) {
+  constructor(runtime: Runtime, parts: ServerProbesParts, changed: (server: Server) => void) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#changed = changed;

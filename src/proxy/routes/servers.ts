@@ -9,10 +9,9 @@ import { NO_SITE, type Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { ServerSelector } from '../cluster/server-messages.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, Server, type DrainCause, type ServerPath } from './server.ts';
-import { ServerProbes } from './server-probes.ts';
+import { ServerProbes, type ServerProbesParts } from './server-probes.ts';
 
 /** A server that the config, DNS or a Service names. */
 export interface ListedServer extends PeerAddress {
@@ -25,6 +24,10 @@ export interface ListedServer extends PeerAddress {
 
 /** Is told when the state of a server, or the cause of its drain, has changed. */
 export type ServerListener = (server: Server, former: ServerState) => void;
+
+export interface ServersParts extends ServerProbesParts {
+  readonly sites: Sites;
+}
 
 /**
  * The servers of all targets, and their states. One that has left its target stays as long as it has calls. An address names one server
@@ -45,7 +48,7 @@ export class Servers {
   #targets: ReadonlyMap<string, TargetConfig> = new Map();
   #cordoned: ReadonlySet<string> = new Set();
 
-  constructor(runtime: Runtime, parts: PhonesLayer) {
+  constructor(runtime: Runtime, parts: ServersParts) {
     this.#runtime = runtime;
     this.#sites = parts.sites;
     this.probes = new ServerProbes(runtime, parts, (server) => {

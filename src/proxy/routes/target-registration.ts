@@ -7,12 +7,15 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { TargetAccount } from '../cluster/registered-servers.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { RegisteredServers, TargetAccount } from '../cluster/registered-servers.ts';
 import { expiresIn } from '../phones/registered-contact.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
-import type { TargetServer } from '../transport/dns/target-hosts.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
@@ -23,9 +26,14 @@ import { serviceRouteIn } from './service-route.ts';
 /** A target that wants a REGISTER. */
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
 
-/** Dependencies of `TargetRegistration`. */
-export interface RegistrationParts extends PhonesLayer {
+export interface TargetRegistrationParts {
+  readonly addresses: ClusterAddresses;
+  readonly connections: SipConnections;
   readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly registered: RegisteredServers;
+  readonly targetHosts: TargetHosts;
+  readonly transactions: Transactions;
 }
 
 /** Callbacks of a registration. */
@@ -80,7 +88,7 @@ interface Sent {
 /** Keeps this pod registered at one target (RFC 3261 §10.2). */
 export class TargetRegistration {
   readonly #runtime: Runtime;
-  readonly #parts: RegistrationParts;
+  readonly #parts: TargetRegistrationParts;
   readonly #target: RegisteringTarget;
   readonly #user: RegistrationUser;
   readonly #account: TargetAccount;
@@ -98,7 +106,12 @@ export class TargetRegistration {
   /** False once the registrar has dropped this pod's Contact along with another one. */
   #removesOthers = true;
 
-  constructor(runtime: Runtime, parts: RegistrationParts, target: RegisteringTarget, user: RegistrationUser) {
+  constructor(
+    runtime: Runtime,
+    parts: TargetRegistrationParts,
+    target: RegisteringTarget,
+    user: RegistrationUser,
+  ) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#target = target;

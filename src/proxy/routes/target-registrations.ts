@@ -1,26 +1,43 @@
 import { shardHash } from '../../dialog/token.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TargetRegistrationStatus } from '../../schema/reports/pod-report.ts';
-import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
+import { withSite, type ProxyConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { uriParam } from '../../sip/index.ts';
 import { nearestFirst } from '../../sites/distance.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { TargetRegistration, type RegisteringTarget, type RegistrationParts } from './target-registration.ts';
+import type { Sites } from '../base/sites.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Ways } from '../cluster/ways.ts';
+import {
+  TargetRegistration,
+  type RegisteringTarget,
+  type TargetRegistrationParts,
+} from './target-registration.ts';
 
 /** How often a pod with sites looks at the owners of other pods' shards, in ms. */
 const CHECK_MS = 1_000;
 
+export interface TargetRegistrationsParts extends TargetRegistrationParts {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly shards: ShardTable;
+  readonly sites: Sites;
+  readonly touchReport: () => void;
+  readonly ways: Ways;
+}
+
 /** Registers at the targets that want it. In each site that owns shards, each target has one of them, whose owner registers there. */
 export class TargetRegistrations {
   readonly #runtime: Runtime;
-  readonly #parts: RegistrationParts;
+  readonly #parts: TargetRegistrationsParts;
   /** By the config of their target, its shard, and the other sites that register. */
   readonly #active = new Map<string, { target: string; registration: TargetRegistration }>();
   readonly #checks: RepeatedTask;
   #targets: readonly RegisteringTarget[];
   #isStarted = false;
 
-  constructor(runtime: Runtime, parts: RegistrationParts) {
+  constructor(runtime: Runtime, parts: TargetRegistrationsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#targets = parts.config.targets.filter(wantsRegister);

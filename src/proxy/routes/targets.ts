@@ -13,11 +13,12 @@ import {
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import { nearestFirst } from '../../sites/distance.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { PhonesLayer } from '../phones/layer.ts';
-import type { ServerChoice, TargetServer } from '../transport/dns/target-hosts.ts';
+import type { RegisteredServers } from '../cluster/registered-servers.ts';
+import type { PausedServers } from '../transactions/paused-servers.ts';
+import type { ServerChoice, TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, type Server } from './server.ts';
 import { beginningWith, byHash, isHashed } from './server-order.ts';
-import { Servers, type ListedServer } from './servers.ts';
+import { Servers, type ListedServer, type ServersParts } from './servers.ts';
 
 /** The probes follow changes in DNS at most this often, in ms. */
 const NAMES_PAUSE_MS = 250;
@@ -41,15 +42,21 @@ export interface RoutedServer extends TargetServer {
   weight?: number;
 }
 
+export interface TargetsParts extends ServersParts {
+  readonly paused: PausedServers;
+  readonly registered: RegisteredServers;
+  readonly targetHosts: TargetHosts;
+}
+
 /** The order in which the servers of a target are tried. Those that drain are left out, and unavailable ones come last. */
 export class Targets {
   readonly servers: Servers;
   readonly #runtime: Runtime;
-  readonly #parts: PhonesLayer;
+  readonly #parts: TargetsParts;
   #routed: Routed | undefined;
   #names: 'quiet' | 'changed' | 'changed again' = 'quiet';
 
-  constructor(runtime: Runtime, parts: PhonesLayer) {
+  constructor(runtime: Runtime, parts: TargetsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.servers = new Servers(runtime, parts);

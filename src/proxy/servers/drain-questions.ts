@@ -1,19 +1,33 @@
 import type { Runtime } from '../base/runtime.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { Server } from '../routes/server.ts';
+import type { Servers } from '../routes/servers.ts';
 
 /** How long a server still drains after the last question about it, in ms: until its process has ended, or its hook has asked again. */
 const DRAIN_HOLD_MS = 10_000;
 
+export interface DrainQuestionsParts {
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly servers: Servers;
+  readonly stalled: StalledPods;
+  readonly ways: Ways;
+}
+
 /** Answers whether this pod has calls at the servers that drain requests wait for, or could still send them some. */
 export class DrainQuestions {
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: DrainQuestionsParts;
   /** Until when each server drains on request, in ms of the monotonic clock. */
   readonly #untilMs = new Map<Server, number>();
 
-  constructor(runtime: Runtime, parts: CallsLayer) {
+  constructor(runtime: Runtime, parts: DrainQuestionsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.inbox.on('drainQuestion', (from, { question, selectors }) => {

@@ -1,9 +1,9 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CallsLayer } from '../calls/layer.ts';
+import type { ShardTable } from '../cluster/placement.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
 import { DrainLog } from './drain-log.ts';
-import { DrainQuestions } from './drain-questions.ts';
+import { DrainQuestions, type DrainQuestionsParts } from './drain-questions.ts';
 
 /** Time between two questions to all pods, in ms. */
 const ROUND_MS = 400;
@@ -37,11 +37,15 @@ interface Question {
   readonly answers: Map<string, DrainAnswer>;
 }
 
+export interface DrainWaitsParts extends DrainQuestionsParts {
+  readonly shards: ShardTable;
+}
+
 /** Waits until servers have no calls. It asks all pods again and again, and so never relies on a count from before the wait. */
 export class DrainWaits {
   readonly log: DrainLog;
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: DrainWaitsParts;
   readonly #questions: DrainQuestions;
   readonly #waits = new Set<Wait>();
   readonly #rounds: RepeatedTask;
@@ -50,7 +54,7 @@ export class DrainWaits {
   #owners = '';
   #isStopped = false;
 
-  constructor(runtime: Runtime, parts: CallsLayer) {
+  constructor(runtime: Runtime, parts: DrainWaitsParts) {
     this.log = new DrainLog(runtime);
     this.#runtime = runtime;
     this.#parts = parts;

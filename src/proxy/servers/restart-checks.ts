@@ -5,9 +5,16 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { DEFAULT_PROBE } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallsLayer } from '../calls/layer.ts';
-import type { Turn } from '../calls/pacer.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { LateByes } from '../calls/late-byes.ts';
+import type { LostCalls } from '../calls/lost-calls.ts';
+import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Pacer, Turn } from '../calls/pacer.ts';
+import type { ServerCalls } from '../calls/server-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Server } from '../routes/server.ts';
+import type { Servers } from '../routes/servers.ts';
 import { CheckMethod } from './check-method.ts';
 
 const ROUND_MS = 500;
@@ -21,13 +28,25 @@ interface Checks {
   readonly method: CheckMethod;
 }
 
+export interface RestartChecksParts {
+  readonly lateByes: LateByes;
+  readonly lostCalls: LostCalls;
+  readonly mesh: MeshView;
+  readonly owedAnswers: OwedAnswers;
+  readonly pacer: Pacer;
+  readonly requests: OwnRequests;
+  readonly serverCalls: ServerCalls;
+  readonly servers: Servers;
+  readonly writer: CallWriter;
+}
+
 /**
  * Finds servers that have restarted between two probes. As often as a server is probed, it gets a request within its oldest call. If it
  * no longer knows that one, it is asked for each of the others, because a single lost BYE has the same effect.
  */
 export class RestartChecks {
   readonly #runtime: Runtime;
-  readonly #parts: CallsLayer;
+  readonly #parts: RestartChecksParts;
   readonly #checksOf = memoised((server: Server): Checks => ({
     dueMs: 0,
     rounds: 0,
@@ -37,7 +56,7 @@ export class RestartChecks {
   /** The legs that are being asked, or that their server has forgotten. */
   readonly #asked = new WeakSet<Leg>();
 
-  constructor(runtime: Runtime, parts: CallsLayer) {
+  constructor(runtime: Runtime, parts: RestartChecksParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());

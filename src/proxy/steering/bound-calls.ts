@@ -1,19 +1,31 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { bindingOf, boundSites } from '../../dialog/site-binding.ts';
 import { NO_SITE } from '../../sites/view.ts';
+import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { SteeringBase } from './site-standings.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { CallMoves } from '../takeover/call-moves.ts';
+import type { SiteStandings } from './site-standings.ts';
 
 /** Calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
+export interface BoundCallsParts {
+  readonly callMoves: CallMoves;
+  readonly calls: Calls;
+  readonly mesh: MeshView;
+  readonly sites: Sites;
+  readonly siteStandings: SiteStandings;
+}
+
 /** Moves each call that only one site can reach into a shard of that site (protocol §11). */
 export class BoundCalls {
-  readonly #parts: SteeringBase;
+  readonly #parts: BoundCallsParts;
   /** Calls for which that site has no shard left. */
   readonly #failed = new WeakSet<Call>();
 
-  constructor(parts: SteeringBase) {
+  constructor(parts: BoundCallsParts) {
     this.#parts = parts;
   }
 

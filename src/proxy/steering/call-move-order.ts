@@ -3,16 +3,28 @@ import {
   type CallMoveReport,
   type OrderedCallMove,
 } from '../../schema/reports/call-move.ts';
-import type { PoolParts } from './steadiness.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RequestedMoves } from '../takeover/requested-moves.ts';
+import type { Orders } from './orders.ts';
+import type { Standings } from './standings.ts';
+import type { Steadiness } from './steadiness.ts';
+
+export interface CallMoveOrderParts {
+  readonly mesh: MeshView;
+  readonly orders: Orders;
+  readonly requestedMoves: RequestedMoves;
+  readonly standings: Standings;
+  readonly steadiness: Steadiness;
+}
 
 /** Carries out the order to move calls, and ends it when no pod has any left to move. */
 export class CallMoveOrder {
-  readonly #parts: PoolParts;
+  readonly #parts: CallMoveOrderParts;
   #applied: string | undefined;
   #move: OrderedCallMove | undefined;
   #lastReport: CallMoveReport | undefined;
 
-  constructor(parts: PoolParts) {
+  constructor(parts: CallMoveOrderParts) {
     this.#parts = parts;
   }
 

@@ -4,10 +4,13 @@ import { hex32 } from '../../common/hex.ts';
 import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { formatReason } from '../../sip/index.ts';
-import type { Ending } from '../calls/call-closer.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CallCloser, Ending } from '../calls/call-closer.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallsLayer } from '../calls/layer.ts';
-import { peersOf, type Turn } from '../calls/pacer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import { peersOf, type Pacer, type Turn } from '../calls/pacer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 
 /** Not a 5xx, after which a carrier would try the call elsewhere. */
 const DECLINE = 603;
@@ -29,14 +32,24 @@ export function hangUpKey(record: DialogRecord): string {
   return hex32(fnv1a(callId)) + hex32(fnv1a(`${remoteTag} ${callId}`));
 }
 
+export interface HangUpsParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly pacer: Pacer;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+}
+
 /** Ends the calls that a person has named. Every pod gets all their keys, so the next owner of a call goes on. */
 export class HangUps {
-  readonly #parts: CallsLayer;
+  readonly #parts: HangUpsParts;
   readonly #wanted: BoundedMap<string, true>;
   #isListening = false;
   #lastDeathMs = -Infinity;
 
-  constructor(parts: CallsLayer) {
+  constructor(parts: HangUpsParts) {
     this.#parts = parts;
     this.#wanted = new BoundedMap({ count: MAX_STANDING, age: { ms: STANDS_MS, nowMs: parts.monotonicMs } });
     parts.mesh.onDeath(() => (this.#lastDeathMs = parts.monotonicMs()));

@@ -4,14 +4,39 @@ import { didYouMean } from '../../schema/base/did-you-mean.ts';
 import { isPodName } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type OrderReceipt, type OrderRequest } from '../../schema/reports/orders.ts';
 import { withSite } from '../../schema/config/proxy-config.ts';
-import type { SiteParts } from './site-moves.ts';
-import type { PoolParts } from './steadiness.ts';
+import type { Sites } from '../base/sites.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { Replacements } from '../replacement/replacements.ts';
+import type { Servers } from '../routes/servers.ts';
+import type { Orders } from './orders.ts';
+import type { SiteDrain } from './site-drain.ts';
+import type { SiteStandings } from './site-standings.ts';
+import type { Steadiness } from './steadiness.ts';
+
+export interface OrderChecksParts {
+  readonly drain: SiteDrain;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly orders: Orders;
+  readonly peers: Peers;
+  readonly relays: MediaRelays;
+  readonly replacements: Replacements;
+  readonly servers: Servers;
+  readonly shards: ShardTable;
+  readonly sites: Sites;
+  readonly siteStandings: SiteStandings;
+  readonly steadiness: Steadiness;
+}
 
 /** Says why an order cannot be carried out, or has no effect. Each method returns undefined if there is no such reason. */
 export class OrderChecks {
-  readonly #parts: PoolParts & SiteParts;
+  readonly #parts: OrderChecksParts;
 
-  constructor(parts: PoolParts & SiteParts) {
+  constructor(parts: OrderChecksParts) {
     this.#parts = parts;
   }
 

@@ -1,9 +1,15 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseCallMove } from '../../schema/reports/call-move.ts';
 import { parseOrderRequest, type OrderReceipt, type OrderRequest } from '../../schema/reports/orders.ts';
 import type { Problem } from '../../schema/base/problem.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { CallMoveOrder } from './call-move-order.ts';
 import { hasOperator } from './has-operator.ts';
 import type { OrderChecks } from './order-checks.ts';
-import type { Steering, SteeringParts } from './steering.ts';
+import type { Orders } from './orders.ts';
+import type { Standings } from './standings.ts';
+import type { Steering } from './steering.ts';
 
 /** Why an order was not taken. With status 503, another pod may take it. */
 export interface OrderRefusal {
@@ -11,9 +17,14 @@ export interface OrderRefusal {
   readonly problem: string;
 }
 
-/** Dependencies of `OrderDesk`. */
-export interface OrderDeskParts extends SteeringParts {
+export interface OrderDeskParts {
+  readonly callMove: CallMoveOrder;
   readonly checks: OrderChecks;
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly orders: Orders;
+  readonly runtime: Runtime;
+  readonly standings: Standings;
   readonly steering: Steering;
 }
 

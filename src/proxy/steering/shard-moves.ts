@@ -1,19 +1,37 @@
 import { sortedBy } from '../../common/order.ts';
 import { Tally } from '../../common/tally.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { Sites } from '../base/sites.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import { nextMoves, type HeldShard } from './even-shares.ts';
-import { MOVE_LIMIT_MS, type Move, type MoveReason } from './move-list.ts';
-import type { PoolParts } from './steadiness.ts';
+import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from './move-list.ts';
+import type { Orders } from './orders.ts';
+import type { Standings } from './standings.ts';
+import type { Steadiness } from './steadiness.ts';
 
 const PLANNER = Symbol('shares');
 
+export interface ShardMovesParts {
+  readonly config: ProxyConfig;
+  readonly list: MoveList;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly orders: Orders;
+  readonly shards: ShardTable;
+  readonly sites: Sites;
+  readonly standings: Standings;
+  readonly steadiness: Steadiness;
+}
+
 /** Decides which shards this pod hands over, and to which pod of its pool. */
 export class ShardMoves {
-  readonly #parts: PoolParts;
+  readonly #parts: ShardMovesParts;
   /** Shards that a person has just asked to move, and when. They do not wait for a rebalance. */
   readonly #asked = new Map<string, number>();
 
-  constructor(parts: PoolParts) {
+  constructor(parts: ShardMovesParts) {
     this.#parts = parts;
   }
 

@@ -1,24 +1,37 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseSiteCordon, type SiteCordon } from '../../schema/reports/orders.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
 import type { SiteNeed } from '../../sites/standing.ts';
-import type { SteeringBase } from './site-standings.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Orders } from './orders.ts';
+import type { SiteStandings } from './site-standings.ts';
 
 /** What still needs a site. */
 type Remainder = Pick<SiteDrainStatus, 'shards' | 'calls' | 'callsThroughPods'>;
 
+export interface SiteDrainParts {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly orders: Orders;
+  readonly shards: ShardTable;
+  readonly sites: Sites;
+  readonly siteStandings: SiteStandings;
+}
+
 /** Whether the site of this pod is drained, and to which one (protocol §11). */
 export class SiteDrain {
-  readonly #parts: SteeringBase;
+  readonly #parts: SiteDrainParts;
   #request: SiteCordon | undefined;
   #to = '';
   #isDrained = false;
   /** Whether nothing needed the drained site at the last decision. */
   #wasEmpty = false;
 
-  constructor(parts: SteeringBase) {
+  constructor(parts: SiteDrainParts) {
     this.#parts = parts;
   }
 

@@ -1,8 +1,10 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { ShardTable } from '../cluster/placement.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import { BoundCalls } from './bound-calls.ts';
-import { MOVE_LIMIT_MS, type Move, type MoveReason } from './move-list.ts';
+import { BoundCalls, type BoundCallsParts } from './bound-calls.ts';
+import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from './move-list.ts';
+import type { Orders } from './orders.ts';
 import type { SiteDrain } from './site-drain.ts';
-import type { SteeringBase } from './site-standings.ts';
 import { spread } from './spread.ts';
 
 /** Shards that a pod copies to other sites at once, unless it stops. */
@@ -13,8 +15,13 @@ const RETURN_HOME = 'ReturnHome';
 const PLANNER = Symbol('sites');
 
 /** What the steering between sites has. */
-export interface SiteParts extends SteeringBase {
+export interface SiteParts extends BoundCallsParts {
+  readonly config: ProxyConfig;
   readonly drain: SiteDrain;
+  readonly list: MoveList;
+  readonly monotonicMs: () => number;
+  readonly orders: Orders;
+  readonly shards: ShardTable;
 }
 
 /** Why all shards have to leave a pod. */

@@ -1,8 +1,8 @@
 import { sortedBy } from '../../common/order.ts';
 import type { SiteStanding } from '../../sites/standing.ts';
-import type { TakeoverLayer } from '../takeover/layer.ts';
-import type { MoveList } from './move-list.ts';
-import type { Orders } from './orders.ts';
+import type { Sites } from '../base/sites.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import { RecentFailures, STEADY_MS } from './recent-failures.ts';
 
 /** How long a pod must have been ready, in ms. After a partition or a drain, this is the whole wait: its process is known. */
@@ -19,19 +19,26 @@ interface Taker {
   readonly isAfterFailure: boolean;
 }
 
+export interface SiteStandingsParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly sites: Sites;
+}
+
 /**
  * What the living pods of a cluster with sites have last announced about themselves, this one included, and which of them have been ready
  * for long enough to get shards from another site (protocol §11).
  */
 export class SiteStandings {
-  readonly #parts: TakeoverLayer;
+  readonly #parts: SiteStandingsParts;
   readonly #heard = new Map<string, { standing: SiteStanding; deaths: number }>();
   readonly #takers = new Map<string, Taker>();
   /** When each process was first heard. A process that is unreachable stays. */
   readonly #processes = new Map<string, { boot: string; sinceMs: number }>();
   readonly #failures: RecentFailures;
 
-  constructor(parts: TakeoverLayer) {
+  constructor(parts: SiteStandingsParts) {
     this.#parts = parts;
     this.#failures = new RecentFailures(parts.monotonicMs);
   }
@@ -138,11 +145,4 @@ export class SiteStandings {
     const takers = [...this.#takers].filter(([pod, each]) => each.site === site && this.of(pod)?.isReady);
     return sortedBy(takers, ([pod]) => [pod]);
   }
-}
-
-/** What all steering has, within a site and between sites. */
-export interface SteeringBase extends TakeoverLayer {
-  readonly list: MoveList;
-  readonly orders: Orders;
-  readonly siteStandings: SiteStandings;
 }

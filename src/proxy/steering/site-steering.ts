@@ -1,11 +1,19 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { SiteStanding } from '../../sites/standing.ts';
-import { SHUTDOWN, type Drain } from '../takeover/drain.ts';
-import type { PlannedMove } from '../takeover/handovers.ts';
+import type { LiveConfig } from '../base/live-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Sites } from '../base/sites.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { NewCallPlacement } from '../cluster/placement.ts';
+import { SHUTDOWN, type Drain, type NewDrain } from '../takeover/drain.ts';
+import type { Handovers, PlannedMove } from '../takeover/handovers.ts';
 import { hasOperator } from './has-operator.ts';
-import { countSiteNeeds } from './site-drain.ts';
-import type { SiteMoves, SiteParts } from './site-moves.ts';
+import type { Orders } from './orders.ts';
+import { countSiteNeeds, type SiteDrain } from './site-drain.ts';
+import type { SiteMoves } from './site-moves.ts';
+import type { SiteStandings } from './site-standings.ts';
 
 const ROUND_MS = 1_000;
 /** A pod that fetches the copy of a shard is unready for a moment. It still counts as ready for this long, in ms. */
@@ -13,9 +21,21 @@ const STILL_READY_MS = 5_000;
 /** How long a cordoned pod waits for its operator to bring another one, before its shards leave the site, in ms. */
 const REPLACEMENT_MS = 15_000;
 
-/** Dependencies of `SiteSteering`. */
-export interface SiteSteeringParts extends SiteParts {
+export interface SiteSteeringParts {
+  readonly calls: Calls;
+  readonly drain: SiteDrain;
+  readonly handovers: Handovers;
+  readonly live: LiveConfig;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
   readonly moves: SiteMoves;
+  readonly newDrain: NewDrain;
+  readonly orders: Orders;
+  readonly placement: NewCallPlacement;
+  readonly runtime: Runtime;
+  readonly sites: Sites;
+  readonly siteStandings: SiteStandings;
+  readonly touchReport: () => void;
 }
 
 /** What the steering of sites needs of the process around the pod. */

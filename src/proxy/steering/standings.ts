@@ -1,15 +1,24 @@
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage, Standing } from '../cluster/pod-message.ts';
-import type { SteeringBase } from './site-standings.ts';
+import type { Orders } from './orders.ts';
 
 /** How long the standing of a pod is valid, in ms; the pod repeats it more often. */
 const VALID_MS = 2_500;
 
+export interface StandingsParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly orders: Orders;
+  readonly peers: Peers;
+}
+
 /** What each pod has announced about itself. Pods whose orders differ exchange them. */
 export class Standings {
-  readonly #parts: SteeringBase;
+  readonly #parts: StandingsParts;
   readonly #heard = new Map<string, { standing: Standing; atMs: number }>();
 
-  constructor(parts: SteeringBase) {
+  constructor(parts: StandingsParts) {
     this.#parts = parts;
   }
 

@@ -1,18 +1,32 @@
+import type { Sites } from '../base/sites.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Orders } from './orders.ts';
 import { RecentFailures, STEADY_MS } from './recent-failures.ts';
-import type { SteeringBase } from './site-standings.ts';
-import type { Standings } from './standings.ts';
+import type { SiteStandings } from './site-standings.ts';
 
 /** How long the shards of a site that takes none stay with the pods that got them, in ms. Most outages end sooner. */
 const ABROAD_MS = 60_000;
 /** The pause after a shard has changed its owner, in ms. All pods announce their standing within it. */
 const PAUSE_MS = 2_000;
 
+export interface SteadinessParts {
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly orders: Orders;
+  readonly shards: ShardTable;
+  readonly sites: Sites;
+  readonly siteStandings: SiteStandings;
+}
+
 /**
  * The pool is the pods of this site, which share shards evenly; without sites, all pods. Tells which of them can get shards, and whether
  * they and the owners of the shards have stayed the same for long enough.
  */
 export class Steadiness {
-  readonly #parts: SteeringBase;
+  readonly #parts: SteadinessParts;
   /** For each receiver at the last look, how often it had counted as dead. */
   #deaths = new Map<string, number>();
   readonly #failures: RecentFailures;
@@ -23,7 +37,7 @@ export class Steadiness {
   #steadyAtMs = Infinity;
   #restedAtMs = Infinity;
 
-  constructor(parts: SteeringBase) {
+  constructor(parts: SteadinessParts) {
     this.#parts = parts;
     this.#failures = new RecentFailures(parts.monotonicMs);
   }
@@ -86,10 +100,4 @@ export class Steadiness {
     const waits = this.receivers.map((pod) => this.#failures.waitMs(pod, STEADY_MS));
     this.#steadyAtMs = this.#parts.monotonicMs() + Math.max(STEADY_MS, ...waits);
   }
-}
-
-/** What the steering within a pool has. */
-export interface PoolParts extends SteeringBase {
-  readonly standings: Standings;
-  readonly steadiness: Steadiness;
 }

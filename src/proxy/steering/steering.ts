@@ -1,21 +1,34 @@
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Order } from '../../schema/reports/orders.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { NewCallPlacement } from '../cluster/placement.ts';
 import { SHUTDOWN } from '../takeover/drain.ts';
-import type { PlannedMove } from '../takeover/handovers.ts';
+import type { Handovers, PlannedMove } from '../takeover/handovers.ts';
+import type { TakeoverHistory } from '../takeover/takeover-progress.ts';
 import type { CallMoveOrder } from './call-move-order.ts';
 import { OrderFile } from './order-file.ts';
+import type { Orders } from './orders.ts';
 import type { ShardMoves } from './shard-moves.ts';
-import type { PoolParts } from './steadiness.ts';
+import type { Standings } from './standings.ts';
+import type { Steadiness } from './steadiness.ts';
 
 const ROUND_MS = 1_000;
 /** After this time, calls that are still being re-homed do not delay a rebalance any more, in ms. */
 const REHOMING_LIMIT_MS = 60_000;
 
-/** Dependencies of `Steering`. */
-export interface SteeringParts extends PoolParts {
+export interface SteeringParts {
   readonly callMove: CallMoveOrder;
+  readonly handovers: Handovers;
+  readonly history: TakeoverHistory;
+  readonly mesh: MeshView;
   readonly moves: ShardMoves;
+  readonly orders: Orders;
+  readonly placement: NewCallPlacement;
+  readonly runtime: Runtime;
+  readonly standings: Standings;
+  readonly steadiness: Steadiness;
 }
 
 /** What steering needs of the process around the pod. */

@@ -4,17 +4,23 @@ import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../dialog/re
 import { forgetLeg, formerLegsOf } from '../../replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import type { ByeOptions } from '../calls/owed-byes.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 
 /** Tells a server that the caller has not hung up (RFC 3326). */
 const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continues at another server' });
 
+export interface FormerLegsParts {
+  readonly requests: OwnRequests;
+  readonly writer: CallWriter;
+}
+
 /** The dialogs with servers that calls no longer use. Each stays in its record until its BYE is over, so that a new owner repeats that. */
 export class FormerLegs {
-  readonly #parts: RehomingLayer;
+  readonly #parts: FormerLegsParts;
 
-  constructor(parts: RehomingLayer) {
+  constructor(parts: FormerLegsParts) {
     this.#parts = parts;
   }
 

@@ -16,19 +16,29 @@ import {
   switchServer,
   type NewServer,
 } from '../../replacement/steps.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import type { Run } from '../calls/operation-run.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import { RETRY_MS } from '../calls/pacer.ts';
+import type { ServerCalls } from '../calls/server-calls.ts';
 import { leaveRelayLater } from '../media/former-relays.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { FormerLegs } from './former-legs.ts';
-import { mayBeCutOff } from '../calls/lease-proof.ts';
+import { mayBeCutOff, type LeaseProofParts } from '../calls/lease-proof.ts';
 
-/** Dependencies of `ServerSwitch`. */
-export interface ServerSwitchParts extends RehomingLayer {
+export interface ServerSwitchParts extends LeaseProofParts {
   readonly formerLegs: FormerLegs;
+  readonly media: MediaSessions;
+  readonly rehoming: Rehoming;
+  readonly requests: OwnRequests;
+  readonly serverCalls: ServerCalls;
+  readonly wheel: TimingWheel;
+  readonly writer: CallWriter;
 }
 
 /** The call that changes its server, and who is told the result. */

@@ -1,14 +1,22 @@
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { takeOwedAcks } from '../../replacement/steps.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+
+export interface StandInParts {
+  readonly owedAnswers: OwedAnswers;
+  readonly requests: OwnRequests;
+  readonly writer: CallWriter;
+}
 
 /**
  * Finishes the exchanges that the lost server of a call has left open, so that the other endpoint can take another offer. It is part of each step
  * while the call has no server.
  */
-export function standIn({ owedAnswers, requests, writer }: RehomingLayer, call: Call, leg: LegIndex): void {
+export function standIn({ owedAnswers, requests, writer }: StandInParts, call: Call, leg: LegIndex): void {
   if (call.outbox.isWaiting) return;
   for (const ack of writer.edit(call, (open) => takeOwedAcks(open, leg)))
     requests.acknowledge(call, otherLeg(leg), ack);

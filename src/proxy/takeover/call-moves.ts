@@ -1,12 +1,21 @@
 import { changeShard } from '../../dialog/epoch-cseq.ts';
 import type { Call } from '../calls/call.ts';
-import type { CopyOutcome } from '../calls/copy-waits.ts';
-import type { Features } from './features.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { CopyOutcome, CopyWaits } from '../calls/copy-waits.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
-/** Dependencies of `CallMoves`. */
-export interface CallMoveParts extends Features {
+export interface CallMoveParts {
+  readonly copies: CopyWaits;
+  readonly mesh: MeshView;
   readonly moved: MovedCalls;
+  readonly operations: Operations;
+  readonly shards: ShardTable;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
 }
 
 /** How a move ended. `interrupted`: it can be tried again, unless the call has ended or another pod acts for it. */

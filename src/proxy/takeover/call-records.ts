@@ -1,18 +1,21 @@
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
-import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { CarriedCalls } from './carried-calls.ts';
-import type { Features } from './features.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
-/** Dependencies of `CallRecords`. */
-export interface CallRecordParts extends Features {
+export interface CallRecordParts {
   readonly callRelease: CallRelease;
+  readonly calls: Calls;
   readonly callTakeover: CallTakeover;
   readonly carried: CarriedCalls;
+  readonly mesh: MeshView;
   readonly moved: MovedCalls;
+  readonly records: RecordKinds;
 }
 
 /** Answered calls and subscriptions as a kind of record. Their keys are their tokens, which have no prefix. */

@@ -1,15 +1,27 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { Features } from './features.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { CdrWriter } from '../cdr/cdr-writer.ts';
+import type { CopyWaits } from '../calls/copy-waits.ts';
+import type { FormerCalls } from '../calls/former-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** How often this pod checks whether it has kept the calls of a lost shard long enough, in ms. */
 const EXPIRY_MS = 100;
 
-/** Dependencies of `CallRelease`. */
-export interface CallReleaseParts extends Features {
+export interface CallReleaseParts {
+  readonly calls: Calls;
+  readonly cdrs: CdrWriter;
+  readonly closer: CallCloser;
+  readonly copies: CopyWaits;
+  readonly formerCalls: FormerCalls;
+  readonly mesh: MeshView;
   readonly moved: MovedCalls;
+  readonly writer: CallWriter;
 }
 
 /** Gives up the calls of shards that this pod loses. It still finishes open exchanges, and forwards late messages (protocol §5). */

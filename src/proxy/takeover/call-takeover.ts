@@ -9,20 +9,45 @@ import { isNewer, type ReplicatedRecord as MeshCopy } from '../../mesh/protocol/
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import { FORMER_OWNER_MS } from '../calls/former-calls.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import { FORMER_OWNER_MS, type FormerCalls } from '../calls/former-calls.ts';
+import type { LateByes } from '../calls/late-byes.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import type { Features } from './features.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { MediaMoves } from '../relay-moves/media-moves.ts';
+import type { RouteTable } from '../routes/routes.ts';
+import type { FormerLegs } from '../switching/former-legs.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { MovedCalls } from './moved-calls.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 
 /** How often this pod checks whether it has waited long enough for an exchange, in ms. */
 const EXPIRY_MS = 100;
 
-/** Dependencies of `CallTakeover`. */
-export interface CallTakeoverParts extends Features {
+export interface CallTakeoverParts {
+  readonly addresses: ClusterAddresses;
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly formerCalls: FormerCalls;
+  readonly formerLegs: FormerLegs;
+  readonly lateByes: LateByes;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
   readonly moved: MovedCalls;
+  readonly operations: Operations;
   readonly owned: OwnedShards;
+  readonly rehoming: Rehoming;
+  readonly routes: RouteTable;
+  readonly transactions: Transactions;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
 }
 
 /** Turns copies into calls of this pod, and has them re-homed: at once, or when an exchange that is open in them has ended. */

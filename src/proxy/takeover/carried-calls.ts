@@ -4,8 +4,11 @@ import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { CarriedReports } from './carried-reports.ts';
-import type { Features } from './features.ts';
 
 const STEP_MS = 20;
 /** 5,000 a second. */
@@ -22,10 +25,13 @@ interface Report {
   dueMs: number;
 }
 
-/** Dependencies of `CarriedCalls`. */
-export interface CarriedCallParts extends Features {
+export interface CarriedCallParts {
+  readonly calls: Calls;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
   /** Takes a report for a shard that has come back to this pod. */
   readonly take: CarriedReports['take'];
+  readonly ways: Ways;
 }
 
 /**

@@ -4,14 +4,24 @@ import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { CallTakeover } from './call-takeover.ts';
-import type { Features } from './features.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
-/** Dependencies of `CarriedReports`. */
-export interface CarriedReportParts extends Features {
+export interface CarriedReportParts {
+  readonly calls: Calls;
   readonly callTakeover: CallTakeover;
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
   readonly owners: OwnerChanges;
+  readonly requests: OwnRequests;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
 }
 
 /** Takes the records of calls that a former owner has carried during a network partition (protocol §11). */

@@ -1,9 +1,19 @@
 import type { DialogRecord } from '../../dialog/record.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { CORDON_GRACE_MS } from '../cluster/placement.ts';
-import type { Features } from './features.ts';
-import { FinalByes } from './final-byes.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CdrQueue } from '../cdr/cdr-queue.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MissingTables } from '../cluster/missing-tables.ts';
+import type { Peers } from '../cluster/peers.ts';
+import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
+import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
+import type { HeldRequests } from '../inbound/held-requests.ts';
+import type { TargetChoices } from '../proxying/target-choices.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import { FinalByes, type FinalByesParts } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
 import { RehomingWatch } from './rehoming-watch.ts';
 
@@ -30,9 +40,21 @@ export const SHUTDOWN = { cause: 'PodDeleted', reason: 'the pod is shutting down
 /** Returns what still needs the pods of this site; undefined if one of them stays. */
 export type SiteRemainder = () => Pick<SiteDrainStatus, 'callsThroughPods' | 'shards'> | undefined;
 
-/** Dependencies of `Drain`. */
-export interface DrainParts extends Features {
+export interface DrainParts extends FinalByesParts {
+  readonly backlog: Backlog;
+  readonly calls: Calls;
+  readonly cdrQueue: CdrQueue;
+  readonly choices: TargetChoices;
+  readonly config: ProxyConfig;
+  readonly forwarded: ForwardedRequests;
   readonly handovers: Handovers;
+  readonly held: HeldRequests;
+  readonly leaving: LeavingPods;
+  readonly missingTables: MissingTables;
+  readonly peers: Peers;
+  readonly placement: NewCallPlacement;
+  readonly shards: ShardTable;
+  readonly transactions: Transactions;
 }
 
 /**

@@ -1,15 +1,22 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import { formatReason } from '../../sip/index.ts';
-import type { Ending } from '../calls/call-closer.ts';
+import type { CallCloser, Ending } from '../calls/call-closer.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { CallsLayer } from '../calls/layer.ts';
-import type { Turn } from '../calls/pacer.ts';
+import type { Pacer, Turn } from '../calls/pacer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 
 /** Why a call ends whose endpoints did nothing (RFC 3326). */
 const SHUTDOWN: Ending = {
   cause: 'shutdown',
   reason: formatReason({ protocol: 'SIP', cause: 503, text: 'Service Unavailable' }),
 };
+
+export interface FinalByesParts {
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly pacer: Pacer;
+}
 
 /** Sends BYE to both sides of calls that no pod can continue. */
 export class FinalByes {
@@ -19,9 +26,9 @@ export class FinalByes {
   progressMs: number;
   /** No further call is ended. */
   isStopped = false;
-  readonly #parts: CallsLayer;
+  readonly #parts: FinalByesParts;
 
-  constructor(parts: CallsLayer) {
+  constructor(parts: FinalByesParts) {
     this.#parts = parts;
     this.progressMs = parts.monotonicMs();
   }

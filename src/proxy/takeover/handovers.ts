@@ -1,6 +1,10 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Features } from './features.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MissingTables } from '../cluster/missing-tables.ts';
+import type { Ways } from '../cluster/ways.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
@@ -31,10 +35,14 @@ export interface RefusedMove {
   why: string;
 }
 
-/** Dependencies of `Handovers`. */
-export interface HandoversParts extends Features {
+export interface HandoversParts {
+  readonly calls: Calls;
   /** Called when a handover is refused, or no longer refused. */
   readonly changed: () => void;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
+  readonly ways: Ways;
 }
 
 interface Work extends PlannedMove {

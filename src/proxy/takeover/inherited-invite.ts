@@ -2,18 +2,35 @@ import { confirmCallee } from '../../dialog/early-dialogs.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { flat, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
+import type { CdrWriter } from '../cdr/cdr-writer.ts';
 import { InheritedCallee } from '../calls/inherited-callee.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import { resumedKey, type RingingCall } from '../calls/ringing-call.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Dispatcher } from '../inbound/dispatcher.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import { applyCalleeResponse } from '../proxying/callee-response.ts';
+import type { Responder } from '../proxying/responder.ts';
+import type { Consents } from '../replacement/consents.ts';
+import type { Challenges } from '../routes/challenges.ts';
+import type { KeyPlaces } from '../routes/key-places.ts';
 import { shiftedLimits } from '../routes/time-limits.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { CallTakeover } from './call-takeover.ts';
-import type { Features } from './features.ts';
 
 /** How long a callee may take to respond to each request, in ms. That is sent four times by then. */
 const RESPONSE_LIMIT_MS = 4_000;
@@ -21,9 +38,27 @@ const RESPONSE_LIMIT_MS = 4_000;
 /** By then, a 503 has been sent three times, in ms. */
 const REFUSAL_MS = 2_000;
 
-/** Dependencies of `InheritedInvite`. */
-export interface InheritedInviteParts extends Features {
+export interface InheritedInviteParts {
+  readonly calls: Calls;
   readonly callTakeover: CallTakeover;
+  readonly cdrs: CdrWriter;
+  readonly challenges: Challenges;
+  readonly closer: CallCloser;
+  readonly consents: Consents;
+  readonly dispatcher: Dispatcher;
+  readonly gateways: Gateways;
+  readonly keyPlaces: KeyPlaces;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly requests: OwnRequests;
+  readonly responder: Responder;
+  readonly ringing: RingingCopies;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
 }
 
 /** The INVITE of a call that was not answered when its pod died. Each method settles it in one way (design §7). */
@@ -52,10 +87,10 @@ export class InheritedInvite {
     this.#pod = record.legs[0].home.pod;
     this.#settled = settled;
     parts.runtime.clock.adopt(record);
-    parts.routes.completeRewrites(record);
+
     record.epoch = parts.mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
     record.formerPods = [...record.formerPods, this.#pod];
-    this.#callee = new InheritedCallee(parts, record, ringing.cancel);
+    this.#callee = parts.newInheritedCallee(record, ringing.cancel);
   }
 
   /** Connects the caller to a callee that has picked up, and otherwise calls again. */

@@ -1,13 +1,34 @@
 import type { ProgramEffect } from '../../mesh/node/mesh-node.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { Features } from './features.ts';
+import type { CopyWaits } from '../calls/copy-waits.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MissingTables } from '../cluster/missing-tables.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Dispatcher } from '../inbound/dispatcher.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Backlog } from '../transport/backlog.ts';
 import type { Handovers } from './handovers.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
-/** Dependencies of `MeshEvents`. */
-export interface MeshEventParts extends Features {
+export interface MeshEventParts {
+  readonly addresses: ClusterAddresses;
+  readonly backlog: Backlog;
+  readonly copies: CopyWaits;
+  readonly dispatcher: Dispatcher;
   readonly handovers: Handovers;
+  readonly inbox: PodInbox;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
   readonly owners: OwnerChanges;
+  readonly stalled: StalledPods;
+  readonly targetRegistrations: TargetRegistrations;
+  readonly touchReport: () => void;
+  readonly transactions: Transactions;
 }
 
 /** Effects that change only counts in the pod's report. */

@@ -5,7 +5,6 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import { isBehind, type MovedCalls } from './moved-calls.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
-/** Dependencies of `MoveNotices`. */
 export interface MoveNoticeParts {
   readonly closer: CallCloser;
   readonly mesh: MeshView;

@@ -3,8 +3,14 @@ import { encodeRecord } from '../../dialog/snapshot.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { FormerCalls } from '../calls/former-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import type { Features } from './features.ts';
 
 /** How often the owners of two shards compare what they know of a call that has moved between them, in ms: an end may have got lost. */
 const REMIND_MS = 60_000;
@@ -23,13 +29,23 @@ export interface Departure {
   toldMs: number;
 }
 
+export interface MovedCallsParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly formerCalls: FormerCalls;
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly writer: CallWriter;
+}
+
 /**
  * Calls that have changed their shard (protocol §5). In the former shard, a copy stays that names the new one, for requests with the token of the
  * call, and in case the new one has lost the call.
  */
 export class MovedCalls {
   readonly #runtime: Runtime;
-  readonly #parts: Features;
+  readonly #parts: MovedCallsParts;
   /** By former shard and id. */
   readonly #departures = new Map<string, Map<string, Departure>>();
   /** Calls of this pod that were in other shards before, by id. */
@@ -39,7 +55,7 @@ export class MovedCalls {
   readonly #announcing: RepeatedTask;
   readonly #rounds: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: Features) {
+  constructor(runtime: Runtime, parts: MovedCallsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#remind());

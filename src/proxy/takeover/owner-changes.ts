@@ -1,22 +1,29 @@
 import type { Merged, TakenOver } from '../../mesh/protocol/index.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { AnsweredCdr } from '../calls/cdr/cdr-writer.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { AnsweredCdr, CdrWriter } from '../cdr/cdr-writer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
+import type { RecordKinds } from '../cluster/record-kinds.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
-import type { Features } from './features.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 import type { RingingTakeover } from './ringing-takeover.ts';
 import { TakeoverProgress, type TakeoverHistory } from './takeover-progress.ts';
 import { UnmergedRecords } from './unmerged-records.ts';
 
-/** Dependencies of `OwnerChanges`. */
-export interface OwnerChangeParts extends Features {
+export interface OwnerChangeParts {
   readonly callRelease: CallRelease;
+  readonly calls: Calls;
   readonly callTakeover: CallTakeover;
+  readonly cdrs: CdrWriter;
+  readonly closer: CallCloser;
   readonly history: TakeoverHistory;
+  readonly mesh: MeshView;
   readonly owned: OwnedShards;
+  readonly records: RecordKinds;
   readonly ringingTakeover: RingingTakeover;
 }
 

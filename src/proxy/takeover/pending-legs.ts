@@ -1,13 +1,23 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import type { Call } from '../calls/call.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import type { Features } from './features.ts';
+
+export interface PendingLegsParts {
+  readonly calls: Calls;
+  readonly gateways: Gateways;
+  readonly mesh: MeshView;
+  readonly shards: ShardTable;
+}
 
 /** The legs that this pod has yet to re-home. Until it has, their endpoints send to a former owner, which has to relay. */
 export class PendingLegs {
-  readonly #parts: Features;
+  readonly #parts: PendingLegsParts;
 
-  constructor(parts: Features) {
+  constructor(parts: PendingLegsParts) {
     this.#parts = parts;
   }
 

@@ -11,14 +11,26 @@ import {
 } from '../../schema/reports/control.ts';
 import { isPodName, podNameOf } from '../../schema/base/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
+import type { Calls } from '../calls/call-table.ts';
 import { matches, readDialogFilter, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { MediaMoves } from '../relay-moves/media-moves.ts';
+import type { Replacements } from '../replacement/replacements.ts';
+import type { Servers } from '../routes/servers.ts';
 import type { CallMoves, MoveResult } from './call-moves.ts';
-import type { Features } from './features.ts';
 
-/** Dependencies of `RequestedMoves`. */
-export interface RequestedMoveParts extends Features {
+export interface RequestedMoveParts {
   readonly callMoves: CallMoves;
+  readonly calls: Calls;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
+  readonly relays: MediaRelays;
+  readonly replacements: Replacements;
+  readonly servers: Servers;
+  readonly sites: Sites;
 }
 
 type Settled = (result: MoveResult, reason: string) => void;
@@ -69,6 +81,17 @@ export class RequestedMoves {
   report(isFresh: boolean): CallMoveReport | undefined {
     return this.#current?.report(isFresh);
   }
+}
+
+export interface RequestedMoveParts {
+  readonly callMoves: CallMoves;
+  readonly calls: Calls;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
+  readonly relays: MediaRelays;
+  readonly replacements: Replacements;
+  readonly servers: Servers;
+  readonly sites: Sites;
 }
 
 /**

@@ -3,10 +3,19 @@ import type { Owner, TakenOver } from '../../mesh/protocol/index.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import { peersOf, RETRY_MS, type Pacer, type Turn } from '../calls/pacer.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
-import type { KindKey, KindRecord, RecordKind } from '../cluster/record-kinds.ts';
-import { InheritedInvite, inviteOf, type InheritedInviteParts } from './inherited-invite.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
+import type { RouteTable } from '../routes/routes.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { InheritedInvite, inviteOf } from './inherited-invite.ts';
 
 /** How soon a call is looked at again that waits for a silent site, in ms. */
 const SITE_RETRY_MS = 1_000;
@@ -24,15 +33,34 @@ interface Inherited {
   isSettling?: boolean;
 }
 
+export interface RingingTakeoverParts {
+  readonly calls: Calls;
+  readonly claims: RequestClaims;
+  readonly forwarded: ForwardedRequests;
+  readonly mesh: MeshView;
+  readonly newInheritedInvite: (
+    ringing: RingingCall<EditableRecord>,
+    invite: SipMessage,
+    settled: () => void,
+  ) => InheritedInvite;
+  readonly pacer: Pacer;
+  readonly records: RecordKinds;
+  readonly ringing: RingingCopies;
+  readonly routes: RouteTable;
+  readonly stalled: StalledPods;
+  readonly transactions: Transactions;
+  readonly ways: Ways;
+}
+
 /** Decides when and how this pod settles the calls that rang at a former owner (protocol §6). */
 export class RingingTakeover implements RecordKind {
   readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
-  readonly #parts: InheritedInviteParts;
+  readonly #parts: RingingTakeoverParts;
   /** The copies whose calls may go on here, by key. */
   readonly #waiting = new Map<string, Inherited>();
 
-  constructor(runtime: Runtime, parts: InheritedInviteParts) {
+  constructor(runtime: Runtime, parts: RingingTakeoverParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.records.register(this);
@@ -108,7 +136,7 @@ export class RingingTakeover implements RecordKind {
     // A pod beyond a cut may never have died. If it has, its own file is newer.
     const invite = ways.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
     if (!invite) return 'needless';
-    const inherited = new InheritedInvite(this.#parts, call, invite, () => undefined);
+    const inherited = this.#inviteFor(call, invite, () => undefined);
     if (call.refusal) inherited.resume();
     else inherited.fail('lost');
     return 'sent';
@@ -211,11 +239,11 @@ export class RingingTakeover implements RecordKind {
 
   #settle(inherited: Inherited): InheritedInvite {
     inherited.isSettling = true;
-    return new InheritedInvite(
-      this.#parts,
-      inherited.call,
-      inherited.invite,
-      this.#forget.bind(this, inherited),
-    );
+    return this.#inviteFor(inherited.call, inherited.invite, this.#forget.bind(this, inherited));
+  }
+
+  #inviteFor(call: RingingCall<EditableRecord>, invite: SipMessage, settled: () => void): InheritedInvite {
+    this.#parts.routes.completeRewrites(call.record);
+    return this.#parts.newInheritedInvite(call, invite, settled);
   }
 }

@@ -1,8 +1,12 @@
 import { viaOver } from '../../dialog/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
-import type { ClusterLayer } from '../cluster/layer.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Gateways } from '../cluster/gateways.ts';
 import type { Flow, Send } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { ClientHandle } from './handles.ts';
 import { acceptsInvite } from './responses.ts';
 import { isWithoutResponse, type Running, type Transmitter } from './running.ts';
@@ -13,15 +17,23 @@ const MAX_DATAGRAM_BYTES = 1_300;
 /** The answered INVITEs that are remembered for their ACKs. */
 const MAX_INVITES = 5_000;
 
+export interface LargeRequestsParts {
+  readonly connections: SipConnections;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly runtime: Runtime;
+}
+
 /** Sends requests that a datagram would carry in fragments over TCP, where the peer has it (RFC 3261 §18.1.1). */
 export class LargeRequests {
   readonly #send: Send;
-  readonly #parts: ClusterLayer;
+  readonly #parts: LargeRequestsParts;
   readonly #trials: TcpTrials;
   /** The INVITEs that have got a 2xx over TCP. */
   readonly #accepted = new RecentIds(MAX_INVITES);
 
-  constructor(parts: ClusterLayer, send: Send) {
+  constructor(parts: LargeRequestsParts, send: Send) {
     this.#send = send;
     this.#parts = parts;
     this.#trials = new TcpTrials(parts.runtime, parts.connections);

@@ -1,12 +1,28 @@
 import { withWriterAddress } from '../../dialog/gateway-address.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
-import type { ClusterLayer } from '../cluster/layer.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Flow, Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { Wire } from '../transport/wire.ts';
 import { fallbackOf, hasFallback } from './fallback.ts';
 
+export interface SendParts {
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+  readonly wire: Wire;
+}
+
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
-export function newSend(parts: ClusterLayer): Send {
+export function newSend(parts: SendParts): Send {
   const { gateways, wire } = parts;
   const send: Send = (flow, text, failed) => {
     const { via } = flow;
@@ -31,12 +47,7 @@ export function newSend(parts: ClusterLayer): Send {
 }
 
 /** False if this pod has to send the message itself. A datagram need not wait for a pod that has stalled. */
-function sendThroughPod(
-  { mesh, peers, stalled }: ClusterLayer,
-  via: string,
-  flow: Flow,
-  text: string,
-): boolean {
+function sendThroughPod({ mesh, peers, stalled }: SendParts, via: string, flow: Flow, text: string): boolean {
   if (via === mesh.pod) return false;
   if (flow.transport !== 'UDP' || !stalled.has(via)) return peers.emit(via, flow, text);
   // That pod would handle its request again unless it sees the final response.
@@ -46,7 +57,7 @@ function sendThroughPod(
 
 /** The same address may be that of a stranger in this site, so no socket of this pod will do (protocol §11). False if sending has failed. */
 function sendThroughGateway(
-  { gateways, listeners, mesh, peers, runtime }: ClusterLayer,
+  { gateways, listeners, mesh, peers, runtime }: SendParts,
   flow: Flow,
   text: string,
 ): boolean {

@@ -33,7 +33,6 @@ import { TransactionTimers } from './transaction-timers.ts';
 /** The server asks to be left alone for a while (RFC 3261 §21.5.4). */
 const UNAVAILABLE = 503;
 
-/** Dependencies of `Transactions`. */
 export interface TransactionParts {
   readonly confirmed: ConfirmedSources;
   readonly largeRequests: LargeRequests;

@@ -1,5 +1,6 @@
 import { flat } from '../../common/flat.ts';
 import { fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
+import type { Editable } from '../../dialog/editable.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
 import { makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { isBusy } from '../../dialog/open-request.ts';
@@ -7,39 +8,52 @@ import { otherLeg, type EditableRecord, type LegIndex } from '../../dialog/recor
 import { findReplaced } from '../../dialog/replaces.ts';
 import { isUsableAnswer } from '../../dialog/server-offer.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
+import type { Transfer } from '../../dialog/transfer-record.ts';
 import { consentIn } from '../../replacement/consent.ts';
 import { writeAck } from '../../replacement/invite.ts';
 import { referredInvite } from '../../replacement/referral.ts';
 import { attachParty, settleParty } from '../../replacement/transfer-steps.ts';
 import { asOffer, H, type SipMessage } from '../../sip/index.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
-import type { Loss } from '../calls/lost-calls.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
+import type { Loss, LostCalls } from '../calls/lost-calls.ts';
 import type { ChangeKind } from '../calls/operation-rules.ts';
 import type { Run } from '../calls/operation-run.ts';
 import type { Operation } from '../calls/operation-slot.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { Peers } from '../cluster/peers.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import { descriptionAfterSwitch, originalFor } from '../media/new-servers.ts';
 import { CANCELLED } from '../proxying/call-failures.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import { ServerSwitch } from '../switching/server-switch.ts';
-import { standIn } from '../switching/stand-in.ts';
-import { billParty, detach } from './dialled-legs.ts';
+import { ServerSwitch, type SwitchStart } from '../switching/server-switch.ts';
+import { standIn, type StandInParts } from '../switching/stand-in.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { billParty, detach, type DialledLegsParts } from './dialled-legs.ts';
 import { DialledParty } from './dialled-party.ts';
-import { InheritedParty } from './inherited-party.ts';
+import { InheritedParty, type InheritedPartyParts } from './inherited-party.ts';
 import { INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
-import type { RunningTransfer, TransferParts } from './running-transfer.ts';
+import type { RunningTransfer } from './running-transfer.ts';
 import type { TransferReports } from './transfer-reports.ts';
 
 /** How long a party that has picked up may wait for the commit, in ms. It gives up after 32 s without an ACK. */
 const COMMIT_LIMIT_MS = 25_000;
 const UNUSABLE: CallEnd = { status: 488, cause: 'lost' };
 
+export interface CallTransferParts extends DialledLegsParts, InheritedPartyParts, StandInParts {
+  readonly listeners: Listeners;
+  readonly lostCalls: LostCalls;
+  readonly newParty: (run: Run, transfer: Editable<Transfer>, invite: SipMessage) => DialledParty;
+  readonly newSwitch: (start: SwitchStart) => ServerSwitch;
+  readonly operations: Operations;
+  readonly peers: Peers;
+  readonly reports: TransferReports;
+}
+
 /** One transfer: the call to a new party, then the same switch as in a replacement. Until that, the referrer has the call as before. */
 export class CallTransfer implements Operation {
   readonly leg: LegIndex;
-  readonly #parts: TransferParts;
-  readonly #reports: TransferReports;
+  readonly #parts: CallTransferParts;
   readonly #running: RunningTransfer;
   readonly #run: Run;
   #party: Party | undefined;
@@ -52,9 +66,9 @@ export class CallTransfer implements Operation {
   #loss: Loss | undefined;
   #isDoubtful = false;
 
-  constructor(parts: TransferParts, reports: TransferReports, running: RunningTransfer) {
+  constructor(parts: CallTransferParts, running: RunningTransfer) {
     this.#parts = parts;
-    this.#reports = reports;
+
     this.#running = running;
     this.leg = running.transfer.leg;
     this.#run = parts.operations.begin(running.call, 'rescue', this);
@@ -71,7 +85,7 @@ export class CallTransfer implements Operation {
     const offer = asOffer(originalFor(call.record, this.leg));
     const invite = referredInvite(call.record, transfer, { offer, tag: this.#parts.runtime.random.hex(16) });
     const isOwnCall = findReplaced(invite?.get(H.Replaces) ?? '', call.record) !== undefined;
-    if (invite && !isOwnCall) this.#party = new DialledParty(this.#parts, this.#run, transfer, invite);
+    if (invite && !isOwnCall) this.#party = this.#parts.newParty(this.#run, transfer, invite);
     else this.#failWith({ status: 400, cause: 'refused' });
   }
 
@@ -220,7 +234,7 @@ export class CallTransfer implements Operation {
       if (!isAccepted) this.#loss = undefined;
       transfer.status = isAccepted ? 200 : UNUSABLE.status;
     };
-    this.#switch = new ServerSwitch(this.#parts, {
+    this.#switch = this.#parts.newSwitch({
       run: this.#run,
       leg: this.leg,
       cause: 'move',
@@ -260,7 +274,7 @@ export class CallTransfer implements Operation {
       'transfer',
       isDone ? 'the call goes on with the new party' : `the transfer fails with ${String(transfer.status)}`,
     );
-    this.#reports.conclude(this.#running);
+    this.#parts.reports.conclude(this.#running);
     const loss = isDone || !transfer.hasLeft ? this.#loss : undefined;
     if (loss && call.phase.name === 'up' && !lostCalls.rescue(call, loss)) lostCalls.add(call);
   }

@@ -3,13 +3,21 @@ import type { Attachments, DialogRecord, EditableRecord } from '../../dialog/rec
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { DialledLeg } from '../../dialog/transfer-record.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS } from '../calls/call.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
-import type { TransferParts } from './running-transfer.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
+import type { CdrWriter } from '../cdr/cdr-writer.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+
+export interface DialledLegsParts {
+  readonly cdrs: CdrWriter;
+  readonly media: MediaSessions;
+  readonly runtime: Runtime;
+}
 
 /** Writes the CDR of the call to a new party, and ends its media session if it still has one. */
 export function billParty(
-  { cdrs, media }: TransferParts,
+  { cdrs, media }: DialledLegsParts,
   first: DialogRecord,
   party: DialogRecord,
   end: CallEnd,
@@ -26,7 +34,7 @@ export function billParty(
 
 /** Ends the media session and the dialled leg that a call no longer uses. */
 export function detach(
-  parts: TransferParts,
+  parts: DialledLegsParts,
   record: DialogRecord,
   { dialled, media, mediaName }: Attachments,
 ): void {
@@ -36,7 +44,7 @@ export function detach(
 }
 
 /** A call has ended, and with it the legs that transfers have dialled. */
-export function endDialledLegs(parts: TransferParts, record: DialogRecord, end: CallEnd): void {
+export function endDialledLegs(parts: DialledLegsParts, record: DialogRecord, end: CallEnd): void {
   const { beforeTransfer, callerReplacement, hangUp, replacement } = record;
   if (!replacement && !callerReplacement) return;
   if (beforeTransfer) detach(parts, record, beforeTransfer);
@@ -49,7 +57,7 @@ export function endDialledLegs(parts: TransferParts, record: DialogRecord, end: 
 }
 
 /** The call to a party as it was answered, by this pod's clock. */
-function callOf({ runtime }: TransferParts, dialled: DialledLeg | undefined): EditableRecord | undefined {
+function callOf({ runtime }: DialledLegsParts, dialled: DialledLeg | undefined): EditableRecord | undefined {
   const party = dialled && decodeRecord(dialled.call);
   if (party) runtime.clock.adopt(party);
   return party;

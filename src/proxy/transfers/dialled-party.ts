@@ -8,35 +8,62 @@ import { otherLeg, type DialogRecord, type EditableRecord } from '../../dialog/r
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { addressesOf } from '../../dialog/withheld-identity.ts';
 import { storedCall } from '../../replacement/transfer-steps.ts';
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
 import { H, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../sip/index.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
 import type { Setup } from '../calls/call-phase.ts';
-import type { Durability } from '../calls/call-writer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter, Durability } from '../calls/call-writer.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import { Forks } from '../calls/forks.ts';
 import type { Run } from '../calls/operation-run.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import { NO_MEDIA_RELAY, unanswered } from '../proxying/call-failures.ts';
-import { CalleeSearch, type SearchUser } from '../proxying/callee-search.ts';
+import { CalleeSearch, type SearchStart, type SearchUser } from '../proxying/callee-search.ts';
 import { SUCCESSOR_MS } from '../calls/invite-attempt.ts';
-import { newRecord } from '../proxying/new-call.ts';
-import { RequestTargets } from '../proxying/request-targets.ts';
+import type { NewRecord } from '../proxying/new-call.ts';
+import { RequestTargets, type TargetsStart } from '../proxying/request-targets.ts';
 import type { Answer } from '../proxying/responder.ts';
+import type { Destinations } from '../routes/destinations.ts';
 import type { Destination } from '../routes/next-hop.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
-import { findParty, type PartyRoute } from './party-routes.ts';
+import type { PartyQuestion, PartyRoute } from './party-routes.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
 import { addressedTo, asReplacing, isWithheldParty } from './replaced-party.ts';
-import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
 
 /** How long a new party may ring if its route has no `timeouts`, in ms. */
 const RING_MS = 60_000;
 
 const NOWHERE: Destination = { target: '', rewrites: [], hops: [], media: '' };
+
+export interface DialledPartyParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly destinations: Destinations;
+  readonly findParty: (question: PartyQuestion) => void;
+  readonly media: MediaSessions;
+  readonly newRecord: NewRecord;
+  readonly newSearch: (start: SearchStart) => CalleeSearch;
+  readonly newTargets: (request: SipMessage, start: TargetsStart) => RequestTargets;
+  readonly operations: Operations;
+  readonly requests: OwnRequests;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+  readonly tokens: TokenKeys;
+  readonly wheel: TimingWheel;
+  readonly writer: CallWriter;
+}
 
 /** Calls a new party like the callee of any call, and is in the table as one until then. Each INVITE waits until a standby can cancel it. */
 export class DialledParty implements Party, SearchUser, Setup {
@@ -46,7 +73,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   record: EditableRecord;
   answer: PartyAnswer | undefined;
   failure: CallEnd | undefined;
-  readonly #parts: TransferParts;
+  readonly #parts: DialledPartyParts;
   readonly #run: Run;
   readonly #running: RunningTransfer;
   #invite: SipMessage;
@@ -61,7 +88,7 @@ export class DialledParty implements Party, SearchUser, Setup {
   #isWithheld = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(parts: TransferParts, run: Run, transfer: Editable<Transfer>, invite: SipMessage) {
+  constructor(parts: DialledPartyParts, run: Run, transfer: Editable<Transfer>, invite: SipMessage) {
     const flow = flowTo(run.call.record.legs[transfer.leg]);
     this.#parts = parts;
     this.#run = run;
@@ -71,7 +98,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.record = this.#newRecord(NOWHERE);
     this.record.numbers = parts.routes.dialings.read(invite, flow).numbers;
     this.#limitTo(RING_MS);
-    findParty(parts, { invite, flow, use: this.#routed.bind(this) });
+    parts.findParty({ invite, flow, use: this.#routed.bind(this) });
   }
 
   #newRecord(current: Destination): EditableRecord {
@@ -81,7 +108,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     const remaining = legs[otherLeg(this.#running.transfer.leg)];
     const source = { flow: flowTo(remaining), request: this.#invite };
     // The party gets a Call-ID of its own.
-    const record = newRecord(runtime, this.#parts, source, {
+    const record = this.#parts.newRecord(source, {
       id,
       shard,
       targets: { current },
@@ -108,13 +135,13 @@ export class DialledParty implements Party, SearchUser, Setup {
       return;
     }
     const { addressee, left } = outcome;
-    const { destinations, monotonicMs } = this.#parts;
+    const { destinations, newTargets } = this.#parts;
     this.#invite = addressedTo(addressee, this.#invite);
     this.#isWithheld = isWithheldParty(addressee);
     destinations.find(addressee, this.#invite, (found) => {
       const start = { addressee, destination: asReplacing(found, addressee), isResumed: false };
       if (this.#state !== 'calling') left?.();
-      else this.#begin(new RequestTargets(this.#parts, { request: this.#invite }, start, monotonicMs), left);
+      else this.#begin(newTargets(this.#invite, start), left);
     });
   }
 
@@ -132,7 +159,7 @@ export class DialledParty implements Party, SearchUser, Setup {
       if (this.#state !== 'calling') {
         media.end(call.record);
       } else if (invite) {
-        this.#search = new CalleeSearch(this.#parts.runtime, this.#parts, {
+        this.#search = this.#parts.newSearch({
           call,
           targets,
           exclusive: this,

@@ -2,14 +2,25 @@ import { withTokenOf } from '../../dialog/hop.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { sdpOf, type HeaderLine, type SipMessage } from '../../sip/index.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 import { InheritedCallee } from '../calls/inherited-callee.ts';
 import type { Run } from '../calls/operation-run.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
-import type { TransferParts } from './running-transfer.ts';
 
 /** A party that has picked up waits longer than this for its ACK, in ms (RFC 3261 §13.3.1.4). */
 const ACK_PATIENCE_MS = 30_000;
+
+export interface InheritedPartyParts {
+  readonly mesh: MeshView;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly requests: OwnRequests;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+}
 
 /** The party of a transfer that a former owner has dialled. */
 export class InheritedParty implements Party {
@@ -18,11 +29,11 @@ export class InheritedParty implements Party {
   failure: CallEnd | undefined;
   /** The party has shown that nobody has picked up. */
   mayRingAgain = false;
-  readonly #parts: TransferParts;
+  readonly #parts: InheritedPartyParts;
   readonly #run: Run;
   readonly #callee: InheritedCallee;
 
-  constructor(parts: TransferParts, run: Run, transfer: Transfer, record: EditableRecord) {
+  constructor(parts: InheritedPartyParts, run: Run, transfer: Transfer, record: EditableRecord) {
     const { call } = run;
     const [, party] = record.legs;
     this.#parts = parts;
@@ -38,7 +49,7 @@ export class InheritedParty implements Party {
       answered: this.#succeeded.bind(this),
       failed: this.#refused.bind(this),
     };
-    this.#callee = new InheritedCallee(parts, record, transfer.dialling?.cancel ?? '');
+    this.#callee = parts.newInheritedCallee(record, transfer.dialling?.cancel ?? '');
     this.#callee.cancel(() => {
       if (this.#callee.mayHaveDialog) this.#callee.ask(question);
       else this.#refused(0);

@@ -1,15 +1,24 @@
 import { findReplaced } from '../../dialog/replaces.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { H, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
+import type { CallRoom } from '../admission/call-room.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { ShardTable } from '../cluster/placement.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { decodeBinding, encodeBinding } from '../phones/binding.ts';
-import { phoneToken } from '../phones/phones.ts';
+import { phoneToken, type Phones } from '../phones/phones.ts';
 import type { Answer } from '../proxying/responder.ts';
+import type { TargetChoices } from '../proxying/target-choices.ts';
 import type { Addressee } from '../routes/destinations.ts';
-import type { Route } from '../routes/routes.ts';
+import type { Route, RouteTable } from '../routes/routes.ts';
+import type { TargetChooser } from '../routes/target-chooser.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { TransferParts } from './running-transfer.ts';
 
 /** The other pods are asked so often for a call or a phone, whose shard may be changing its owner. */
 const MAX_QUESTIONS = 4;
@@ -22,14 +31,29 @@ export interface PartyRoute {
 }
 
 /** The INVITE of a transfer, the flow of its referrer, and who is told where it goes or why it does not. */
-interface PartyQuestion {
+export interface PartyQuestion {
   readonly invite: SipMessage;
   readonly flow: Flow;
   readonly use: (outcome: PartyRoute | Answer) => void;
 }
 
+export interface PartyRoutesParts {
+  readonly callLimits: CallLimits;
+  readonly calls: Calls;
+  readonly choices: TargetChoices;
+  readonly chooser: TargetChooser;
+  readonly limitReports: LimitReports;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly phones: Phones;
+  readonly room: CallRoom;
+  readonly routes: RouteTable;
+  readonly shards: ShardTable;
+  readonly wheel: TimingWheel;
+}
+
 /** Finds a new party. Only the endpoint of a replaced call and a registered phone are reached without a route, as by any INVITE. */
-export function findParty(parts: TransferParts, question: PartyQuestion, asked = 1): void {
+export function findParty(parts: PartyRoutesParts, question: PartyQuestion, asked = 1): void {
   const { invite, use } = question;
   const isPhone = phoneToken(invite) !== undefined;
   const found = (bytes?: Uint8Array): void => {
@@ -51,7 +75,7 @@ export function findParty(parts: TransferParts, question: PartyQuestion, asked =
 
 /** Answers the same question of another pod. */
 export function answerForParty(
-  parts: TransferParts,
+  parts: PartyRoutesParts,
   from: string,
   { invite, offerId }: PodMessage & { kind: 'party' },
 ): void {
@@ -60,7 +84,7 @@ export function answerForParty(
   parts.peers.send(from, record ? { kind: 'accept', offerId, record } : { kind: 'decline', offerId });
 }
 
-function partyHere({ calls, phones, shards }: TransferParts, invite: SipMessage): Uint8Array | undefined {
+function partyHere({ calls, phones, shards }: PartyRoutesParts, invite: SipMessage): Uint8Array | undefined {
   const phone = phoneToken(invite);
   if (phone) {
     const location = phones.find(invite, phone.id, shards.find(phone.shardHash) ?? '');
@@ -71,7 +95,7 @@ function partyHere({ calls, phones, shards }: TransferParts, invite: SipMessage)
 }
 
 function addresseeIn(
-  { mesh, routes }: TransferParts,
+  { mesh, routes }: PartyRoutesParts,
   invite: SipMessage,
   bytes: Uint8Array,
 ): Addressee | undefined {
@@ -87,13 +111,13 @@ function addresseeIn(
   return { kind: 'endpoint', record, leg: replaced.leg };
 }
 
-function route(parts: TransferParts, question: PartyQuestion): void {
+function route(parts: PartyRoutesParts, question: PartyQuestion): void {
   const found = parts.routes.find(question.invite, question.flow);
   if (!found || 'status' in found) question.use(found ?? { status: 404, rule: 'no_route' });
   else enter(parts, question, found);
 }
 
-function enter(parts: TransferParts, question: PartyQuestion, own: Route): void {
+function enter(parts: PartyRoutesParts, question: PartyQuestion, own: Route): void {
   const { callLimits, choices, chooser, limitReports, room } = parts;
   const { flow, invite, use } = question;
   const left = room.hasMemory() ? callLimits.enter('INVITE', flow, own.meters) : 'dialog_limit';

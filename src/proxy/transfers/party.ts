@@ -1,7 +1,7 @@
 import type { EditableRecord } from '../../dialog/record.ts';
 import { answeredDraft } from '../../replacement/invite.ts';
 import type { HeaderLine, SipMessage } from '../../sip/index.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { CallEnd } from '../cdr/cdr.ts';
 
 /** The 2xx of a new party. */
 export interface PartyAnswer {

@@ -4,12 +4,14 @@ import { tokenOfUri } from '../../dialog/token.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { inviteFor, referredInvite, transferIn } from '../../replacement/referral.ts';
 import { H, parseNameAddr, withUser, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Answer } from '../proxying/responder.ts';
 import { formOf } from '../routes/number-forms.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
+import type { TargetChooser } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import type { TransferParts } from './running-transfer.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 
 // A REFER that the pod passes on makes its recipient dial. With `transfers: Handle`, it has to pass the routes as that call would.
 
@@ -22,9 +24,16 @@ interface Recipient {
 /** A route may answer with 404 or 604, which would end the dialog of the REFER (RFC 5057 §5.1). */
 const FORBIDDEN = 403;
 
+export interface PassedRefersParts {
+  readonly chooser: TargetChooser;
+  readonly knownTargets: KnownTargets;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+}
+
 /** Calls `use` once, with the refusal of a REFER in a call, or with undefined if it may be passed on. The services of its route are asked. */
 export function judgeRefer(
-  parts: TransferParts,
+  parts: PassedRefersParts,
   { from, record, refer }: { from: LegIndex; record: DialogRecord; refer: SipMessage },
   use: (refusal: Answer | undefined) => void,
 ): void {
@@ -49,7 +58,7 @@ export function judgeRefer(
 
 /** The refusal of a REFER outside dialogs; undefined if it may be passed on. It waits for no hook, so a route with one does not take it. */
 export function refusalOfNewRefer(
-  parts: TransferParts,
+  parts: PassedRefersParts,
   { flow, request }: ServerHandle,
   recipient: Recipient = { listener: '' },
 ): Answer | undefined {
@@ -63,7 +72,7 @@ export function refusalOfNewRefer(
 
 /** The route of the call that a REFER asks for, or its refusal; undefined if it needs no route. `invite` is a status if there is no such call. */
 function verdictOn(
-  { routes }: TransferParts,
+  { routes }: PassedRefersParts,
   invite: SipMessage | number,
   flow: Flow,
   recipient: Recipient,

@@ -1,4 +1,5 @@
 import { flat } from '../../common/flat.ts';
+import type { LegStart } from '../../dialog/call-start.ts';
 import type { Editable } from '../../dialog/editable.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { ANY_REFER, isInDialog, legOfRequest, statusOfWait } from '../../dialog/in-dialog-check.ts';
@@ -9,43 +10,62 @@ import type { Transfer } from '../../dialog/transfer-record.ts';
 import { FAILURES } from '../../replacement/policy.ts';
 import { transferIn } from '../../replacement/referral.ts';
 import { referrerOf } from '../../replacement/transfer-steps.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { asRequestUri, H, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
-import type { Resumable } from '../calls/operations.ts';
+import type { Operations, Resumable } from '../calls/operations.ts';
+import type { Peers } from '../cluster/peers.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
-import type { ReceivedRequest } from '../proxying/in-dialog.ts';
 import { statusOfRefusal } from '../proxying/refused-request.ts';
-import type { Answer } from '../proxying/responder.ts';
+import type { ReceivedRequest, ReferTaker } from '../proxying/request-takers.ts';
+import type { Answer, Responder } from '../proxying/responder.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import { flowTo } from '../transport/flow.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { flowTo, type Send } from '../transport/flow.ts';
 import { CallTransfer } from './call-transfer.ts';
-import { judgeRefer } from './passed-refers.ts';
+import { judgeRefer, refusalOfNewRefer, type PassedRefersParts } from './passed-refers.ts';
 import { isFromServer, isOfHandledTarget } from './referrers.ts';
-import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 import { TransferReports } from './transfer-reports.ts';
 
 const LATER: Answer = { status: 500, headers: [[H.RetryAfter, '1']] };
 
-/** Begins the transfers of servers with `transfers: Handle`, and takes what else concerns them (protocol §10). */
-export class Referrals implements Rescuer, Resumable {
-  readonly #parts: TransferParts;
-  readonly #reports: TransferReports;
+export interface ReferralParts extends PassedRefersParts {
+  readonly closer: CallCloser;
+  readonly config: ProxyConfig;
+  readonly newTransfer: (running: RunningTransfer) => CallTransfer;
+  readonly operations: Operations;
+  readonly peers: Peers;
+  readonly reports: TransferReports;
+  readonly responder: Responder;
+  readonly send: Send;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
+}
 
-  constructor(parts: TransferParts) {
+/** Begins the transfers of servers with `transfers: Handle`, and takes what else concerns them (protocol §10). */
+export class Referrals implements ReferTaker, Rescuer, Resumable {
+  readonly #parts: ReferralParts;
+
+  constructor(parts: ReferralParts) {
     this.#parts = parts;
-    this.#reports = new TransferReports(parts);
   }
 
-  /** Returns whether the pod answers the request itself. */
-  take(received: ReceivedRequest): boolean {
+  refusalOf(server: ServerHandle, recipient: LegStart | undefined): Answer | undefined {
+    return refusalOfNewRefer(this.#parts, server, recipient);
+  }
+
+  take(received: ReceivedRequest, passOn: (from: LegIndex) => void): boolean {
     const { call, from, server } = received;
     if (
       ANY_REFER.test(server.request.method) &&
       from !== undefined &&
       isOfHandledTarget(this.#parts, call, from)
     ) {
-      this.#refer(received, from);
+      this.#refer(received, from, passOn.bind(undefined, from));
       return true;
     }
     const running = this.#runningIn(call);
@@ -60,8 +80,8 @@ export class Referrals implements Rescuer, Resumable {
     const { transfer } = running;
     const referrer = referrerOf(call.record, transfer);
     if (referrer && !transfer.dialling) this.#parts.send(flowTo(referrer), transfer.acceptance);
-    if (transfer.status === 0) new CallTransfer(this.#parts, this.#reports, running).resume(isDoubtful);
-    else this.#reports.conclude(running);
+    if (transfer.status === 0) this.#parts.newTransfer(running).resume(isDoubtful);
+    else this.#parts.reports.conclude(running);
   }
 
   #runningIn(call: Call): RunningTransfer | undefined {
@@ -76,7 +96,7 @@ export class Referrals implements Rescuer, Resumable {
     return transferOf(call)?.lose(loss) === true;
   }
 
-  #refer(received: ReceivedRequest, from: LegIndex): void {
+  #refer(received: ReceivedRequest, from: LegIndex, passOn: () => void): void {
     const { call, server } = received;
     const { request } = server;
     if (!isFromServer(call.record.legs[from], server)) {
@@ -88,7 +108,7 @@ export class Referrals implements Rescuer, Resumable {
     } else {
       const obstacle = this.#obstacleIn(call, from);
       if (obstacle === undefined) this.#carryOut(received, from);
-      else this.#pass(received, from, obstacle);
+      else this.#pass(received, from, obstacle, passOn);
     }
   }
 
@@ -122,8 +142,8 @@ export class Referrals implements Rescuer, Resumable {
   }
 
   /** Later requests of the call wait, too, while a service of the route is asked. */
-  #pass(received: ReceivedRequest, from: LegIndex, why: string): void {
-    const { inDialog, runtime } = this.#parts;
+  #pass(received: ReceivedRequest, from: LegIndex, why: string, passOn: () => void): void {
+    const { runtime } = this.#parts;
     const { call, server } = received;
     const { phase, record } = call;
     const judge = judgeRefer.bind(undefined, this.#parts, { from, record, refer: server.request });
@@ -135,7 +155,7 @@ export class Referrals implements Rescuer, Resumable {
       }
       runtime.decisions.aboutCall(call.record, 'transfer', `passes the REFER on: ${why}`);
       runtime.metrics.transfers.inc({ result: 'passed' });
-      inDialog.passOn({ ...received, from });
+      passOn();
     });
   }
 
@@ -153,7 +173,7 @@ export class Referrals implements Rescuer, Resumable {
       'transfer',
       `transfers the call to ${asRequestUri(transfer.referTo)}`,
     );
-    const operation = new CallTransfer(this.#parts, this.#reports, running);
+    const operation = this.#parts.newTransfer(running);
     // The 202 promises a last NOTIFY, so it waits for a standby. If the call leaves meanwhile, its next owner answers.
     untilCopied(this.#parts, running, (isCopied) => {
       if (!isCopied) {
@@ -162,7 +182,7 @@ export class Referrals implements Rescuer, Resumable {
         return;
       }
       transactions.respond(server, 202, transfer.acceptance);
-      this.#reports.begin(running);
+      this.#parts.reports.begin(running);
       operation.dial();
     });
   }

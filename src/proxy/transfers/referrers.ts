@@ -1,12 +1,22 @@
 import { canonicalHost } from '../../common/ip-address.ts';
 import type { Leg, LegIndex } from '../../dialog/record.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseUri, uriOf } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { TransferParts } from './running-transfer.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
+
+export interface ReferrersParts {
+  readonly config: ProxyConfig;
+  readonly knownTargets: KnownTargets;
+}
 
 /** Whether the endpoint of a leg belongs to a target with `transfers: Handle`, even if this pod does not know it as one of its servers. */
-export function isOfHandledTarget(parts: TransferParts, { record, servers }: Call, index: LegIndex): boolean {
+export function isOfHandledTarget(
+  parts: ReferrersParts,
+  { record, servers }: Call,
+  index: LegIndex,
+): boolean {
   const { firstPeer, peer, site, target } = record.legs[index];
   if (target !== '')
     return (parts.knownTargets.named(target) ?? servers[index]?.settings)?.transfers === 'Handle';

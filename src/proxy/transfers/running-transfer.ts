@@ -1,11 +1,11 @@
 import type { Editable } from '../../dialog/editable.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import type { Call } from '../calls/call.ts';
-import type { ProxyingLayer } from '../proxying/layer.ts';
-import type { ReplacementLayer } from '../replacement/layer.ts';
+import type { Operations } from '../calls/operations.ts';
 
-/** The layers on which transfers stand. */
-export interface TransferParts extends ProxyingLayer, ReplacementLayer {}
+export interface RunningTransferParts {
+  readonly operations: Operations;
+}
 
 /** A transfer, and the call whose record has it. */
 export interface RunningTransfer {
@@ -15,7 +15,7 @@ export interface RunningTransfer {
 
 /** Saves a call until any next owner would know it. `done` gets true under the lease, and false if the call no longer has the transfer here. */
 export function untilCopied(
-  { operations }: TransferParts,
+  { operations }: RunningTransferParts,
   { call, transfer }: RunningTransfer,
   done: (isCopied: boolean) => void,
 ): void {

@@ -6,9 +6,19 @@ import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { forgetLeg } from '../../replacement/steps.ts';
 import { referrerOf } from '../../replacement/transfer-steps.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { formatReason, H, reasonPhrase, type HeaderLine } from '../../sip/index.ts';
-import type { Turn } from '../calls/pacer.ts';
-import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { Operations } from '../calls/operations.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Pacer, Turn } from '../calls/pacer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { FormerLegs } from '../switching/former-legs.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 
 /** How long a transfer may take at most, and so its subscription. */
 export const LONGEST_TRANSFER_MS = 600_000;
@@ -28,12 +38,27 @@ interface Report extends RunningTransfer {
   readonly credentials?: readonly HeaderLine[] | undefined;
 }
 
+export interface TransferReportsParts {
+  readonly closer: CallCloser;
+  readonly formerLegs: FormerLegs;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly operations: Operations;
+  readonly pacer: Pacer;
+  readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
+  readonly writer: CallWriter;
+}
+
 /** Tells referrers how their transfers go (RFC 3515 §2.4.4), and then lets go of whoever is left over. */
 export class TransferReports {
-  readonly #parts: TransferParts;
+  readonly #parts: TransferReportsParts;
   readonly #concluding = new WeakSet<Transfer>();
 
-  constructor(parts: TransferParts) {
+  constructor(parts: TransferReportsParts) {
     this.#parts = parts;
   }
 

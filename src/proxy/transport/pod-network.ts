@@ -19,7 +19,6 @@ export interface PodNetwork {
   readonly transports: Transports;
 }
 
-/** Dependencies of the sockets. */
 interface TransportParts {
   readonly memory: MemoryBudget;
   readonly targetHosts: TargetHosts;

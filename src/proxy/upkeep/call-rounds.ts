@@ -8,7 +8,6 @@ const ROUND_MS = 1_000;
 const STEP_MS = 50;
 const CALLS_PER_STEP = 1_000;
 
-/** Dependencies of `CallRounds`. */
 export interface CallRoundParts {
   readonly pacer: Pacer;
   readonly calls: { readonly size: number };

@@ -1,14 +1,24 @@
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Ending } from '../calls/call-closer.ts';
+import type { CallCloser, Ending } from '../calls/call-closer.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
-import { peersOf } from '../calls/pacer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { LostCalls } from '../calls/lost-calls.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import { peersOf, type Pacer } from '../calls/pacer.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { Ways } from '../cluster/ways.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { PhoneLegs } from './phone-legs.ts';
@@ -29,9 +39,22 @@ const KEEP_ALIVE: Ending = {
   reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Endpoint gone' }),
 };
 
-/** Dependencies of `CallTimers`. */
-export interface CallTimerParts extends RehomingLayer {
+export interface CallTimerParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly config: ProxyConfig;
+  readonly gateways: Gateways;
+  readonly lostCalls: LostCalls;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly nextHops: NextHops;
+  readonly pacer: Pacer;
   readonly phoneLegs: PhoneLegs;
+  readonly reconnections: Reconnections;
+  readonly rehoming: Rehoming;
+  readonly requests: OwnRequests;
+  readonly ways: Ways;
+  readonly writer: CallWriter;
 }
 
 /**

@@ -5,8 +5,12 @@ import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../calls/call.ts';
-import { peersOf } from '../calls/pacer.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { LostCalls } from '../calls/lost-calls.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import { peersOf, type Pacer } from '../calls/pacer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import { CallRounds } from './call-rounds.ts';
 
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
@@ -14,12 +18,19 @@ const ACK_LIMIT_MS = 32_000;
 
 type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
 
-/** Dependencies of `KeepAlive`. */
-export interface KeepAliveParts extends RehomingLayer {
-  /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
-  readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
+export interface KeepAliveParts {
+  readonly calls: Calls;
+  readonly config: ProxyConfig;
   /** The call is over; `legs` are the sides that may still know it. */
   readonly lost: (call: Call, legs: readonly LegIndex[]) => void;
+  readonly lostCalls: LostCalls;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly pacer: Pacer;
+  /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
+  readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
+  readonly requests: OwnRequests;
+  readonly writer: CallWriter;
 }
 
 /** Asks endpoints that have been silent for a response, and finds calls whose endpoints are gone (RFC 5057 §5.1). */

@@ -1,22 +1,32 @@
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import { aorOf } from '../cluster/reconnections.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { FlowSearch } from '../phones/flow-search.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import { flowTo } from '../transport/flow.ts';
 
 /** The wait before the second question for one leg, in ms. Each further wait is twice as long. */
 const FIRST_WAIT_MS = 500;
+
+export interface PhoneLegsParts {
+  readonly calls: Calls;
+  readonly flowSearch: FlowSearch;
+  readonly mesh: MeshView;
+  readonly routes: RouteTable;
+}
 
 /**
  * Asks for the flows of the registered phones in this pod's calls. A phone over UDP may call through any pod, but only the one at which
  * it has registered keeps its NAT open. And a phone whose pod has died may have another flow.
  */
 export class PhoneLegs {
-  readonly #parts: RehomingLayer;
+  readonly #parts: PhoneLegsParts;
   readonly #monotonicMs: () => number;
   /** The last question for each leg, and the pod that the leg had then. */
   readonly #asked = new WeakMap<Leg, { connectedTo: string; atMs: number; waitMs: number }>();
 
-  constructor(parts: RehomingLayer, monotonicMs: () => number) {
+  constructor(parts: PhoneLegsParts, monotonicMs: () => number) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
     parts.calls.onAdded(this.check.bind(this));

@@ -5,9 +5,13 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { parseProxyConfig, type ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Calls } from '../calls/call-table.ts';
 import { copyOf } from '../calls/call-writer.ts';
 import { MeshView, type ViewedMesh } from '../cluster/mesh-view.ts';
-import { newPod, type Pod } from '../pod.ts';
+import type { Dispatcher } from '../inbound/dispatcher.ts';
+import { newPod } from '../pod.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { MeshEvents } from '../takeover/mesh-events.ts';
 import { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { Send } from '../transport/flow.ts';
 import type { Sockets } from '../transport/sockets.ts';
@@ -25,9 +29,16 @@ const POD = flat('simulated-pod-0');
 /** At this pace, no leg waits for its turn. */
 const LEGS_PER_SECOND = 10_000;
 
+export interface SimulatedPodParts {
+  readonly calls: Calls;
+  readonly dispatcher: Dispatcher;
+  readonly meshEvents: MeshEvents;
+  readonly rehoming: Rehoming;
+}
+
 /** A pod that takes over the same simulated calls again and again. It has no sockets and no peers, and shares no state with the real pod. */
 export class SimulatedPod {
-  readonly #pod: Pod;
+  readonly #pod: SimulatedPodParts;
   /** Messages that the endpoints have not replied to yet. */
   readonly #sent: { address: string; text: string }[] = [];
   #calls = 0;

@@ -13,7 +13,6 @@ export interface RealPod {
   readonly rehoming: { readonly waiting: number; readonly policy: RehomingPolicy };
 }
 
-/** Dependencies of `WarmUp`. */
 export interface WarmUpOptions {
   readonly clock: Clock;
   readonly log: Logger;

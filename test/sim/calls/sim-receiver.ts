@@ -1,4 +1,4 @@
-import type { CdrReceiver } from '../../../src/proxy/calls/cdr/cdr-delivery.ts';
+import type { CdrReceiver } from '../../../src/proxy/cdr/cdr-delivery.ts';
 import type { Network } from '../network.ts';
 import type { CdrSummary } from './judge.ts';
 import type { SimProxy } from './sim-proxy.ts';

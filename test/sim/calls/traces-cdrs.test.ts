@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { CDR_PREFIX } from '../../../src/proxy/calls/cdr/cdr-record.ts';
-import { cdrsIn } from '../../../src/proxy/calls/cdr/recent-cdrs.ts';
+import { CDR_PREFIX } from '../../../src/proxy/cdr/cdr-record.ts';
+import { cdrsIn } from '../../../src/proxy/cdr/recent-cdrs.ts';
 import { useCallFile } from '../call-file.ts';
 import { CallWorld } from './call-world.ts';
 import { SimReceiver } from './sim-receiver.ts';

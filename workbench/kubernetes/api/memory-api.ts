@@ -29,7 +29,6 @@ const MAX_EVENTS = 1000;
 /** Default of `terminationGracePeriodSeconds`. */
 export const DEFAULT_GRACE_SECONDS = 30;
 
-/** Dependencies of the API. Without `validate` every well-formed object is accepted; without `complete` no defaults are set. */
 export interface MemoryOptions
   extends Pick<WriterOptions, 'nowMs' | 'newUid'>, Partial<Pick<WriterOptions, 'validate' | 'complete'>> {
   /** Schedules the built-in controllers after a write; by default as a microtask. */

@@ -15,7 +15,6 @@ import { refuseInvalid, structuralProblems, type Validate } from './object-check
 import { collectionOf, type ObjectStore } from './object-store.ts';
 import { asCreated, asUpdated, writableParts, type Part } from './write-rules.ts';
 
-/** Dependencies of the writer. */
 export interface WriterOptions {
   /** Milliseconds since 1970. */
   nowMs: () => number;

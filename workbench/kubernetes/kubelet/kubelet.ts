@@ -4,7 +4,6 @@ import type { PodWorld } from './pod-world.ts';
 import { LOG_FILE, PodWorker } from './pod-worker.ts';
 import { previousLog } from './process-runner.ts';
 
-/** Dependencies of the kubelet, and the addresses of its nodes. */
 export interface KubeletOptions extends Omit<PodWorld, 'hostIP' | 'finished'> {
   /** Node name to address. */
   readonly nodes: ReadonlyMap<string, string>;

@@ -12,7 +12,6 @@ export interface EventContent {
   note: string;
 }
 
-/** Dependencies of a pod's worker. */
 export interface PodWorld {
   readonly api: KubeApi;
   readonly clock: Clock;

@@ -17,7 +17,6 @@ import { Scheduler } from './scheduler.ts';
 
 const GONE_WITHIN_MS = 5_000;
 
-/** Dependencies of a machine. */
 export interface LocalMachineOptions {
   readonly api: KubeApi;
   readonly nodes: readonly LocalNode[];

@@ -9,7 +9,6 @@ import { pause } from '../../until.ts';
 import { follow, type Followed } from './follow.ts';
 import { ObjectCache } from './object-cache.ts';
 
-/** Dependencies of the scheduler. */
 export interface SchedulerOptions extends Pick<PodWorld, 'api' | 'recordEvent' | 'now'> {
   readonly signal: AbortSignal;
 }

@@ -86,9 +86,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'got no final response (a request is answered)',
   },
   'after a change of pods, the CDR has status 503': {
-    edits: [
-      ['proxy/calls/cdr/cdr.ts', 'status: end.status,', 'status: formerPods.length > 0 ? 503 : end.status,'],
-    ],
+    edits: [['proxy/cdr/cdr.ts', 'status: end.status,', 'status: formerPods.length > 0 ? 503 : end.status,']],
     faults: 'drain',
     shows: 'a CDR has the true status',
   },
@@ -146,18 +144,18 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'a call that has changed pods gets no CDR': {
     edits: [
-      ['proxy/calls/cdr/cdr-writer.ts', 'else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));', ''],
+      ['proxy/cdr/cdr-writer.ts', 'else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));', ''],
     ],
     needs: ['crash', 'no-receiver'],
     shows: 'has 0 CDRs',
   },
   'a CDR that waits for its receiver has no copy': {
-    edits: [['proxy/calls/cdr/cdr-queue.ts', 'this.#parts.mesh.put(cdr.shard, cdr.key, 1, false)', '1']],
+    edits: [['proxy/cdr/cdr-queue.ts', 'this.#parts.mesh.put(cdr.shard, cdr.key, 1, false)', '1']],
     needs: ['crash', 'receiver'],
     shows: 'has 0 CDRs',
   },
   'a CDR names the wrong party': {
-    edits: [['proxy/calls/cdr/cdr.ts', 'PARTIES[hangUp.by]', 'PARTIES[0]']],
+    edits: [['proxy/cdr/cdr.ts', 'PARTIES[hangUp.by]', 'PARTIES[0]']],
     shows: 'a CDR has the true cause',
   },
   'a takeover shifts the time of the answer': {

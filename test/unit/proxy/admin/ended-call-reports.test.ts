@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { endedCallsText } from '../../../../src/cli/ended-calls-text.ts';
 import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
-import { cdrLine, cdrOfCall } from '../../../../src/proxy/calls/cdr/cdr.ts';
-import { RecentCdrs } from '../../../../src/proxy/calls/cdr/recent-cdrs.ts';
+import { cdrLine, cdrOfCall } from '../../../../src/proxy/cdr/cdr.ts';
+import { RecentCdrs } from '../../../../src/proxy/cdr/recent-cdrs.ts';
 import type { Cdr } from '../../../../src/schema/reports/cdr.ts';
 import type { CdrsReport } from '../../../../src/schema/reports/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';

@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { maskSecrets } from '../../../../src/dialog/mask-secrets.ts';
-import { textOf } from '../../../../src/proxy/calls/cdr/cdr-text.ts';
+import { textOf } from '../../../../src/proxy/cdr/cdr-text.ts';
 import { newLogger } from '../../../../src/runtime/logger.ts';
 import { standardOutput } from '../../../../src/runtime/standard-output.ts';
 import { SAMPLE_ID } from '../../dialog/sample-record.ts';

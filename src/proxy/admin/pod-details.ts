@@ -1,0 +1,40 @@
+import { defined, unlessEmpty } from '../../common/defined.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { PodDetails, PodStatus } from '../../schema/reports/pod-report.ts';
+import type { LiveConfig } from '../base/live-config.ts';
+import type { CapturedEvents } from '../capture/captured-events.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { Replacements } from '../replacement/replacements.ts';
+import type { Targets } from '../routes/targets.ts';
+import type { CallMoveOrder } from '../steering/call-move-order.ts';
+import type { Orders } from '../steering/orders.ts';
+import { httpAddresses } from './http-addresses.ts';
+
+export interface PodDetailsParts {
+  readonly callMove: CallMoveOrder;
+  readonly config: ProxyConfig;
+  readonly events: CapturedEvents;
+  readonly live: LiveConfig;
+  readonly orders: Orders;
+  readonly relays: MediaRelays;
+  readonly replacements: Replacements;
+  readonly targets: Targets;
+}
+
+/** The status of a pod with what only users ask for. */
+export function podDetails(pod: PodDetailsParts, status: PodStatus): PodDetails {
+  const { callMove, config, events, live, orders, relays, replacements, targets } = pod;
+  return defined({
+    ...status,
+    targets: targets.reports,
+    mediaRelays: relays.reports,
+    traffic: events.rates.reports,
+    sources: Object.fromEntries(
+      live.current.listeners.flatMap(({ name, sources }) => (sources ? [[name, sources]] : [])),
+    ),
+    httpAddresses: config.managed ? undefined : httpAddresses(config),
+    replacementsOff: unlessEmpty(replacements.reports),
+    orders: unlessEmpty(orders.inForce),
+    callMove: callMove.report,
+  });
+}

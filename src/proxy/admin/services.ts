@@ -1,0 +1,73 @@
+import type { MeshNode } from '../../mesh/node/mesh-node.ts';
+import type { CheckedStore } from '../../mesh/node/voter-check.ts';
+import type { Core } from '../calls/core.ts';
+import type { CaptureServices } from '../capture/services.ts';
+import type { InboundServices } from '../inbound/services.ts';
+import type { NumbersServices } from '../numbers/services.ts';
+import type { RehomingServices } from '../rehoming/services.ts';
+import type { ReplacementServices } from '../replacement/services.ts';
+import type { ServersServices } from '../servers/services.ts';
+import { hasOperator } from '../steering/has-operator.ts';
+import type { SteeringServices } from '../steering/services.ts';
+import type { PodNetwork } from '../transport/pod-network.ts';
+import { AdminServer, type AdminSource } from './admin-server.ts';
+import { reportBindings } from './binding-reports.ts';
+import { reportCandidates } from './call-reports.ts';
+import { answerDrain } from './drain-requests.ts';
+import { reportEndedCalls } from './ended-call-reports.ts';
+import { podDetails } from './pod-details.ts';
+import { PodReports } from './pod-reports.ts';
+import { Readiness } from './readiness.ts';
+
+/** Health, metrics and reports over HTTP. */
+export interface AdminServices {
+  readonly readiness: Readiness;
+  readonly reports: PodReports;
+  readonly server: AdminServer;
+}
+
+/** What the process has beside its pod. */
+interface ReportedProcess {
+  readonly network: PodNetwork;
+  readonly node: MeshNode;
+  readonly numbers: NumbersServices;
+  readonly voterFile: CheckedStore;
+}
+
+type Given = Core &
+  CaptureServices &
+  InboundServices &
+  RehomingServices &
+  ReplacementServices &
+  ServersServices &
+  SteeringServices;
+
+export function buildAdmin(
+  given: Given,
+  { network, node, numbers: { tables }, voterFile }: ReportedProcess,
+): AdminServices {
+  const { config, desk, limitReports, live, recentCdrs, registrations, runtime, traces } = given;
+  const parts = { ...given, ...network, node, tables, voterFile };
+  const readiness = new Readiness(config.role, parts);
+  const reports = new PodReports(runtime, { ...parts, readiness });
+  const source: AdminSource = {
+    unreadyReason: () => reports.unreadyReason(),
+    details: () => podDetails(given, reports.status()),
+    dialogs: (filter) => reports.dialogs(filter),
+    candidates: (filter) => reportCandidates(given, filter, runtime.wallMs()),
+    hangUps: hasOperator(config) ? undefined : given.hangUps,
+    endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),
+    bindings: (query) => reportBindings(config.pod, registrations.all, query, runtime.wallMs()),
+    traces,
+    desk,
+    drain: (query, client) => answerDrain(given, query, client),
+    metrics: () => runtime.metrics.text(),
+    limitReached: limitReports.add.bind(limitReports),
+  };
+  const server = new AdminServer(source, runtime.log);
+  live.follow(['http'], ({ http }) => {
+    server.token = http.token;
+    server.adminToken = http.adminToken;
+  });
+  return { readiness, reports, server };
+}

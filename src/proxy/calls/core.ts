@@ -1,0 +1,20 @@
+import type { BaseServices } from '../base/services.ts';
+import type { CdrServices } from '../cdr/services.ts';
+import type { ClusterServices } from '../cluster/services.ts';
+import type { MediaServices } from '../media/services.ts';
+import type { PhonesServices } from '../phones/services.ts';
+import type { RoutesServices } from '../routes/services.ts';
+import type { TransactionsServices } from '../transactions/services.ts';
+import type { TransportServices } from '../transport/services.ts';
+import type { CallsServices } from './services.ts';
+
+/** The services on which all features stand. */
+export type Core = BaseServices &
+  TransportServices &
+  ClusterServices &
+  TransactionsServices &
+  PhonesServices &
+  RoutesServices &
+  MediaServices &
+  CdrServices &
+  CallsServices;

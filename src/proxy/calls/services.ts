@@ -1,0 +1,112 @@
+import type { EditableRecord } from '../../dialog/record.ts';
+import type { BaseServices } from '../base/services.ts';
+import type { CdrServices } from '../cdr/services.ts';
+import type { ClusterServices } from '../cluster/services.ts';
+import type { MediaServices } from '../media/services.ts';
+import type { RoutesServices } from '../routes/services.ts';
+import type { TransactionsServices } from '../transactions/services.ts';
+import type { TransportServices } from '../transport/services.ts';
+import { AbsentEndpoints } from './absent-endpoints.ts';
+import { CallCloser } from './call-closer.ts';
+import { CallTable, type Calls } from './call-table.ts';
+import { CopyWaits } from './copy-waits.ts';
+import { FormerCalls } from './former-calls.ts';
+import { InheritedCallee } from './inherited-callee.ts';
+import { LateByes } from './late-byes.ts';
+import { LostCalls } from './lost-calls.ts';
+import { Operations } from './operations.ts';
+import { OwedAnswers } from './owed-answers.ts';
+import { OwnRequests } from './own-requests.ts';
+import { Pacer } from './pacer.ts';
+import { ReplacedCalls } from './replaced-calls.ts';
+import { CallWriter } from './call-writer.ts';
+import { RequestClaims } from './request-claims.ts';
+import { RingingCopies } from './ringing-copies.ts';
+import { ServerCalls } from './server-calls.ts';
+import { Transfers } from './transfers.ts';
+
+/** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
+export interface CallsServices {
+  readonly absent: AbsentEndpoints;
+  readonly claims: RequestClaims;
+  readonly closer: CallCloser;
+  readonly copies: CopyWaits;
+  readonly formerCalls: FormerCalls;
+
+  readonly lateByes: LateByes;
+  readonly lostCalls: LostCalls;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly operations: Operations;
+  readonly owedAnswers: OwedAnswers;
+  readonly pacer: Pacer;
+  readonly replaced: ReplacedCalls;
+  readonly writer: CallWriter;
+  readonly requests: OwnRequests;
+  readonly ringing: RingingCopies;
+  readonly serverCalls: ServerCalls;
+  readonly calls: Calls;
+  readonly transfers: Transfers;
+}
+
+type Given = BaseServices &
+  TransportServices &
+  ClusterServices &
+  TransactionsServices &
+  RoutesServices &
+  MediaServices &
+  CdrServices;
+
+export function buildCalls(given: Given): CallsServices {
+  const { routes, runtime, servers } = given;
+  const serverCalls = new ServerCalls(servers);
+  const calls = new CallTable(runtime, serverCalls);
+  calls.onAdded(routes.completeRewrites.bind(routes));
+  const parts = {
+    ...given,
+    absent: new AbsentEndpoints(runtime, given),
+    calls,
+    claims: new RequestClaims(runtime, given),
+    copies: new CopyWaits(runtime.wheel),
+    formerCalls: new FormerCalls(),
+    lateByes: new LateByes(runtime, given),
+    pacer: new Pacer(runtime, given),
+    serverCalls,
+    transfers: new Transfers(runtime),
+  };
+  const requests = new OwnRequests(parts);
+  const writer = new CallWriter(runtime, parts);
+  const closer = new CallCloser(runtime, { ...parts, requests, writer });
+  const owedAnswers = new OwedAnswers({ ...given, requests });
+  const services: Given & CallsServices = {
+    ...parts,
+    closer,
+
+    lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
+    newInheritedCallee: (record, cancel) => new InheritedCallee({ ...parts, requests }, record, cancel),
+    operations: new Operations({ ...parts, writer }),
+    owedAnswers,
+    replaced: new ReplacedCalls(parts),
+    requests,
+    ringing: new RingingCopies(parts),
+    writer,
+  };
+  handlePodMessages(services);
+  return services;
+}
+
+function handlePodMessages({ absent, calls, claims, inbox, peers }: Given & CallsServices): void {
+  inbox.on('claim', (from, { isRinging, key }) => {
+    claims.asked(from, key, isRinging);
+  });
+  inbox.on('claimed', (from, { isTaken, key }) => {
+    claims.answered(from, key, isTaken);
+  });
+  inbox.on('connected', (from, { flow }) => {
+    absent.connected({ ...flow, via: from });
+  });
+  inbox.on('find', (from, { offerId, replaces }) => {
+    const found = calls.findReplaced(replaces);
+    if (found) peers.send(from, { kind: 'accept', offerId, replaces: found.value });
+    else peers.send(from, { kind: 'decline', offerId });
+  });
+}

@@ -1,0 +1,323 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import { printableJson } from '../../common/printable.ts';
+import { DAY_MS } from '../../common/time-units.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
+
+import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
+import { publicPartOf } from '../../dialog/token.ts';
+import type { Cdr, CdrCause } from '../../schema/reports/cdr.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import {
+  agreedCodec,
+  audioStreamOf,
+  H,
+  reasonPhrase,
+  sdpOf,
+  uriOf,
+  withoutParam,
+  type SipMessage,
+} from '../../sip/index.ts';
+import type { RefusalRule } from '../base/refusal-rules.ts';
+import type { MediaQuality } from '../media/engines/media-quality.ts';
+import type { RelayedMedia } from '../media/media-sessions.ts';
+import type { Flow } from '../transport/flow.ts';
+import { addressesOf, addressOf, textOf, unmaskedTextOf } from './cdr-text.ts';
+import { revisionFor, REVISIONS } from './revision.ts';
+
+const CLOCK = '00:00:00.000Z';
+const PARTIES = { 0: 'caller', 1: 'callee' } as const satisfies Record<LegIndex, Cdr['endedBy']>;
+
+/** How a call ended. */
+export interface CallEnd {
+  readonly cause: CdrCause;
+  /** Status code of the final response to the INVITE. */
+  readonly status: number;
+  /** Reason value of the pod, which counts if no endpoint ended the call. */
+  readonly reason?: string;
+  /** The rule by which the pod has given up the call. */
+  readonly rule?: RefusalRule;
+  /** The last final response of a target to a call without an answer. */
+  readonly calleeStatusLine?: string;
+  /** The caller's session description, which the record has only after an answer to it. */
+  readonly offer?: string;
+  /** The call may have ended earlier, unseen by this pod. */
+  readonly isGuess?: boolean;
+  /** Then, when it was last known to be up; by default, at its answer. */
+  readonly aliveMs?: number;
+  /** The id in the CDR of the call whose transfer has dialled this one. */
+  readonly transferOf?: string;
+  readonly media?: RelayedMedia | undefined;
+}
+
+/** The response of the pod to an INVITE that it does not pass on. */
+export interface Refusal {
+  /** Identifies the INVITE. */
+  readonly id: string;
+  readonly status: number;
+  readonly phrase?: string | undefined;
+  readonly rule?: RefusalRule | undefined;
+  readonly chosenBy?: string | undefined;
+  readonly numbers?: CallNumbers | undefined;
+}
+
+/** Where and when a CDR is made. */
+export interface CdrContext {
+  readonly cluster: string;
+  readonly pod: string;
+  /** By the clock of the pod's records. */
+  readonly nowMs: number;
+  /** What turns a time of that clock into one of the system clock. */
+  readonly offsetMs: number;
+  /** The longest call; 0 or undefined without a limit. */
+  readonly maxDurationMs?: number;
+}
+
+/** The CDR of a call with a record. */
+export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
+  const { cluster, pod } = context;
+  const { formerPods, hangUp, legs, replacement } = record;
+  const [caller, callee] = [firstCallerOf(record), replacement?.first ?? legs[1]];
+  const endGuessed = end.isGuess === true;
+  const { start, ring, answer, end: endTime, durationMs, lastAlive } = allTimesOf(record, end, context);
+  const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
+  const { callerMedia, calleeMedia, codec } = audioOf(record, end);
+  const { calledNumber, callingNumber } = numbersOf(record.numbers);
+  const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
+  const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record, callee);
+  return {
+    cdr: publicPartOf(record.id),
+    revision: revisionFor(record, endGuessed),
+    cluster,
+    start,
+    ring,
+    answer,
+    end: endTime,
+    durationMs,
+    endGuessed,
+    status: end.status,
+    statusLine,
+    calleeStatusLine,
+    cause: end.cause,
+    rule: end.rule ?? '',
+    endedBy: hangUp ? PARTIES[hangUp.by] : 'pod',
+    reason: textOf(hangUp?.reason ?? end.reason ?? ''),
+    from: addressOf(caller.remote),
+    to: addressOf(caller.local),
+    requestUri: textOf(record.requestUri || uriOf(caller.local)),
+    calledNumber,
+    callingNumber,
+    sentRequestUri,
+    assertedIdentity: addressesOf(caller.assertedIdentity || caller.remotePartyId),
+    privacy: textOf(caller.privacy),
+    callId: unmaskedTextOf(caller.callId),
+    calleeCallId: unmaskedTextOf(firstCallIdOf(record)),
+    transferOf: end.transferOf ?? '',
+    source: firstPeerOf(caller),
+    sourceTransport: caller.transport,
+    destination,
+    destinationTransport,
+    listener: caller.listener,
+    target: firstTargetOf(record),
+    chosenBy: textOf(record.chosenBy),
+    via: callee.listener,
+    shard: record.shard,
+    pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
+    servers: serversOf(record),
+    callerMedia,
+    calleeMedia,
+    codec,
+    mediaRelay,
+    callerPackets,
+    calleePackets,
+    mos,
+    lastAlive,
+  };
+}
+
+/** The CDR of an INVITE that the pod refuses, or that its caller cancels before it has a target. */
+export function cdrOfRefusal(
+  invite: SipMessage,
+  { address, listener, port, transport }: Flow,
+  { chosenBy = '', id, numbers, phrase = '', rule, status }: Refusal,
+  { cluster, nowMs, offsetMs, pod }: CdrContext,
+): Cdr {
+  const now = timeText(nowMs + offsetMs);
+  const valueOf = (header: Parameters<SipMessage['all']>[0]): string => invite.all(header).join(', ');
+  return {
+    cdr: id,
+    revision: REVISIONS.final,
+    cluster,
+    start: now,
+    ring: '',
+    answer: '',
+    end: now,
+    durationMs: 0,
+    endGuessed: false,
+    status,
+    statusLine: statusLineOf(status, phrase),
+    calleeStatusLine: '',
+    cause: status === 487 ? 'cancelled' : 'refused',
+    rule: rule ?? '',
+    endedBy: status === 487 ? 'caller' : 'pod',
+    reason: '',
+    from: addressOf(withoutParam(invite.from, 'tag')),
+    to: addressOf(invite.to),
+    requestUri: textOf(invite.requestUri),
+    ...numbersOf(numbers),
+    sentRequestUri: '',
+    assertedIdentity: addressesOf(valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId)),
+    privacy: textOf(valueOf(H.Privacy)),
+    callId: unmaskedTextOf(invite.callId),
+    calleeCallId: '',
+    transferOf: '',
+    source: formatHostPort(address, port),
+    sourceTransport: transport,
+    destination: '',
+    destinationTransport: '',
+    listener,
+    target: '',
+    chosenBy: textOf(chosenBy),
+    via: '',
+    shard: '',
+    pods: [podNameOf(pod)],
+    servers: [],
+    callerMedia: audioStreamOf(sdpOf(invite)).address,
+    calleeMedia: '',
+    codec: '',
+    ...mediaOf(undefined),
+    lastAlive: now,
+  };
+}
+
+function endOf(
+  { answeredMs, hangUp }: DialogRecord,
+  { isGuess }: CallEnd,
+  { maxDurationMs = 0, nowMs }: CdrContext,
+): number {
+  const atMs = hangUp?.atMs ?? nowMs;
+  return isGuess === true && answeredMs > 0 && maxDurationMs > 0
+    ? Math.min(atMs, answeredMs + maxDurationMs)
+    : atMs;
+}
+
+function allTimesOf(
+  record: DialogRecord,
+  end: CallEnd,
+  context: CdrContext,
+): ReturnType<typeof timesOf> & Pick<Cdr, 'lastAlive'> {
+  const endMs = endOf(record, end, context);
+  const { answer, durationMs, end: endTime, ring, start } = timesOf(record, endMs, context.offsetMs);
+  const aliveMs = Math.min(endMs, Math.max(record.answeredMs, end.aliveMs ?? 0));
+  const lastAlive = end.isGuess === true && answer !== '' ? timeText(aliveMs + context.offsetMs) : endTime;
+  return { start, ring, answer, end: endTime, durationMs, lastAlive };
+}
+
+function numbersOf(numbers: CallNumbers | undefined): Pick<Cdr, 'calledNumber' | 'callingNumber'> {
+  return {
+    calledNumber: numbers ? textOf(numbers.called) : '',
+    callingNumber: numbers ? textOf(numbers.calling) : '',
+  };
+}
+
+function statusLineOf(status: number, phrase: string): string {
+  return textOf(`${String(status)} ${phrase || reasonPhrase(status)}`.trimEnd());
+}
+
+function statusLinesOf(record: DialogRecord, end: CallEnd): Pick<Cdr, 'statusLine' | 'calleeStatusLine'> {
+  const statusLine = statusLineOf(end.status, record.reasonPhrase);
+  return {
+    statusLine,
+    calleeStatusLine: record.answeredMs === 0 ? textOf(end.calleeStatusLine ?? '') : statusLine,
+  };
+}
+
+function sentInviteOf(
+  { replacement, sentRequestUri, wasSentOverTcp }: DialogRecord,
+  callee: Leg,
+): Pick<Cdr, 'sentRequestUri' | 'destination' | 'destinationTransport'> {
+  if (callee.localCSeq === 0) return { sentRequestUri: '', destination: '', destinationTransport: '' };
+  return {
+    sentRequestUri: textOf(sentRequestUri),
+    destination: replacement?.formerServers[0] ?? firstPeerOf(callee),
+    destinationTransport: wasSentOverTcp ? 'TCP' : callee.transport,
+  };
+}
+
+function firstTargetOf({ replacement, target }: DialogRecord): string {
+  return replacement?.first?.target ?? target;
+}
+
+function firstCallIdOf({ legs: [, { callId }], replacement }: DialogRecord): string {
+  return replacement && replacement.firstCallId !== '' ? replacement.firstCallId : callId;
+}
+
+function serversOf({ answeredMs, legs: [, { server }], replacement }: DialogRecord): string[] {
+  if (answeredMs === 0 || !server) return [];
+  return [...(replacement?.formerServers ?? []), formatHostPort(server.address, server.port)];
+}
+
+/** Where the endpoints of a call want their audio, and its codec. */
+export function audioOf(
+  { legs }: DialogRecord,
+  { offer = '' }: Pick<CallEnd, 'offer'>,
+): Pick<Cdr, 'callerMedia' | 'calleeMedia' | 'codec'> {
+  const caller = audioStreamOf(descriptionOf(legs[0]) || offer);
+  const callee = audioStreamOf(descriptionOf(legs[1]));
+  return {
+    callerMedia: caller.address,
+    calleeMedia: callee.address,
+    codec: textOf(agreedCodec(caller, callee)),
+  };
+}
+
+/** What the endpoint itself has sent, before a media relay changed it. */
+function descriptionOf({ sdpOriginal, sdpReceived }: Leg): string {
+  return sdpOriginal || sdpReceived;
+}
+
+/** The fields of a CDR that come from the media relay. */
+export function mediaOf(media: RelayedMedia | undefined): Pick<Cdr, 'mediaRelay' | keyof MediaQuality> {
+  return {
+    mediaRelay: media?.relay ?? '',
+    ...(media?.quality ?? { callerPackets: 0, calleePackets: 0, mos: 0 }),
+  };
+}
+
+/** The CDR as one line of JSON without control characters. */
+export function cdrLine(cdr: Cdr): string {
+  return printableJson(JSON.stringify(cdr));
+}
+
+function timesOf(
+  { answeredMs, createdMs, ringMs }: DialogRecord,
+  endMs: number,
+  offsetMs: number,
+): Pick<Cdr, 'start' | 'ring' | 'answer' | 'end' | 'durationMs'> {
+  return {
+    start: timeText(createdMs + offsetMs),
+    ring: ringMs === 0 ? '' : timeText(createdMs + ringMs + offsetMs),
+    answer: answeredMs === 0 ? '' : timeText(answeredMs + offsetMs),
+    end: timeText(endMs + offsetMs),
+    durationMs: answeredMs === 0 ? 0 : Math.max(0, Math.round(endMs - answeredMs)),
+  };
+}
+
+/** The day of the last CDR and how its times start, such as `2026-12-24T`: V8 takes long to write a date. */
+let day = { number: NaN, start: '' };
+
+function timeText(ms: number): string {
+  const number = Math.floor(ms / DAY_MS);
+  if (number !== day.number) day = { number, start: new Date(ms).toISOString().slice(0, -CLOCK.length) };
+  const inDay = Math.floor(ms) - number * DAY_MS;
+  const [hour, minute, second] = [inDay / 3_600_000, (inDay / 60_000) % 60, (inDay / 1000) % 60];
+  return `${day.start}${digits(hour)}:${digits(minute)}:${digits(second)}.${digits(inDay % 1000, 3)}Z`;
+}
+
+function digits(value: number, length = 2): string {
+  return String(Math.floor(value)).padStart(length, '0');
+}
+
+function firstPeerOf({ firstPeer, peer }: Leg): string {
+  const { address, port } = firstPeer ?? peer;
+  return formatHostPort(address, port);
+}

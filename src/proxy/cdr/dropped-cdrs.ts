@@ -1,0 +1,52 @@
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { LOG_INTERVAL_MS } from '../base/limit-reports.ts';
+import type { Runtime } from '../base/runtime.ts';
+
+/** A number of CDRs, and how many of them are of answered calls. */
+export interface CdrCount {
+  count: number;
+  answered: number;
+}
+
+/** Counts the CDRs that will never reach the receiver, and logs each of them in some line. */
+export class DroppedCdrs {
+  readonly #runtime: Runtime;
+  /** By cause, those that are not logged yet. A cause stays while its lines follow each other. */
+  readonly #unlogged = new Map<string, CdrCount>();
+  readonly #logging: RepeatedTask;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+    this.#logging = new RepeatedTask(runtime.wheel, LOG_INTERVAL_MS, () => {
+      this.flush();
+      return this.#unlogged.size > 0;
+    });
+  }
+
+  add(why: string, { answered, count }: CdrCount): void {
+    this.#runtime.metrics.cdrDeliveries.inc({ result: 'dropped' }, count);
+    const sum = this.#unlogged.get(why);
+    if (sum) this.#unlogged.set(why, { count: sum.count + count, answered: sum.answered + answered });
+    else this.#log(why, { count, answered });
+    this.#logging.wake();
+  }
+
+  flush(): void {
+    for (const [why, sum] of this.#unlogged)
+      if (sum.count > 0) this.#log(why, sum);
+      else this.#unlogged.delete(why);
+  }
+
+  #log(why: string, sum: CdrCount): void {
+    this.#unlogged.set(why, { count: 0, answered: 0 });
+    this.#runtime.log.error('CDRs dropped; only standard output has them', {
+      code: 'CDR_DROPPED',
+      why,
+      ...sum,
+    });
+  }
+}
+
+export function countOf(cdrs: readonly { readonly isAnswered: boolean }[]): CdrCount {
+  return { count: cdrs.length, answered: cdrs.filter(({ isAnswered }) => isAnswered).length };
+}

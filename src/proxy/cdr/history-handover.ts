@@ -1,0 +1,81 @@
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
+import { CDR_LEVEL } from '../cluster/pod-message.ts';
+import { Questions, type Question } from '../cluster/questions.ts';
+import type { Ways } from '../cluster/ways.ts';
+import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
+
+/** A pod that has not taken a block in this time gets no more, in ms. */
+const ANSWER_MS = 1_000;
+const LIMIT_MS = 5_000;
+/** Blocks on their way to one pod. */
+const WINDOW = 4;
+
+export interface HistoryHandoverParts {
+  readonly inbox: PodInbox;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+  readonly ways: Ways;
+  readonly wheel: TimingWheel;
+}
+
+/** Moves the recent CDRs of a pod that stops to those that stay, since its disk may go with it. */
+export class HistoryHandover {
+  readonly #parts: HistoryHandoverParts;
+  readonly #recent: RecentCdrs;
+  /** By the id of a block, what waits until it is taken. */
+  readonly #waiting: Questions<string, Question & { readonly settle: (isTaken: boolean) => void }>;
+  #isLeaving = false;
+
+  constructor(parts: HistoryHandoverParts, recent: RecentCdrs) {
+    this.#parts = parts;
+    this.#recent = recent;
+    this.#waiting = new Questions(parts.wheel, {
+      expired: ({ settle }) => {
+        settle(false);
+      },
+    });
+    parts.inbox.on('history', (from, block) => {
+      // The id becomes a part of a file name.
+      if (this.#isLeaving || !/^[\da-f]{16}$/.test(block.id)) return;
+      recent.add(block);
+      parts.peers.send(from, { kind: 'historyTaken', id: block.id });
+    });
+    parts.inbox.on('historyTaken', (_from, { id }) => {
+      recent.remove(id);
+      this.#waiting.close(id)?.settle(true);
+    });
+  }
+
+  /** Spreads the blocks over the other pods, answered calls first. What nobody takes stays here. */
+  async run(): Promise<void> {
+    const { leaving, mesh, monotonicMs, peers, ways } = this.#parts;
+    this.#isLeaving = true;
+    const staying = mesh.alivePods().filter((pod) => !leaving.has(pod) && !peers.isOutdated(pod, CDR_LEVEL));
+    const near = staying.filter((pod) => ways.isNear(pod));
+    const pods = new Set(near.length > 0 ? near : staying);
+    const untilMs = monotonicMs() + LIMIT_MS;
+    while (pods.size > 0 && this.#recent.blocks.length > 0 && monotonicMs() < untilMs) {
+      this.#recent.seal();
+      const { blocks } = this.#recent;
+      const offers = [...pods].flatMap((pod) =>
+        blocks.splice(0, WINDOW).map(async (block) => {
+          if (!(await this.#give(pod, block))) pods.delete(pod);
+        }),
+      );
+      await Promise.all(offers);
+    }
+  }
+
+  #give(pod: string, block: CdrBlock): Promise<boolean> {
+    return new Promise((settle) => {
+      this.#waiting.open(block.id, { limitMs: ANSWER_MS, settle });
+      this.#parts.peers.send(pod, { kind: 'history', ...block });
+    });
+  }
+}

@@ -1,0 +1,73 @@
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { FileError } from '../../runtime/text-file.ts';
+import { VERSION } from '../../runtime/version.ts';
+import type { HttpReceiverSettings } from '../../schema/config/cdr-settings.ts';
+import { connectionErrorText } from '../transport/handshake-errors.ts';
+import { limitResponse } from '../transport/response-limit.ts';
+import { readAuthorities, readToken } from '../transport/service-files.ts';
+import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
+
+/** The status codes that blame the body. */
+const REFUSALS: ReadonlySet<number> = new Set([400, 409, 413, 422]);
+/** Shorter than the 5 s after which many servers close an idle connection. */
+const KEEP_ALIVE = { keepAlive: true, timeout: 4_000 };
+
+/** Posts CDRs as lines of JSON. It follows no redirects. */
+export class HttpReceiver implements CdrReceiver {
+  readonly #settings: HttpReceiverSettings;
+  readonly #protocol: typeof http | typeof https;
+  readonly #agent: http.Agent;
+
+  constructor(settings: HttpReceiverSettings) {
+    this.#settings = settings;
+    this.#protocol = settings.url.startsWith('https:') ? https : http;
+    this.#agent = new this.#protocol.Agent(KEEP_ALIVE);
+  }
+
+  send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void {
+    this.#post(`${lines.join('\n')}\n`).then(done, (error: unknown) => {
+      done({ error: connectionErrorText(error as Error), isUnsent: isUnsent(error) });
+    });
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #post(body: string): Promise<DeliveryFailure | undefined> {
+    const { caFile, tokenFile, url } = this.#settings;
+    return new Promise((resolve, reject) => {
+      const request = this.#protocol.request(url, {
+        method: 'POST',
+        agent: this.#agent,
+        ...(caFile !== undefined && { ca: readAuthorities(caFile) }),
+        headers: {
+          'content-type': 'application/x-ndjson',
+          'user-agent': `rehome/${VERSION}`,
+          ...(tokenFile !== undefined && { authorization: `Bearer ${readToken(tokenFile)}` }),
+        },
+      });
+      request.on('error', reject).on('response', (response) => {
+        response.resume().on('close', resolve.bind(undefined, failureOf(response)));
+      });
+      limitResponse(request, () => request.destroy());
+      request.end(body);
+    });
+  }
+}
+
+/** Other errors, such as a reset, may be what the receiver makes of a CDR. */
+function isUnsent(error: unknown): boolean {
+  const { code = '', syscall = '' } = error as NodeJS.ErrnoException;
+  const isOfConnecting = error instanceof AggregateError || ['connect', 'getaddrinfo'].includes(syscall);
+  return isOfConnecting || error instanceof FileError || /CERT|^UNABLE_TO_/.test(code);
+}
+
+function failureOf({ headers, statusCode = 0 }: IncomingMessage): DeliveryFailure | undefined {
+  if (statusCode >= 200 && statusCode < 300) return undefined;
+  const after = headers['retry-after'] ?? '';
+  // RFC 9110 §10.2.3: seconds or a date.
+  const retryAfterMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.now() || 0;
+  return { error: `HTTP status ${String(statusCode)}`, isRefusal: REFUSALS.has(statusCode), retryAfterMs };
+}

@@ -1,0 +1,103 @@
+import { failureText } from '../../runtime/failure-text.ts';
+import type { PostgresSettings } from '../../schema/config/cdr-settings.ts';
+import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
+import { batchParameter, createStatement, upsertStatement } from './cdr-table.ts';
+import { Connector } from './postgres/connector.ts';
+import { isOutdated, readDatabase, type Database } from './postgres/database.ts';
+import { inEncodingOf } from './postgres/encoding.ts';
+import type { Session } from './postgres/session.ts';
+
+const UNDEFINED_TABLE = '42P01';
+const UNTRANSLATABLE_CHARACTER = '22P05';
+/** The SQLSTATEs that blame a row: its data, a constraint, its size, or an exception of a trigger. Others may have the same cause. */
+const REFUSAL = /^(?:22|23|54|P0)/;
+const MAX_ERROR_LENGTH = 1_000;
+
+/** Reads a connection URI and its files as a pod does. Throws FileError, which does not quote the URI. */
+export function readConnectionUri(path: string, caFile?: string): Database {
+  return readDatabase(path, caFile, process.env);
+}
+
+/** Writes CDRs to a table, over one connection, which it replaces when the URI or one of its files has changed. */
+export class PostgresReceiver implements CdrReceiver {
+  readonly #settings: PostgresSettings;
+  readonly #connector = new Connector();
+  #database: Database | undefined;
+  #session: Session | undefined;
+  #closing = new AbortController();
+
+  constructor(settings: PostgresSettings) {
+    this.#settings = settings;
+  }
+
+  send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void {
+    this.#connect().then(
+      (session) =>
+        this.#store(session, batchParameter(lines)).then(
+          done.bind(undefined, undefined),
+          (error: unknown) => {
+            done({ error: errorText(error), isRefusal: REFUSAL.test(codeOf(error)) });
+          },
+        ),
+      (error: unknown) => {
+        done({ error: errorText(error), isUnsent: true });
+      },
+    );
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#closing = new AbortController();
+  }
+
+  async #connect(): Promise<Session> {
+    const { caFile, uriFile } = this.#settings;
+    if (this.#database && isOutdated(this.#database)) this.#database = undefined;
+    if (this.#database && this.#session?.isClosed === false) return this.#session;
+    this.close();
+    this.#database ??= readConnectionUri(uriFile, caFile);
+    const database = this.#database;
+    try {
+      return (this.#session = await this.#connector.connect(database, this.#closing.signal));
+    } catch (error) {
+      // A file that was missing may be there by the next time.
+      this.#database = undefined;
+      throw error;
+    }
+  }
+
+  async #store(session: Session, batch: string): Promise<void> {
+    try {
+      await this.#upsert(session, batch);
+    } catch (error) {
+      if (codeOf(error) !== UNTRANSLATABLE_CHARACTER) throw error;
+      await this.#upsert(session, await inEncodingOf(session, batch));
+    }
+  }
+
+  async #upsert(session: Session, batch: string): Promise<void> {
+    const { table = 'cdrs' } = this.#settings;
+    const upsert = { text: upsertStatement(table), values: [batch] };
+    try {
+      await session.run(upsert);
+    } catch (error) {
+      if (codeOf(error) !== UNDEFINED_TABLE) throw error;
+      const create = createStatement(table);
+      // Pods that create the table at the same time would collide.
+      await session
+        .run({ text: "SELECT pg_advisory_xact_lock(hashtext('rehome'))" }, { text: create })
+        .catch((cause: unknown) => {
+          throw new Error(`${failureText(cause)}, so run this: ${create}`);
+        });
+      await session.run(upsert);
+    }
+  }
+}
+
+function errorText(error: unknown): string {
+  return failureText(error).slice(0, MAX_ERROR_LENGTH);
+}
+
+function codeOf(error: unknown): string {
+  return (error as { code?: string }).code ?? '';
+}

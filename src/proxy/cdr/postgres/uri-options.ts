@@ -1,0 +1,105 @@
+import { unescape } from 'node:querystring';
+import { FileError, type TextFile } from '../../../runtime/text-file.ts';
+
+const URI = /^postgres(?:ql)?:\/\/(?:([^\0- /?]*)@)?([^\0- /?@]*)(?:\/([^\0- ?@]*))?(?:\?([^\0- @]*))?$/;
+const HOST = /^(\[[^\]]+\]|[^:[\]]*)(?::(\d*))?$/;
+
+/** The options of libpq that pods follow, each with the environment variable that gives its default. */
+const VARIABLES = {
+  application_name: 'PGAPPNAME',
+  channel_binding: 'PGCHANNELBINDING',
+  connect_timeout: 'PGCONNECT_TIMEOUT',
+  dbname: 'PGDATABASE',
+  fallback_application_name: '',
+  gssencmode: 'PGGSSENCMODE',
+  host: 'PGHOST',
+  hostaddr: 'PGHOSTADDR',
+  load_balance_hosts: 'PGLOADBALANCEHOSTS',
+  min_protocol_version: 'PGMINPROTOCOLVERSION',
+  options: 'PGOPTIONS',
+  passfile: 'PGPASSFILE',
+  password: 'PGPASSWORD',
+  port: 'PGPORT',
+  require_auth: 'PGREQUIREAUTH',
+  requiressl: 'PGREQUIRESSL',
+  ssl: '',
+  ssl_max_protocol_version: 'PGSSLMAXPROTOCOLVERSION',
+  ssl_min_protocol_version: 'PGSSLMINPROTOCOLVERSION',
+  sslcert: 'PGSSLCERT',
+  sslcertmode: 'PGSSLCERTMODE',
+  sslcrl: 'PGSSLCRL',
+  sslkey: 'PGSSLKEY',
+  sslmode: 'PGSSLMODE',
+  sslnegotiation: 'PGSSLNEGOTIATION',
+  sslpassword: '',
+  sslrootcert: 'PGSSLROOTCERT',
+  sslsni: 'PGSSLSNI',
+  target_session_attrs: 'PGTARGETSESSIONATTRS',
+  user: 'PGUSER',
+} as const;
+type Option = keyof typeof VARIABLES;
+
+/** These protect nothing, whatever their names suggest. */
+const HARMLESS = new Set(['gssdelegation', 'gsslib', 'krbsrvname', 'sslcompression', 'sslkeylogfile']);
+/** Any other option that looks like this may ask for security: a misspelt one, one of another client, or a service with more options. */
+const OF_SECURITY = /ssl|tls|cert|crl|auth|scram|crypt|secur|gss|requir|verif|binding|service/i;
+const DEMAND = /^(?:require|verify)/i;
+
+/** The options of a connection URI, by their names in libpq. No error quotes a value, which may be a part of the password. */
+export class UriOptions {
+  readonly #path: string;
+  readonly #values = new Map<string, string>();
+
+  /** Throws FileError. */
+  constructor({ path, text }: TextFile, environment: NodeJS.ProcessEnv) {
+    this.#path = path;
+    const given = optionsIn(text.trim());
+    if (!given)
+      throw new FileError(
+        `${path} must have only a URI such as postgresql://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded`,
+      );
+    const defaults = Object.entries(VARIABLES).map(([name, variable]) => [name, environment[variable]]);
+    for (const [name = '', value = ''] of [...defaults, ...given]) {
+      if (!Object.hasOwn(VARIABLES, name) && mayAskForSecurity(name, value))
+        throw this.error(`${/^\w{1,40}$/.test(name) ? `the option ${name}` : 'an option'} is not supported`);
+      if (value !== '') this.#values.set(name, value);
+    }
+  }
+
+  get(name: Option): string | undefined {
+    return this.#values.get(name);
+  }
+
+  /** Throws FileError if the option has another value. */
+  oneOf<const Value extends string>(name: Option, ...values: Value[]): Value | undefined {
+    const given = this.get(name);
+    const value = values.find((each) => each === given);
+    if (given !== value) throw this.error(`${name} must be ${values.join(' or ')}`);
+    return value;
+  }
+
+  error(problem: string): FileError {
+    return new FileError(`${this.#path}: ${problem}`);
+  }
+}
+
+function mayAskForSecurity(name: string, value: string): boolean {
+  return !HARMLESS.has(name) && (OF_SECURITY.test(name) || DEMAND.test(value));
+}
+
+/** In the order in which they override each other. Undefined also if a password has a bare / or ?, since its parts would be taken for names. */
+function optionsIn(text: string): (readonly [name: string, value: string])[] | undefined {
+  const [whole, userInfo = '', hostList = '', database = '', query = ''] = URI.exec(text) ?? [];
+  const hosts = hostList.split(',').map((each) => HOST.exec(each));
+  if (whole === undefined || hosts.includes(null) || text.includes('%00')) return undefined;
+  const [user = '', ...password] = userInfo.split(':');
+  const ports = hosts.map((host) => host?.[2] ?? '');
+  return [
+    ['user', unescape(user)],
+    ['password', unescape(password.join(':'))],
+    ['host', hosts.map((host) => unescape(host?.[1] ?? '').replace(/^\[(.*)\]$/, '$1')).join()],
+    ['port', ports.some(Boolean) ? ports.join() : ''],
+    ['dbname', unescape(database)],
+    ...new URLSearchParams(query),
+  ];
+}

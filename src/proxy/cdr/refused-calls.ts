@@ -1,0 +1,68 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import { RecentIds } from '../base/recent-ids.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RouteTable } from '../routes/routes.ts';
+import { requestHash } from '../transactions/request-hash.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { CdrQueue } from './cdr-queue.ts';
+import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
+import type { RecentCdrs } from './recent-cdrs.ts';
+
+/** Anyone can cause such CDRs, and they take disk space. */
+const MAX_PER_SECOND = 10;
+/** An INVITE is repeated for 32 s. */
+const REMEMBERED = 32 * MAX_PER_SECOND;
+
+export interface RefusedCallParts {
+  readonly cdrQueue: CdrQueue;
+  readonly config: ProxyConfig;
+  readonly limitReports: LimitReports;
+  readonly mesh: MeshView;
+  readonly recentCdrs: RecentCdrs;
+  readonly routes: RouteTable;
+}
+
+/** Writes the CDRs of calls that the pod refuses: ten in a second at most. The others are counted. */
+export class RefusedCalls {
+  readonly #runtime: Runtime;
+  readonly #parts: RefusedCallParts;
+  /** Ids of the last CDRs: a repeated INVITE is not a new call. */
+  readonly #ids = new RecentIds(REMEMBERED);
+  #second = 0;
+  #inSecond = 0;
+
+  constructor(runtime: Runtime, parts: RefusedCallParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** The pod answers a request itself; only new calls count. */
+  add(request: SipMessage, flow: Flow, refusal: Omit<Refusal, 'id'>): void {
+    if (request.method !== 'INVITE' || request.toTag !== '') return;
+    if (!this.#hasRoom()) {
+      this.#parts.limitReports.add('cdr_limit', flow.address);
+      return;
+    }
+    const id = requestHash(request);
+    if (this.#ids.has(id)) return;
+    this.#inSecond++;
+    this.#ids.add(id);
+    const { numbers } = this.#parts.routes.dialings.read(request, flow);
+    const { config, mesh } = this.#parts;
+    const { clock, wallMs } = this.#runtime;
+    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
+    const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, id, numbers }, context));
+    this.#parts.cdrQueue.addRefusal(id, line);
+    this.#parts.recentCdrs.write(line);
+  }
+
+  #hasRoom(): boolean {
+    const second = Math.floor(this.#runtime.monotonicMs() / 1_000);
+    if (second !== this.#second) this.#inSecond = 0;
+    this.#second = second;
+    return this.#inSecond < MAX_PER_SECOND;
+  }
+}

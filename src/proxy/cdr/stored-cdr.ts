@@ -1,0 +1,57 @@
+import { isPlainObject } from '../../common/plain-object.ts';
+import { cdrSchema, type Cdr } from '../../schema/reports/cdr.ts';
+
+/** The fields that CDRs of all releases have. Readers know that the others may be missing. */
+const ALWAYS: ReadonlySet<string> = new Set<keyof Cdr>([
+  'cdr',
+  'start',
+  'answer',
+  'end',
+  'durationMs',
+  'status',
+  'cause',
+  'endedBy',
+  'reason',
+  'from',
+  'to',
+  'requestUri',
+  'assertedIdentity',
+  'callId',
+  'calleeCallId',
+  'source',
+  'destination',
+  'listener',
+  'target',
+  'via',
+  'shard',
+  'pods',
+  'mediaRelay',
+]);
+
+const TYPES = Object.entries(cdrSchema.json.properties ?? {}).map(([name, { type = 'string' }]) => ({
+  name,
+  type: type === 'integer' ? 'number' : type,
+  isRequired: ALWAYS.has(name),
+}));
+
+/** The CDR in a line of the history; undefined if the line is damaged. */
+export function storedCdr(line: string): Cdr | undefined {
+  const value = parsed(line);
+  if (!isPlainObject(value)) return undefined;
+  for (const { isRequired, name, type } of TYPES)
+    if (value[name] === undefined ? isRequired : typeOf(value[name]) !== type) return undefined;
+  const cdr = value as Cdr;
+  return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
+}
+
+function parsed(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+}
+
+function typeOf(value: unknown): string {
+  return Array.isArray(value) && value.every((each) => typeof each === 'string') ? 'array' : typeof value;
+}

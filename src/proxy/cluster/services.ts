@@ -1,0 +1,123 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { BaseServices } from '../base/services.ts';
+import type { TransportServices } from '../transport/services.ts';
+import { ClusterAddresses } from './cluster-addresses.ts';
+import { Gateways } from './gateways.ts';
+import { LeavingPods } from './leaving-pods.ts';
+import type { MeshView } from './mesh-view.ts';
+import { MissingTables } from './missing-tables.ts';
+import { Peers } from './peers.ts';
+import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
+import { PodInbox } from './pod-inbox.ts';
+import { Reconnections } from './reconnections.ts';
+import { RecordKinds } from './record-kinds.ts';
+import { RegisteredServers } from './registered-servers.ts';
+import { RemoteTransactions } from './remote-transactions.ts';
+import { SharedConnections } from './shared-connections.ts';
+import { StalledPods } from './stalled-pods.ts';
+import { UnwritablePods } from './unwritable-pods.ts';
+import { Ways } from './ways.ts';
+
+/** The other pods: who owns which shard, and messages and records between them. */
+export interface ClusterServices {
+  readonly addresses: ClusterAddresses;
+  readonly gateways: Gateways;
+  readonly inbox: PodInbox;
+  readonly leaving: LeavingPods;
+  readonly missingTables: MissingTables;
+  readonly placement: NewCallPlacement;
+  readonly reconnections: Reconnections;
+  readonly records: RecordKinds;
+  readonly registered: RegisteredServers;
+  readonly remote: RemoteTransactions;
+  readonly shards: ShardTable;
+  readonly sharedConnections: SharedConnections;
+  readonly stalled: StalledPods;
+  readonly unwritable: UnwritablePods;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly ways: Ways;
+}
+
+type Given = BaseServices & TransportServices;
+
+export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
+  const { config, live, monotonicMs, runtime } = given;
+  const peers = new Peers(mesh, runtime.wheel);
+  const shards = new ShardTable(groupedShards(config));
+  live.onChange(['shards', 'shardGroups'], (changed) => {
+    shards.replace(groupedShards(changed));
+  });
+  const leaving = new LeavingPods(monotonicMs);
+  const ways = new Ways(given, mesh);
+  const parts = { ...given, mesh, peers, ways };
+  const missingTables = new MissingTables(parts);
+  live.follow(['routes'], ({ routes }) => {
+    missingTables.follow(routes);
+  });
+  const gateways = new Gateways({ ...given, leaving, mesh });
+  const services: Given & ClusterServices = {
+    ...parts,
+    addresses: new ClusterAddresses(parts),
+    gateways,
+    inbox: new PodInbox(runtime),
+    leaving,
+    missingTables,
+    placement: new NewCallPlacement({ mesh, missingTables, shards, ways }, monotonicMs),
+    reconnections: new Reconnections(parts, gateways),
+    records: new RecordKinds(),
+    registered: new RegisteredServers(parts),
+    remote: new RemoteTransactions(monotonicMs, mesh),
+    shards,
+    sharedConnections: new SharedConnections(parts),
+    stalled: new StalledPods(parts),
+    unwritable: new UnwritablePods(monotonicMs),
+  };
+  handlePodMessages(services);
+  return services;
+}
+
+function groupedShards({
+  shardGroups,
+  shards,
+}: Pick<ProxyConfig, 'shardGroups' | 'shards'>): { shard: string; group: string }[] {
+  return shards.map((shard) => ({ shard, group: shardGroups[shard] ?? NO_GROUP }));
+}
+
+function handlePodMessages(services: Given & ClusterServices): void {
+  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable, ways } = services;
+  inbox.on('accept', (from, { offerId, record, replaces }) => {
+    peers.accepted(from, offerId, replaces, record);
+  });
+  inbox.on('decline', (from, { offerId }) => {
+    peers.declined(from, offerId);
+  });
+  inbox.on('addresses', (from, message) => {
+    addresses.learn(from, message);
+    peers.noteLevel(from, message.level);
+    // Only the regular announcements have a clock.
+    if (message.clock) registered.repeatTo(from);
+  });
+  inbox.on('registered', (from, message) => {
+    // The pods beyond the WAN have a registration of their own.
+    if (ways.isNear(from)) registered.learn(message);
+  });
+  inbox.on('catchUp', (from, { question }) => {
+    stalled.asked(from, question);
+  });
+  inbox.on('caughtUp', (from, { question }) => {
+    stalled.caughtUp(from, question);
+  });
+  inbox.on('cannotVote', (from) => {
+    unwritable.add(from);
+  });
+  inbox.on('tables', (from, { areMissing }) => {
+    services.missingTables.learn(from, areMissing);
+  });
+  inbox.on('leaving', (from, { hasCalls }) => {
+    leaving.add(from, hasCalls);
+  });
+  inbox.on('reconnected', (_from, message) => {
+    reconnections.learn(message);
+  });
+}

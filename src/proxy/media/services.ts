@@ -1,0 +1,37 @@
+import type { BaseServices } from '../base/services.ts';
+import type { ClusterServices } from '../cluster/services.ts';
+import type { TransportServices } from '../transport/services.ts';
+import type { RelayChannel } from './engines/relay-channel.ts';
+import { GatewayChannel } from './gateway-channel.ts';
+import { MediaSessions } from './media-sessions.ts';
+import { NewServers } from './new-servers.ts';
+import { RelaysAbroad } from './relays-abroad.ts';
+import { MediaRelays } from './relays.ts';
+
+/** Media relays, and the sessions that calls have there. */
+export interface MediaServices {
+  readonly newServers: NewServers;
+  readonly relays: MediaRelays;
+  readonly media: MediaSessions;
+}
+
+type Given = BaseServices & TransportServices & ClusterServices;
+
+export function buildMedia(given: Given, direct: RelayChannel): MediaServices {
+  const { inbox, live, runtime } = given;
+  const client = new GatewayChannel({ ...given, direct });
+  inbox.on('relayCommand', client.pass.bind(client));
+  inbox.on('relayReply', client.replied.bind(client));
+  const abroad = new RelaysAbroad(given);
+  inbox.on('relays', (from, { notes }) => {
+    abroad.learn(from, notes);
+  });
+  const relays = new MediaRelays(runtime, { ...given, abroad, client });
+  const replace = (): void => {
+    relays.replace(live.current.targets);
+  };
+  live.onChange(['targets'], replace);
+  given.ways.onChange(replace);
+  const media = new MediaSessions(runtime, { ...given, relays });
+  return { media, newServers: new NewServers(media, relays), relays };
+}

@@ -1,0 +1,43 @@
+import type { BaseServices } from '../base/services.ts';
+import type { ClusterServices } from '../cluster/services.ts';
+import type { TransactionsServices } from '../transactions/services.ts';
+import type { TransportServices } from '../transport/services.ts';
+import { FlowProbes } from './flow-probes.ts';
+import { FlowSearch } from './flow-search.ts';
+import { NatKeepAlive } from './nat-keep-alive.ts';
+import { openNat } from './phone-pings.ts';
+import { Phones } from './phones.ts';
+import { Refreshes } from './refreshes.ts';
+import { RegistrationRoom } from './registration-room.ts';
+import { Registrations } from './registrations.ts';
+
+/** Registered phones: their bindings, and the way to each. */
+export interface PhonesServices {
+  readonly phones: Phones;
+  readonly flowSearch: FlowSearch;
+  readonly refreshes: Refreshes;
+  readonly registrationRoom: RegistrationRoom;
+  readonly flowProbes: FlowProbes;
+  readonly registrations: Registrations;
+}
+
+type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices;
+
+export function buildPhones(given: Given): PhonesServices {
+  const bindings = { ...given, registrations: new Registrations(given) };
+  const parts = { ...bindings, flowProbes: new FlowProbes(bindings) };
+  const flowSearch = new FlowSearch(parts);
+  given.inbox.on('findPhone', (from, sought) => {
+    flowSearch.answer(from, sought);
+  });
+  given.inbox.on('openNat', (_from, phone) => {
+    openNat(given, phone);
+  });
+  return {
+    ...parts,
+    flowSearch,
+    phones: new Phones({ ...parts, keepAlive: new NatKeepAlive(parts) }),
+    refreshes: new Refreshes(parts),
+    registrationRoom: new RegistrationRoom(parts),
+  };
+}

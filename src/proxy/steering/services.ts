@@ -1,0 +1,78 @@
+import type { Core } from '../calls/core.ts';
+import type { ReplacementServices } from '../replacement/services.ts';
+import type { PlannedMove } from '../takeover/handovers.ts';
+import type { TakeoverServices } from '../takeover/services.ts';
+import { CallMoveOrder } from './call-move-order.ts';
+import { HangUps } from './hang-ups.ts';
+import { hasOperator } from './has-operator.ts';
+import { MoveList } from './move-list.ts';
+import { OrderChecks } from './order-checks.ts';
+import { OrderDesk } from './order-desk.ts';
+import { Orders } from './orders.ts';
+import { ShardMoves } from './shard-moves.ts';
+import { SiteDrain } from './site-drain.ts';
+import { SiteMoves } from './site-moves.ts';
+import { SiteStandings } from './site-standings.ts';
+import { SiteSteering, type SiteProcess } from './site-steering.ts';
+import { Standings } from './standings.ts';
+import { Steadiness } from './steadiness.ts';
+import { Steering, type SteeredProcess } from './steering.ts';
+
+/** What takes the place of the operator in static mode: cordons, requested moves and rebalancing. In both modes, the moves between sites. */
+export interface SteeringServices {
+  readonly callMove: CallMoveOrder;
+  readonly desk: OrderDesk;
+  readonly hangUps: HangUps;
+  readonly orders: Orders;
+  readonly siteDrain: SiteDrain;
+  /** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
+  startSteering(process: SteeredProcess & SiteProcess): Promise<void>;
+  /** Resolves when a pod that shuts down has handed over its calls. `planned` returns the moves of its operator, if it has one. */
+  leave(planned: (() => readonly PlannedMove[]) | undefined): Promise<void>;
+}
+
+type Given = Core & ReplacementServices & TakeoverServices;
+
+export function buildSteering(given: Given): SteeringServices {
+  const { config, inbox, mesh, monotonicMs, servers, ways } = given;
+  const orders = new Orders();
+  orders.listen(() => {
+    servers.setCordoned(orders.inForce.flatMap(({ kind, name }) => (kind === 'cordon' ? [name] : [])));
+  });
+  const siteStandings = new SiteStandings(given);
+  const base = { ...given, list: new MoveList(mesh, monotonicMs), orders, siteStandings };
+  const siteDrain = new SiteDrain(base);
+  const standings = new Standings(base);
+  const parts = { ...base, drain: siteDrain, standings, steadiness: new Steadiness(base) };
+  const siteLoop = new SiteSteering({ ...parts, moves: new SiteMoves(parts) });
+  const callMove = new CallMoveOrder(parts);
+  const steered = { ...parts, callMove, moves: new ShardMoves(parts) };
+  const steering = new Steering(steered);
+  const desk = new OrderDesk({ ...steered, checks: new OrderChecks(parts), steering });
+  ways.followDrains((site) => siteStandings.isDrained(site));
+  inbox.on('siteStanding', (from, standing) => {
+    siteStandings.learn(from, standing);
+  });
+  inbox.on('standing', (from, standing) => {
+    standings.learn(from, standing);
+  });
+  inbox.on('orders', (_from, message) => {
+    // Under an operator, no pod may give orders to another (decision 0014).
+    if (!hasOperator(config)) orders.merge(message.orders);
+  });
+  return {
+    callMove,
+    desk,
+    hangUps: new HangUps(given),
+    orders,
+    siteDrain,
+    startSteering: async (process) => {
+      if (!hasOperator(config)) await steering.start(process);
+      siteLoop.start(process);
+    },
+    leave: async (planned) => {
+      await siteLoop.leave(planned ?? steering.leave()).run();
+      await steering.saved;
+    },
+  };
+}

@@ -1,0 +1,116 @@
+import type { Core } from '../calls/core.ts';
+import { forwardedFlow } from '../cluster/peers.ts';
+import type { InboundServices } from '../inbound/services.ts';
+import type { DiallingServices } from '../proxying/services.ts';
+import type { RehomingServices } from '../rehoming/services.ts';
+import type { RelayMovesServices } from '../relay-moves/services.ts';
+import type { ReplacementServices } from '../replacement/services.ts';
+import type { SwitchingServices } from '../switching/services.ts';
+import { CallMoves } from './call-moves.ts';
+import { CallRecords } from './call-records.ts';
+import { CallRelease } from './call-release.ts';
+import { CallTakeover } from './call-takeover.ts';
+import { CarriedCalls } from './carried-calls.ts';
+import { CarriedReports } from './carried-reports.ts';
+import { Drain, type NewDrain } from './drain.ts';
+import { Handovers } from './handovers.ts';
+import { InheritedInvite } from './inherited-invite.ts';
+import { MeshEvents } from './mesh-events.ts';
+import { MoveNotices } from './move-notices.ts';
+import { MovedCalls } from './moved-calls.ts';
+import type { OwnedShards } from './owned-shard.ts';
+import { OwnerChanges } from './owner-changes.ts';
+import { PendingLegs } from './pending-legs.ts';
+import { RequestedMoves } from './requested-moves.ts';
+import { RingingTakeover } from './ringing-takeover.ts';
+import { TakeoverHistory } from './takeover-progress.ts';
+
+/** Shards and single calls that come to this pod or leave it: failovers, handovers, moves and the drain. */
+export interface TakeoverServices {
+  readonly callMoves: CallMoves;
+  readonly meshEvents: MeshEvents;
+  readonly handovers: Handovers;
+  readonly history: TakeoverHistory;
+  readonly moved: MovedCalls;
+  readonly newDrain: NewDrain;
+  readonly owners: OwnerChanges;
+  readonly requestedMoves: RequestedMoves;
+}
+
+type Given = Core &
+  DiallingServices &
+  InboundServices &
+  RehomingServices &
+  RelayMovesServices &
+  ReplacementServices &
+  SwitchingServices;
+
+export function buildTakeover(given: Given): TakeoverServices {
+  const { runtime, touchReport } = given;
+  const moved = new MovedCalls(runtime, given);
+  const history = new TakeoverHistory(touchReport);
+  const parts = {
+    ...given,
+    callMoves: new CallMoves({ ...given, moved }),
+    handovers: new Handovers(runtime, { ...given, changed: touchReport }),
+    history,
+    moved,
+    owners: buildOwnerChanges(given, moved, history),
+  };
+  const services: Given & TakeoverServices = {
+    ...parts,
+    meshEvents: new MeshEvents(runtime, parts),
+    newDrain: (...plan) => new Drain(runtime, parts, ...plan),
+    requestedMoves: new RequestedMoves(runtime, parts),
+  };
+  handlePodMessages(services);
+  return services;
+}
+
+function buildOwnerChanges(given: Given, moved: MovedCalls, history: TakeoverHistory): OwnerChanges {
+  const { inbox, peers, runtime } = given;
+  const owned: OwnedShards = new Map();
+  const callRelease = new CallRelease(runtime, { ...given, moved });
+  const callTakeover = new CallTakeover(runtime, { ...given, moved, owned });
+  const parts = { ...given, callRelease, callTakeover, history, moved, owned };
+  // Kinds of record register themselves. Ringing calls go before answered ones, whose release delivers waiting messages.
+  const ringingTakeover = new RingingTakeover(runtime, {
+    ...parts,
+    newInheritedInvite: (ringing, invite, settled) => new InheritedInvite(parts, ringing, invite, settled),
+  });
+  const owners = new OwnerChanges(runtime, { ...parts, ringingTakeover });
+  const reports = new CarriedReports(runtime, { ...parts, owners });
+  const carried = new CarriedCalls(runtime, { ...given, take: reports.take.bind(reports) });
+  inbox.on('carried', (from, { mayHaveEnded, record }) => {
+    reports.take(record, mayHaveEnded, (id) => peers.send(from, { kind: 'carriedTaken', id }));
+  });
+  inbox.on('carriedTaken', (_from, { id }) => {
+    carried.confirmed(id);
+  });
+  new CallRecords({ ...parts, carried });
+  return owners;
+}
+
+function handlePodMessages(services: Given & TakeoverServices): void {
+  const { dispatcher, inbox, mesh, owners, peers } = services;
+  const notices = new MoveNotices(services);
+  const pendingLegs = new PendingLegs(services);
+  inbox.on('handle', (from, message) => {
+    // The record that comes along may be newer than this pod's, so it is taken over first.
+    if (message.record) owners.received(message.record);
+    const flow = forwardedFlow(from, message.flow, mesh.pod);
+    dispatcher.receiveForwarded(from, message.text, flow, message);
+  });
+  inbox.on('adopt', (from, { record }) => {
+    owners.adopt(from, record);
+  });
+  inbox.on('ended', (from, cdr) => {
+    owners.endedElsewhere(from, cdr);
+  });
+  inbox.on('moved', (_from, { record, shard }) => {
+    notices.learn(shard, record);
+  });
+  inbox.on('needed', (from, { offerId }) => {
+    peers.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });
+  });
+}

@@ -1,0 +1,64 @@
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { TimerConfig } from '../../sip/index.ts';
+import type { BaseServices } from '../base/services.ts';
+import type { ClusterServices } from '../cluster/services.ts';
+import type { Send } from '../transport/flow.ts';
+import type { TransportServices } from '../transport/services.ts';
+import { ConfirmedSources } from './confirmed-sources.ts';
+import { EmittedAcks } from './emitted-acks.ts';
+import { LargeRequests } from './large-requests.ts';
+import { PausedServers } from './paused-servers.ts';
+import { newSend } from './send.ts';
+import { Transactions } from './transactions.ts';
+
+/** Sends messages, and repeats them until they are answered (RFC 3261 §17). */
+export interface TransactionsServices {
+  readonly paused: PausedServers;
+  /** For what has no transaction: a stateless response, or the ACK of a 2xx. */
+  readonly send: Send;
+  readonly transactions: Transactions;
+}
+
+type Given = BaseServices & TransportServices & ClusterServices;
+
+export function buildTransactions(given: Given): TransactionsServices {
+  const { backlog, config, inbox, live, named, names, runtime, targetHosts } = given;
+  const send = newSend(given);
+  const acks = new EmittedAcks(send);
+  const paused = new PausedServers(runtime, targetHosts);
+  const largeRequests = new LargeRequests(given, send);
+  const transactions = new Transactions(runtime, {
+    confirmed: new ConfirmedSources(named, runtime.monotonicMs),
+    largeRequests,
+    noteFailure: (flow, unavailable) => {
+      names.noteFailure(flow);
+      if (unavailable) paused.note(flow, unavailable);
+    },
+    send,
+    timers: timersOf(config),
+  });
+  live.onChange(['sip'], (changed) => {
+    transactions.timers = timersOf(changed);
+  });
+  inbox.on('unsent', (_from, { key }) => {
+    // Messages of that pod may wait in the backlog, and this must not overtake them.
+    backlog.append(() => {
+      transactions.unsent(key);
+      acks.unsent(key);
+    });
+  });
+  return {
+    paused,
+    send: (flow, text, failed) => {
+      const isAck = text.startsWith('ACK ');
+      if (isAck && (flow.otherwise ?? (flow.via && flow.orElse))) acks.add(flow, text);
+      if (isAck && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
+      else send(flow, text, failed);
+    },
+    transactions,
+  };
+}
+
+function timersOf({ sip }: Pick<ProxyConfig, 'sip'>): TimerConfig {
+  return { t1: sip.t1Ms, t2: sip.t2Ms, t4: sip.t4Ms };
+}

@@ -1,0 +1,16 @@
+import type { Core } from '../calls/core.ts';
+import type { RehomingServices } from '../rehoming/services.ts';
+import { CallTimers } from './call-timers.ts';
+import { PhoneLegs } from './phone-legs.ts';
+
+/** Refreshes sessions, and ends the calls that are over. */
+export interface UpkeepServices {
+  readonly timers: CallTimers;
+}
+
+type Given = Core & RehomingServices;
+
+export function buildUpkeep(given: Given): UpkeepServices {
+  const phoneLegs = new PhoneLegs(given, given.monotonicMs);
+  return { timers: new CallTimers(given.runtime, { ...given, phoneLegs }) };
+}
