@@ -3,7 +3,7 @@ import { noteUsedVersion } from './continued-session.ts';
 import { changesOf, replacementAt } from './either-leg.ts';
 import type { DialogRecord, EditableLeg, EditableRecord, LegIndex } from './record.ts';
 
-/** Whether another server or relay has taken the place of the one that a cut-off pod knows. */
+/** Whether another server or relay has taken the place of the one that a partitioned pod knows. */
 function hasDiverged(own: DialogRecord, carried: DialogRecord): boolean {
   const relayOf = ({ media }: DialogRecord): string => JSON.stringify([media?.site, media?.relay]);
   return (
@@ -12,7 +12,7 @@ function hasDiverged(own: DialogRecord, carried: DialogRecord): boolean {
   );
 }
 
-/** Whether the cut-off pod has replaced the server that the owner still has: the remote copy lacked that change. */
+/** Whether the partitioned pod has replaced the server that the owner still has: the remote copy lacked that change. */
 function hasLaterServer(own: DialogRecord, carried: DialogRecord): boolean {
   // The BYE that the other pod owes will end that dialog, even if the owner has re-homed it.
   const isDismissed = (leg: LegIndex): boolean =>
@@ -23,12 +23,12 @@ function hasLaterServer(own: DialogRecord, carried: DialogRecord): boolean {
   return isLater(0) || isLater(1);
 }
 
-/** Whether the owner has given a leg another server than the one that a cut-off pod knows. */
+/** Whether the owner has given a leg another server than the one that a partitioned pod knows. */
 export function hasReplacedServer(own: DialogRecord, carried: DialogRecord, leg: LegIndex): boolean {
   return own.legs[leg].callId !== carried.legs[leg].callId && !hasLaterServer(own, carried);
 }
 
-/** Whether the owner is in the middle of an exchange that the cut-off pod has not seen. */
+/** Whether the owner is in the middle of an exchange that the partitioned pod has not seen. */
 export function hasOwnExchange({ open }: DialogRecord, { legs }: DialogRecord): boolean {
   return open.some(({ acked, cseqIn, from }) => !acked && cseqIn > legs[from].remoteCSeq);
 }
@@ -62,7 +62,7 @@ export function mergeCarried(own: EditableRecord, carried: EditableRecord): Edit
   return merged;
 }
 
-/** The owner may have inherited the transfer that the cut-off pod could not finish without a lease. */
+/** The owner may have inherited the transfer that the partitioned pod could not finish without a lease. */
 function laterTransfer(own: EditableRecord, carried: EditableRecord): EditableRecord['transfer'] {
   const { transfer } = carried;
   if (transfer?.status !== 0 || hasDiverged(own, carried)) return transfer;

@@ -87,7 +87,7 @@ export function budgetSteps(world: PlacementView): Step[] {
     there.length === spec.replicas && there.every((pod) => pod.ready && !world.draining.has(pod.name));
   const isCovered =
     possibleStandbys(world) > 0 &&
-    world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.abroad !== undefined);
+    world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.remote !== undefined);
   const mayGo =
     isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world) && !areSeveralToDrain(world);
   const minAvailable = mayGo ? all - 1 : all;

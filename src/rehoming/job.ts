@@ -23,7 +23,7 @@ export interface NewOwner {
   /** Whether the pod's copy was in sync when it took over. */
   inSync: boolean;
   /** The record comes from a standby that was disconnected for long: both legs are re-homed in any case (protocol §6). */
-  doubtful: boolean;
+  isStale: boolean;
   /** The former owner has failed, and acknowledges no repeated 2xx. */
   hasFailed?: boolean;
   /** A leg that gets a request although it is home, because the pod has to refresh its session (RFC 4028 §10). */
@@ -165,7 +165,7 @@ function mayLackInvite({ legs }: DialogRecord, leg: Leg, { epoch, inSync }: NewO
 
 /** Whether the endpoint of a leg is known to send to this owner. */
 export function isHome(leg: Leg, owner: NewOwner): boolean {
-  return !owner.doubtful && leg.home.pod === owner.pod && leg.home.epoch >= owner.homeSince;
+  return !owner.isStale && leg.home.pod === owner.pod && leg.home.epoch >= owner.homeSince;
 }
 
 /** The legs that need a request. A subscriber needs none: the NOTIFY that follows a SUBSCRIBE shows it the new target. */

@@ -45,6 +45,6 @@ export function hasConsent(replacement: Replacement | undefined, rule: ConsentRu
 }
 
 /** Takes back the consent in a copy that may be outdated: its server may have withdrawn it since. */
-export function doubtConsent(replacement: Editable<Replacement>): void {
+export function dropStaleConsent(replacement: Editable<Replacement>): void {
   if (replacement.consent) replacement.consent = { ...replacement.consent, key: '' };
 }

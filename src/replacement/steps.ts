@@ -41,7 +41,7 @@ export interface NewServer {
   /** Its media relay, if that is another one than the call has. */
   readonly media?: MediaSession | undefined;
   /** The old server counts as lost only because its site is silent. */
-  readonly isOldInDoubt?: boolean;
+  readonly isLossUnconfirmed?: boolean;
 }
 
 /** The first step: a server is chosen. */
@@ -80,7 +80,7 @@ export function switchServer(
   replacement.consent = server.consent;
   if (cause !== 'move') replacement.serversUsed++;
   replacement.formerServers = withServer(replacement.formerServers, old);
-  if (cause === 'lost' && server.isOldInDoubt !== true) releaseFormer(replacement);
+  if (cause === 'lost' && server.isLossUnconfirmed !== true) releaseFormer(replacement);
   record.legs[leg] = server.leg;
   // What is left of earlier exchanges has the CSeq numbers of the old dialog.
   record.open = [];

@@ -48,7 +48,7 @@ export function isGivenUp(view: SiteView, leg: Leg): boolean {
   return !hasResponded(view, leg) && view.contactWith(view.siteOf(leg.home.pod)) === 'givenUp';
 }
 
-/** Whether an endpoint gets no request of the owner, because a site that is only cut off may still carry its call. */
+/** Whether an endpoint gets no request of the owner, because a site that is only partitioned may still carry its call. */
 export function isLeftAlone(view: SiteView, { legs }: DialogRecord, index: LegIndex): boolean {
   const [leg, other] = [legs[index], legs[otherLeg(index)]];
   if (wayTo(view, leg) === 'wait') return true;

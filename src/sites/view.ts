@@ -11,7 +11,7 @@ export type Receiver = Place &
   ({ readonly address: string } | { readonly peer: { readonly address: string } });
 
 /**
- * What a pod knows of a site. It cannot tell whether a silent one is dead, or who is cut off.
+ * What a pod knows of a site. It cannot tell whether a silent one is dead, or who is partitioned.
  *
  * - `heard`: also its own site, and one without proxies.
  * - `healing`: heard again. The pods there are reporting their calls, and getting their shards back.

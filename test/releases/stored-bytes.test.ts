@@ -15,6 +15,22 @@ import { WIRE_VERSION, wireLines } from './wire.ts';
 const formats = await formatsOf(ROOT);
 const bytesOf = (base64 = ''): Buffer => Buffer.from(base64, 'base64');
 
+/** Names in the code that have changed since a release. The wire has only their ids. */
+const RENAMED = {
+  doubtful: 'isStale',
+  isInDoubt: 'isUnconfirmed',
+  siteStanding: 'siteStatus',
+  standing: 'status',
+};
+
+function byPresentNames(leaves: object): [string, unknown][] {
+  const renamed = (name) => (Object.hasOwn(RENAMED, name) ? RENAMED[name] : name);
+  return Object.entries(leaves).map(([path, value]) => [
+    path.replace(/\w+/g, renamed),
+    path.endsWith('kind') ? renamed(value) : value,
+  ]);
+}
+
 /** The fields of a recorded message that today's lacks or writes otherwise, although it has the same version. */
 function changedFields(before: Uint8Array, now: Uint8Array, hasKind = false): string[] {
   if (before[0] !== WIRE_VERSION || now[0] !== before[0]) return [];
@@ -36,7 +52,7 @@ describe.each(releasesWith('messages.json'))('release %s', (release) => {
         expect(samples).not.toEqual([]);
         for (const { base64, leaves } of samples)
           expect(Object.entries(leavesOf(format?.decode(bytesOf(base64))))).toEqual(
-            expect.arrayContaining(Object.entries(leaves)),
+            expect.arrayContaining(byPresentNames(leaves)),
           );
       });
 

@@ -190,7 +190,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'the Service-Route of a target',
-      constant: ['proxy/routes/service-route.ts', 'MAX_BYTES'],
+      constant: ['proxy/routes/target-registration.ts', 'MAX_SERVICE_ROUTE_BYTES'],
       unit: 'bytes',
       beyond: 'It is ignored.',
     },

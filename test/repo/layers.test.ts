@@ -51,17 +51,13 @@ const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
 const TARGETS: Readonly<Record<string, string>> = { schema: 'reports/pod-report' };
 
-/** The layers of the proxy, and those on which each stands, from the table of ARCHITECTURE.md. */
-const STANDS_ON = new Map(
-  [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|([^|]*)\|/gm)].map(
-    ([, layer, lower]) => [layer, lower.match(/[\w-]+/g) ?? []],
-  ),
+/** The folders of the proxy in the two tables of ARCHITECTURE.md, each with its second column. */
+const ROWS = [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|([^|]*)\|(.*)/gm)];
+const CORE = ROWS.filter(([, , , rest]) => rest === '').map(([, name]) => name);
+const FEATURES = new Map(
+  ROWS.filter(([, , , rest]) => rest !== '').map(([, name, others]) => [name, others.match(/[\w-]+/g) ?? []]),
 );
-const LAYERS = [...STANDS_ON.keys()];
-
-function withLower(layer: string): string[] {
-  return [layer, ...STANDS_ON.get(layer).flatMap(withLower)];
-}
+const PROXY = [...CORE, ...FEATURES.keys()];
 
 interface Violation {
   from: string;
@@ -101,15 +97,18 @@ beforeAll(() => {
     mkdirSync(join(dir, 'src/compat', part));
     writeFileSync(join(dir, 'src/compat', part, 'of-node.ts'), "export { readFileSync } from 'node:fs';\n");
   }
-  for (const from of [...LAYERS, 'unlisted']) {
+  for (const from of [...PROXY, 'unlisted']) {
     mkdirSync(join(dir, 'src/proxy', from));
     writeFileSync(join(dir, 'src/proxy', from, 'target.ts'), 'export const target = 1;\n');
-    for (const to of [...LAYERS, 'unlisted'])
+    for (const to of [...PROXY, 'unlisted'])
       writeFileSync(
         join(dir, 'src/proxy', from, `of-${to}.ts`),
         `export type * from '../${to}/target.ts';\n`,
       );
   }
+  writeFileSync(join(dir, 'src/proxy/base/edit-key.ts'), 'export const EDIT = 1;\n');
+  for (const from of ['calls', 'upkeep', 'unlisted'])
+    writeFileSync(join(dir, 'src/proxy', from, 'editor.ts'), "export { EDIT } from '../base/edit-key.ts';\n");
   const { summary } = JSON.parse(depcruise(['src', '-T', 'json'], dir)) as {
     summary: { violations: Violation[] };
   };
@@ -140,14 +139,33 @@ test.each(PURE_COMPAT)('src/compat/%s may not import Node’s own modules', (par
   expect(isRefused(`compat/${part}/of-node`)).toBe(true);
 });
 
-test('every folder of src/proxy is a layer in ARCHITECTURE.md', () => {
+test('every folder of src/proxy is in ARCHITECTURE.md', () => {
   const folders = readdirSync(`${ROOT}src/proxy`).filter((name) => !name.endsWith('.ts'));
-  expect(LAYERS.toSorted()).toEqual(folders.sort());
+  expect(PROXY.toSorted()).toEqual(folders.sort());
 });
 
-test.each(LAYERS)('src/proxy/%s imports only the layers below it, even for types', (from) => {
-  const allowed = [...LAYERS, 'unlisted'].filter((to) => !isRefused(`proxy/${from}/of-${to}`));
-  expect(new Set(allowed)).toEqual(new Set(withLower(from)));
+test.each([...PROXY, 'unlisted'])(
+  'src/proxy/%s imports only what ARCHITECTURE.md says, even for types',
+  (from) => {
+    const allowed = [...PROXY, 'unlisted'].filter((to) => !isRefused(`proxy/${from}/of-${to}`));
+    const others = CORE.includes(from)
+      ? CORE.slice(0, CORE.indexOf(from))
+      : [...CORE, ...(FEATURES.get(from) ?? [])];
+    expect(new Set(allowed)).toEqual(new Set([from, ...others]));
+  },
+);
+
+test('only the core gets the key to the editable record of a call', () => {
+  expect(['calls', 'upkeep', 'unlisted'].filter((from) => !isRefused(`proxy/${from}/editor`))).toEqual([
+    'calls',
+  ]);
+});
+
+test('no operation imports another one', () => {
+  const operations = ['upkeep', 'relay-moves', 'replacement', 'transfers'];
+  expect(
+    operations.flatMap((name) => FEATURES.get(name)).filter((name) => operations.includes(name)),
+  ).toEqual([]);
 });
 
 test.each(['rehoming', 'servers', 'upkeep', 'relay-moves', 'replacement'])(

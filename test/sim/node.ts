@@ -13,7 +13,7 @@ export interface SimRecord {
   key: string;
   epoch: number;
   version: number;
-  doubtful: boolean;
+  isStale: boolean;
 }
 
 /** Observes a node. */
@@ -387,11 +387,11 @@ function readRecord(copy: {
   epoch: number;
   version: number;
   bytes: Uint8Array;
-  doubtful: boolean;
+  isStale: boolean;
 }): SimRecord {
-  const { key, epoch, version, doubtful } = copy;
+  const { key, epoch, version, isStale } = copy;
   const [text] = new TextDecoder().decode(copy.bytes).split('\n');
   if (text !== `${key} ${String(epoch)} ${String(version)}`)
     throw new Error(`copy ${key} (${String(epoch)},${String(version)}) has the bytes of "${String(text)}"`);
-  return { key, epoch, version, doubtful };
+  return { key, epoch, version, isStale };
 }

@@ -90,8 +90,8 @@ describe('Trace 25: a majority is given up while it is cut off, and comes back',
     expect(world.actor()).toBe(owner);
     const records = world.node(owner).records.get('T');
     expect([...(records?.keys() ?? [])].sort()).toEqual(['new', 'old 1', 'old 2']);
-    expect(records?.get('old 1')?.doubtful).toBe(true);
-    expect(records?.get('old 2')?.doubtful).toBe(false);
+    expect(records?.get('old 1')?.isStale).toBe(true);
+    expect(records?.get('old 2')?.isStale).toBe(false);
   });
 
   test('a given-up pod that restarts acts for no shard, and is not removed a second time', () => {

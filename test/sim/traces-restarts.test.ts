@@ -75,7 +75,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
     expect(restart(world, THREE, 0)).toEqual(['gone', 'kept']);
     expect(world.effects('A', 'takenOver')).toMatchObject([
       { epoch: 1, restored: false },
-      { epoch: 2, restored: true, inSync: false, records: [{ doubtful: true }, { doubtful: true }] },
+      { epoch: 2, restored: true, inSync: false, records: [{ isStale: true }, { isStale: true }] },
     ]);
   });
 

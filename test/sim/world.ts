@@ -184,7 +184,7 @@ export class World {
       const table = node.records.get(shard) ?? new Map<string, SimRecord>();
       node.records.set(shard, table);
       const version = (table.get(key)?.version ?? 0) + 1;
-      table.set(key, { key, epoch, version, doubtful: false });
+      table.set(key, { key, epoch, version, isStale: false });
       const sequence = mesh.put({ shard, key, version, prompt: true }, nowMs);
       if (sequence > 0) this.ledger.put(node, { shard, key, epoch, version, sequence, end: false });
       else table.delete(key);

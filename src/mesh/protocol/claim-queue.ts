@@ -9,7 +9,7 @@ export class ClaimQueue {
   readonly #running = new Set<ShardState>();
   /** In the order in which they became due. */
   readonly #waiting = new Set<ShardState>();
-  /** Claims to shards of other sites come last: while two sites are cut off from each other, they fail again and again. */
+  /** Claims to shards of other sites come last: while two sites are partitioned from each other, they fail again and again. */
   readonly #waitingRemote = new Set<ShardState>();
   #window = FIRST_WINDOW;
 

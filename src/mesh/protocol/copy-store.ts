@@ -20,7 +20,7 @@ interface Copy {
   /** Undefined if this pod's program holds the record. Copies must stay outside V8's heap, because no limit counts them. */
   bytes: Uint8Array | undefined;
   /** The call may have ended unnoticed: its endpoints must be asked before the record is used. */
-  doubtful: boolean;
+  isStale: boolean;
   /** The time of the last change that this pod made to the record. It is in whole seconds, because small integers take less memory. */
   putAtSeconds: number;
 }
@@ -76,8 +76,8 @@ export class CopyStore {
     return this.#copies.get(key)?.bytes;
   }
 
-  doubtful(key: string): boolean {
-    return this.#copies.get(key)?.doubtful ?? false;
+  isStale(key: string): boolean {
+    return this.#copies.get(key)?.isStale ?? false;
   }
 
   /** Registers a version that this pod's program holds; false if the record has ended. */
@@ -87,7 +87,7 @@ export class CopyStore {
     this.#setVersion(copy, epoch, version);
     this.unsaved?.put(key, false);
     copy.bytes = undefined;
-    copy.doubtful = false;
+    copy.isStale = false;
     copy.putAtSeconds = Math.ceil(nowMs / SECOND_MS);
     return true;
   }
@@ -103,7 +103,7 @@ export class CopyStore {
     this.unsaved?.put(item.key, false);
     // Not `slice`, which returns a view if this is a Buffer.
     copy.bytes = new Uint8Array(item.bytes);
-    copy.doubtful = item.doubtful;
+    copy.isStale = item.isStale;
     copy.putAtSeconds = NEVER;
     return 'newer';
   }
@@ -174,8 +174,8 @@ export class CopyStore {
   /** The records that this pod's program does not hold. */
   records(): ReplicatedRecord[] {
     const records: ReplicatedRecord[] = [];
-    for (const [key, { epoch, version, bytes, doubtful }] of this.#copies)
-      if (bytes !== undefined) records.push({ key, epoch, version, bytes, doubtful });
+    for (const [key, { epoch, version, bytes, isStale }] of this.#copies)
+      if (bytes !== undefined) records.push({ key, epoch, version, bytes, isStale });
     return records;
   }
 
@@ -184,16 +184,16 @@ export class CopyStore {
     return nowMs - this.currentAtMs <= STALE_AFTER_MS;
   }
 
-  /** Removes what this pod did not change itself since the copy was last complete; the rest becomes doubtful. */
+  /** Removes what this pod did not change itself since the copy was last complete; the rest becomes stale. */
   keepOwnChanges(): void {
     for (const [key, copy] of this.#copies) {
       if (copy.putAtSeconds * SECOND_MS <= this.currentAtMs || copy.putAtSeconds === NEVER) this.delete(key);
-      else copy.doubtful = true;
+      else copy.isStale = true;
     }
   }
 
-  markAllDoubtful(doubtful = true): void {
-    for (const copy of this.#copies.values()) copy.doubtful = doubtful;
+  markAllStale(isStale = true): void {
+    for (const copy of this.#copies.values()) copy.isStale = isStale;
   }
 
   digest(): Uint8Array {
@@ -223,7 +223,7 @@ export class CopyStore {
   #add(key: string): Copy | undefined {
     const hash = hashText(key);
     if (this.ended.has(hash)) return undefined;
-    const copy = { hash, epoch: 0, version: 0, bytes: undefined, doubtful: false, putAtSeconds: NEVER };
+    const copy = { hash, epoch: 0, version: 0, bytes: undefined, isStale: false, putAtSeconds: NEVER };
     this.#copies.set(key, copy);
     this.unsaved?.put(key, true);
     this.#toggle(copy);

@@ -9,7 +9,7 @@ export interface ReplicatedRecord {
   /** A view that is valid until the next input to the mesh. */
   bytes: Uint8Array;
   /** The copy comes from disk, or missed updates for more than 5 min: ask the endpoints whether the call still exists. */
-  doubtful: boolean;
+  isStale: boolean;
 }
 
 /** This pod has become the owner: it holds the lease, and has fetched all copies within reach. */

@@ -6,7 +6,7 @@ import type { Peer } from './peer.ts';
 
 /**
  * Handles what guests send (protocol §7): processes with a valid key that are neither members nor configured peers. Most are former
- * members that were given up while they were cut off. They learn roster and owners, forward messages and hand over their copies, but
+ * members that were given up while they were partitioned. They learn roster and owners, forward messages and hand over their copies, but
  * nothing that they claim about owners, votes and rosters counts.
  */
 export class Guests {

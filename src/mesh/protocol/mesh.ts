@@ -37,7 +37,7 @@ export interface RecordChange {
 }
 
 /** A record that another pod sent along with a forwarded message. */
-export type ForwardedRecord = Omit<ReplicatedRecord, 'doubtful'> & { shard: string };
+export type ForwardedRecord = Omit<ReplicatedRecord, 'isStale'> & { shard: string };
 
 /** Maximum length of a payload for `send`. */
 export const MAX_PAYLOAD_LENGTH = 1_048_576;
@@ -181,7 +181,7 @@ export class Mesh {
     this.#advance(nowMs);
     const state = this.#core.shard(record.shard);
     if (state === undefined) return false;
-    const item = { ...record, ended: false, keepMs: 0, doubtful: false };
+    const item = { ...record, ended: false, keepMs: 0, isStale: false };
     if (state.store.size === 0 && state.tenure === undefined) this.#parts.ownership.announceCopy(state);
     if (state.store.merge(item, nowMs) !== 'newer') return false;
     if (state.tenure !== undefined) logChange(this.#core, state.tenure, record.key, false);

@@ -43,7 +43,7 @@ export const rosterMember = {
   replaced: [5, flag],
 } as const;
 
-/** A former member that a reset of the roster has left out. Its process may still run, cut off from the others. */
+/** A former member that a reset of the roster has left out. Its process may still run, partitioned from the others. */
 export const lostMember = shape({
   pod: [1, text],
   /** host:port of its mesh listener. */
@@ -59,10 +59,10 @@ export const recordItem = shape(
     ended: [4, flag],
     /** How much longer an end is remembered, in ms; 0 for a live record. */
     keepMs: [7, uint],
-    doubtful: [5, flag],
+    isStale: [5, flag],
     bytes: [6, bytes],
   },
-  () => ({ key: '', epoch: 0, version: 0, ended: false, keepMs: 0, doubtful: false, bytes: NO_BYTES }),
+  () => ({ key: '', epoch: 0, version: 0, ended: false, keepMs: 0, isStale: false, bytes: NO_BYTES }),
 );
 
 /** The heartbeat of one shard. */

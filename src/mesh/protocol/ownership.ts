@@ -92,7 +92,7 @@ export class Ownership {
   /** A majority has granted this pod's claim. It fetches the copies of others before it acts. */
   becomeOwner(state: ShardState, attempt: Attempt): void {
     const { store } = state;
-    if (!store.isCurrent(this.#core.nowMs)) store.markAllDoubtful();
+    if (!store.isCurrent(this.#core.nowMs)) store.markAllStale();
     const former = state.tenure;
     const peers = [...this.#core.peers.values()].filter((peer) => peer.role === 'proxy');
     state.tenure = new Tenure(state, attempt, new Set(peers.map((peer) => peer.pod)), this.#core.nowMs);
@@ -181,7 +181,7 @@ export class Ownership {
   /** Records that the owner has asked for its lease. */
   #recordProbe(state: ShardState, deaf: boolean): void {
     state.leaseAskedAtMs = this.#core.nowMs;
-    // In a site that is cut off, everyone is deaf.
+    // In a site that is partitioned, everyone is deaf.
     if (!deaf || this.#parts.waits.watchMajority() === Infinity) state.deafSinceAwakeMs = Infinity;
     else if (state.deafSinceAwakeMs === Infinity) state.deafSinceAwakeMs = this.#core.awakeMs;
   }

@@ -47,7 +47,7 @@ export class Prober {
   #spared = new Set<Peer>();
   #hasRecords = false;
   /** When a probe to a living peer was last found unanswered. */
-  #doubtedAtMs = -Infinity;
+  #unconfirmedAtMs = -Infinity;
   #lostProbeAtMs = 0;
 
   constructor(parts: ShardParts) {
@@ -118,7 +118,7 @@ export class Prober {
   }
 
   get #isAtRest(): boolean {
-    return !this.#hasRecords && this.#core.nowMs - this.#doubtedAtMs >= REST_AFTER_MS;
+    return !this.#hasRecords && this.#core.nowMs - this.#unconfirmedAtMs >= REST_AFTER_MS;
   }
 
   /** Interval between two rounds of probes. */
@@ -139,7 +139,7 @@ export class Prober {
     this.#roundAtMs = nowMs;
     this.#spared = maySpare ? this.#ring.spared(owned.length > 0) : new Set();
     this.#probeLost();
-    this.#noteDoubts([...peers.values()], owned);
+    this.#noteUnconfirmed([...peers.values()], owned);
     for (const peer of peers.values()) {
       const silentMs = this.#core.awakeMs - peer.heardAtAwakeMs;
       if (!this.#spared.has(peer)) this.#probe(peer, parts, peer.confirmedAtMs >= peer.batchAtMs);
@@ -159,7 +159,7 @@ export class Prober {
     // The round has asked a bare majority, so the lease needs one of the others for each answer that is missing.
     const isLeaseAtRisk = owned.length > 0 && due.some(isUnanswered);
     const others = isLeaseAtRisk ? [...this.#spared].filter((peer) => !due.includes(peer)) : [];
-    this.#noteDoubts(due, owned);
+    this.#noteUnconfirmed(due, owned);
     for (const peer of due) {
       const open = owned.filter(({ shard }) => peer.unansweredShards.has(shard));
       // If a later probe has been answered, those of the batch are lost.
@@ -169,10 +169,10 @@ export class Prober {
   }
 
   /** Ends the rest if answers are missing. Among many peers, one is often late, so only the majority for a lease counts there. */
-  #noteDoubts(peers: readonly Peer[], owned: readonly OwnedShard[]): void {
+  #noteUnconfirmed(peers: readonly Peer[], owned: readonly OwnedShard[]): void {
     const { nowMs } = this.#core;
-    if (!peers.some((peer) => this.#isDoubted(peer))) return;
-    if (!this.#core.isLarge || (owned.length > 0 && this.#isMajorityLate())) this.#doubtedAtMs = nowMs;
+    if (!peers.some((peer) => this.#isUnconfirmed(peer))) return;
+    if (!this.#core.isLarge || (owned.length > 0 && this.#isMajorityLate())) this.#unconfirmedAtMs = nowMs;
   }
 
   #isMajorityLate(): boolean {
@@ -184,7 +184,7 @@ export class Prober {
     return members.filter(({ pod }) => isPrompt(pod)).length < majority;
   }
 
-  #isDoubted(peer: Peer): boolean {
+  #isUnconfirmed(peer: Peer): boolean {
     return isUnanswered(peer) && this.#parts.evidence.peerDeath(peer) === undefined;
   }
 
@@ -205,7 +205,7 @@ export class Prober {
   /** With many peers or shards, pods that repeat their probes faster than they are answered would never catch up. */
   #repeatAfterMs(peer: Peer): number {
     const { probeIntervalMs } = this.#core.settings;
-    const isCalm = !this.#isDoubted(peer) && (this.#core.isLarge ? this.#hasRecords : !this.#isAtRest);
+    const isCalm = !this.#isUnconfirmed(peer) && (this.#core.isLarge ? this.#hasRecords : !this.#isAtRest);
     if (isCalm) return probeIntervalMs;
     const leastMs = probeIntervalMs * (this.#core.isLarge ? LARGE_REPEAT_SHARE : REPEAT_SHARE);
     return this.#isHeavy ? Math.min(probeIntervalMs, Math.max(leastMs, 2 * peer.rttMs)) : leastMs;

@@ -23,7 +23,7 @@ export function readItem(core: MeshCore, state: ShardState, key: string): Record
       version: version.version,
       ended: false,
       keepMs: 0,
-      doubtful: store.doubtful(key),
+      isStale: store.isStale(key),
       bytes,
     };
   store.delete(key);
@@ -33,7 +33,7 @@ export function readItem(core: MeshCore, state: ShardState, key: string): Record
 
 /** The end of a record as an item. */
 export function endItem(key: string, keepMs: number): RecordItem {
-  return { key, epoch: 0, version: 0, ended: true, keepMs, doubtful: false, bytes: NO_BYTES };
+  return { key, epoch: 0, version: 0, ended: true, keepMs, isStale: false, bytes: NO_BYTES };
 }
 
 /** Removes keys from the front of the list until their records fill one chunk, and returns these records. */

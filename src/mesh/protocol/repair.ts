@@ -96,9 +96,9 @@ export class Repairs {
   }
 
   #emitMerged(state: ShardState, item: RecordItem, ended: boolean): void {
-    const { key, epoch, version, doubtful } = item;
+    const { key, epoch, version, isStale } = item;
     const bytes = state.store.bytes(key) ?? item.bytes;
-    const record = ended ? undefined : { key, epoch, version, bytes, doubtful };
+    const record = ended ? undefined : { key, epoch, version, bytes, isStale };
     this.#core.emit({ kind: 'merged', shard: state.shard, key, ended, record });
   }
 
@@ -109,7 +109,7 @@ export class Repairs {
 
   #compare(state: ShardState, peer: Peer, repair: Repair, buckets: Bits): void {
     const { store } = state;
-    if (this.#core.guests.has(peer.pod)) this.#doubt(state, store.liveAmong(repair.theirEnds));
+    if (this.#core.guests.has(peer.pod)) this.#markStale(state, store.liveAmong(repair.theirEnds));
     else this.#takeEnds(state, peer, repair.theirEnds.encode(buckets, this.#core.nowMs, store.ended));
     for (const [key, theirs] of repair.theirs) {
       const mine = store.version(key);
@@ -133,13 +133,13 @@ export class Repairs {
     this.#forwardEnds(state, peer, newEnds);
   }
 
-  /** A guest may have ended calls only because it was cut off from their endpoints, so these are asked. */
-  #doubt(state: ShardState, keys: readonly string[]): void {
+  /** A guest may have ended calls only because it was partitioned from their endpoints, so these are asked. */
+  #markStale(state: ShardState, keys: readonly string[]): void {
     for (const key of keys) {
       const version = state.store.version(key);
       const bytes = state.store.bytes(key) ?? this.#core.settings.source.read(state.shard, key);
       if (version === undefined || bytes === undefined) continue;
-      const record = { ...version, bytes, doubtful: true };
+      const record = { ...version, bytes, isStale: true };
       this.#core.emit({ kind: 'merged', shard: state.shard, key, ended: false, record });
     }
   }

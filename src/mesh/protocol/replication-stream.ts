@@ -188,7 +188,7 @@ export class ReplicationStreams {
   #retireCopies(state: ShardState, tenure: Tenure): void {
     const { settings, site } = this.#core;
     const hasSites = site !== '';
-    // With sites, no count says that a copy abroad is spare: the list does, if the holder could have been on it.
+    // With sites, no count says that a remote copy is spare: the list does, if the holder could have been on it.
     if (tenure.inSyncReported >= (hasSites ? tenure.standbys.length : settings.replicationFactor))
       for (const peer of this.#core.peers.values())
         if (peer.link?.greeted === true && (!hasSites || this.#evidence.alive(peer.pod)))

@@ -35,7 +35,7 @@ export class Restore {
     for (const { key, epoch, version, bytes } of records) {
       // The later entry wins, even if it has the same version.
       state.store.delete(key);
-      state.store.merge({ key, epoch, version, bytes, ended: false, keepMs: 0, doubtful: true }, 0);
+      state.store.merge({ key, epoch, version, bytes, ended: false, keepMs: 0, isStale: true }, 0);
     }
   }
 

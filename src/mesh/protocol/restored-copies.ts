@@ -27,7 +27,7 @@ export function receiveForgotten(core: MeshCore, { positions }: Forgotten, from:
 
 function dropRestored(core: MeshCore, { shard, store, tenure }: ShardState, from: Peer): void {
   const { size } = store;
-  for (const key of store.keys()) if (store.doubtful(key)) store.delete(key);
+  for (const key of store.keys()) if (store.isStale(key)) store.delete(key);
   store.history.reset();
   if (store.size < size)
     core.note(

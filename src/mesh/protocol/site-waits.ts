@@ -56,7 +56,7 @@ export class SiteWaits {
     return this.watchMajority() + this.#core.settings.suspectAfterMs;
   }
 
-  /** The earliest claim to a shard of another site. A pod that was cut off has missed everyone, so that time does not count. */
+  /** The earliest claim to a shard of another site. A pod that was partitioned has missed everyone, so that time does not count. */
   remoteClaimAtMs(state: ShardState, turn: LocalTurn): number {
     const sinceMs = Math.max(this.#missedSinceMs(state), this.watchMajority());
     return this.#afterTurn(state, sinceMs + this.remoteWaitMs, turn);

@@ -85,7 +85,7 @@ export class Standby {
     const isTrusted = store.isCurrent(this.#core.nowMs) || (store.history.isRestored && this.#tells(peer));
     if (message.mode !== 'check' && !isTrusted && !store.isEmpty) store.keepOwnChanges();
     if (message.mode === 'attach') {
-      if (store.history.isRestored) store.markAllDoubtful(false);
+      if (store.history.isRestored) store.markAllStale(false);
       store.history.isRestored = false;
       state.copy = { epoch: message.epoch, sequence: message.sequence, synced: false };
       store.currentAtMs = this.#core.nowMs;

@@ -122,7 +122,7 @@ export class Voter {
     }
   }
 
-  /** The claimant may have been cut off from the owner for long, so each voter must have waited itself (protocol §11). */
+  /** The claimant may have been partitioned from the owner for long, so each voter must have waited itself (protocol §11). */
   #isTooEarly(state: ShardState, { waitMs }: Claim): boolean {
     const { candidates, waits } = this.#parts;
     if (waitMs === undefined) return false;

@@ -169,10 +169,10 @@ export class PodLink {
     const isDue =
       report.version !== this.#view.report?.version ||
       Math.abs(nowMs - this.#announced.atMs) >= COUNTS_INTERVAL_MS;
-    const isNews = isDue && text !== this.#announced.text;
+    const isNew = isDue && text !== this.#announced.text;
     const sentState = this.#hasAcknowledged(report) ? this.#acknowledged.digest : '';
     const wasAway = this.#view.unreachableSinceMs !== undefined;
-    const changed = !this.#isTried || wasAway || isNews || sentState !== this.#view.sentState;
+    const changed = !this.#isTried || wasAway || isNew || sentState !== this.#view.sentState;
     this.#view = { report, reportedAtMs: nowMs, unreachableSinceMs: undefined, sentState };
     this.#isTried = true;
     if (!changed) return;

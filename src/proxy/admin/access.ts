@@ -1,7 +1,11 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
 import { areEqualSecrets } from '../../runtime/equal-secrets.ts';
-import { isForwarded } from './forwarded-requests.ts';
-import { isFromBrowser, isFromPage, namesForeignHost } from './web-pages.ts';
+
+/** The headers with which reverse proxies, tunnels and sidecars pass a request on (RFC 7239, RFC 9110 §7.6.3, RFC 8586, and their own). */
+const OF_PROXY =
+  /forwarded|^via$|^cdn-loop$|(?:real|client|connecting|originating|remote)-?(?:ip|addr)|^x-envoy-/;
 
 /** What a page needs to be protected from. */
 export interface Protection {
@@ -72,4 +76,40 @@ function refusalOfBrowser({ changes, isPrivate }: Protection, client: Client): s
 
 function isLoopback(address: string): boolean {
   return address === '::1' || /^(?:::ffff:)?127\./.test(address);
+}
+
+/** Whether a proxy has passed a request on, so that its source address says nothing about its sender. */
+function isForwarded({ headers, httpVersion }: IncomingMessage): boolean {
+  // By default nginx adds no header, but it asks to close a connection of HTTP/1.0, which closes anyway.
+  if (httpVersion === '1.0' && headers.connection?.toLowerCase() === 'close') return true;
+  return Object.keys(headers).some((name) => OF_PROXY.test(name));
+}
+
+/**
+ * Whether a browser has sent a request. To a plain HTTP address it sends neither Origin nor Sec-Fetch-Site with a GET, and a page can
+ * suppress Referer. But no page can remove Accept-Language.
+ */
+function isFromBrowser(headers: IncomingHttpHeaders): boolean {
+  if (isFromNode(headers)) return false;
+  const signs = [headers.origin, headers.referer, headers['sec-fetch-site'], headers['accept-language']];
+  return signs.some((sign) => sign !== undefined) || /Gecko|WebKit/.test(headers['user-agent'] ?? '');
+}
+
+/** Whether a request names a host that a web site may have pointed at the pod, to read its answers (DNS rebinding). */
+function namesForeignHost(headers: IncomingHttpHeaders): boolean {
+  if (headers.host === undefined || isFromNode(headers)) return false;
+  const host = headers.host.toLowerCase().replace(/:\d*$/, '');
+  return (
+    isIP(host.replace(/^\[(.*)\]$/, '$1')) === 0 && host !== 'localhost' && host !== hostname().toLowerCase()
+  );
+}
+
+/** The `fetch` of Node.js, which the commands use, sends only one of these headers. Browsers send both or none, and pages cannot set them. */
+function isFromNode(headers: IncomingHttpHeaders): boolean {
+  return headers['sec-fetch-mode'] !== undefined && headers['sec-fetch-site'] === undefined;
+}
+
+/** Whether a request says itself that a web page has sent it. */
+function isFromPage(headers: IncomingHttpHeaders): boolean {
+  return (headers.origin ?? headers['sec-fetch-site']) !== undefined;
 }

@@ -64,7 +64,7 @@ export function reportCandidates(
     .shards.map(({ shard }) => shard)
     // An operator reaches only the pods of its own site.
     .filter((shard) => !config.managed || !sites.exist || sites.homeOf(shard) === sites.own)
-    .filter((shard) => hangUps.areCallsInDoubt || !mesh.isReady(shard) || !mesh.mayAct(shard));
+    .filter((shard) => hangUps.areCallsUnconfirmed || !mesh.isReady(shard) || !mesh.mayAct(shard));
   return { pod: mesh.pod, total: calls.length, dialogs, unlisted, ...partialMatches(calls, filter) };
 }
 

@@ -121,7 +121,7 @@ function servesWithoutMajority({ members, pod, shards }: MeshReport, sites: Site
 
 /**
  * The shards that must be settled before a pod is ready: those of its site, unless they are in another one. A lease that is missing does not
- * count, since a site that is being cut off loses its leases before it misses the voters.
+ * count, since a site at the start of a partition loses its leases before it misses the voters.
  */
 function shardsOfSite({ shards }: MeshReport, sites: Sites): ShardReport[] {
   return shards.filter(

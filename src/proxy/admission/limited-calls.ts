@@ -7,7 +7,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { routeKey } from '../routes/route-key.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
@@ -24,8 +24,8 @@ export interface LimitedCallsParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly runtime: Runtime;
-  readonly ways: Ways;
 }
 
 /** The calls of routes and targets with `maxCalls`, on all pods near this one. Each pod sends the others its own counts. */
@@ -43,7 +43,8 @@ export class LimitedCalls {
     parts.calls.onAdded(this.#changed.bind(this));
     parts.live.follow(['routes', 'targets'], this.#replace.bind(this));
     parts.inbox.on('limitedCalls', (pod, { counts }) => {
-      if (parts.ways.isNear(pod)) this.#others.set(pod, { counts, untilMs: parts.monotonicMs() + TTL_MS });
+      if (parts.reachability.isNear(pod))
+        this.#others.set(pod, { counts, untilMs: parts.monotonicMs() + TTL_MS });
     });
   }
 

@@ -7,20 +7,20 @@ import type { ShardTable } from '../cluster/placement.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import { BALANCE_LEVEL } from '../cluster/pod-message.ts';
 import type { KeyPlace, TurnAnswer, TurnQuestion } from '../cluster/server-messages.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { isShared } from '../routes/balance-key.ts';
 import type { KeyPlaces } from '../routes/key-places.ts';
-import { KeyNews } from './key-news.ts';
-import type { ServerNews } from './server-news.ts';
+import { KeyAnnouncements } from './key-announcements.ts';
+import type { ServerAnnouncements } from './server-announcements.ts';
 
 /** How long a pod waits for the answers of the others, in ms. */
 const ANSWER_MS = 250;
 /** How long calls wait for shards whose calls no pod has told of, in ms: enough for a takeover. */
-const DOUBT_MS = 3_000;
+const UNCONFIRMED_MS = 3_000;
 /** How soon they ask again, in ms. */
 const RETRY_MS = 50;
 /** After this time without a turn, missing shards are a new event, for which calls wait again, in ms. */
-const DOUBT_FORGOTTEN_MS = 10_000;
+const FORGOTTEN_MS = 10_000;
 /** Most calls in one turn, and so most keys in a question. */
 const MAX_CALLS = 256;
 
@@ -49,8 +49,8 @@ export interface BalanceTurnsParts {
   readonly keyPlaces: KeyPlaces;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly shards: ShardTable;
-  readonly ways: Ways;
 }
 
 /**
@@ -61,20 +61,20 @@ export interface BalanceTurnsParts {
 export class BalanceTurns {
   readonly #runtime: Runtime;
   readonly #parts: BalanceTurnsParts;
-  readonly #news: ServerNews;
-  readonly #keyNews: KeyNews;
+  readonly #announcements: ServerAnnouncements;
+  readonly #keyAnnouncements: KeyAnnouncements;
   readonly #waiting: TurnUser[] = [];
   #turn: Turn | undefined;
   /** The highest number of a turn that this pod knows. */
   #number = 0;
   /** The first and the last of the turns in a row in which shards were missing. */
-  #doubt: { sinceMs: number; lastMs: number } | undefined;
+  #missing: { sinceMs: number; lastMs: number } | undefined;
 
-  constructor(runtime: Runtime, parts: BalanceTurnsParts, news: ServerNews) {
+  constructor(runtime: Runtime, parts: BalanceTurnsParts, announcements: ServerAnnouncements) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#news = news;
-    this.#keyNews = new KeyNews(runtime, parts);
+    this.#announcements = announcements;
+    this.#keyAnnouncements = new KeyAnnouncements(runtime, parts);
     parts.inbox.on('turnQuestion', this.#asked.bind(this));
     parts.inbox.on('turnAnswer', this.#answered.bind(this));
   }
@@ -104,26 +104,26 @@ export class BalanceTurns {
 
   #answer(pod: string, { keys, turn }: TurnQuestion): void {
     const { keyPlaces, mesh, peers } = this.#parts;
-    this.#news.tell(pod);
+    this.#announcements.tell(pod);
     const places = keys.flatMap((key) => keyPlaces.own(key));
     peers.send(pod, { kind: 'turnAnswer', turn, places, shards: [...mesh.ownedShards()] });
   }
 
   #begin(): void {
     if (this.#turn || this.#waiting.length === 0) return;
-    const { mesh, peers, ways } = this.#parts;
+    const { mesh, peers, reachability } = this.#parts;
     const users = this.#waiting.splice(0, MAX_CALLS);
     const number = ++this.#number;
     const keys = [...new Set(users.map(({ key }) => key))];
     const asked = mesh
       .alivePods()
-      .filter((pod) => ways.isNear(pod) && !peers.isOutdated(pod, BALANCE_LEVEL))
+      .filter((pod) => reachability.isNear(pod) && !peers.isOutdated(pod, BALANCE_LEVEL))
       .filter((pod) => peers.send(pod, { kind: 'turnQuestion', turn: number, keys }));
     const turn: Turn = {
       number,
       users,
       awaited: new Set(asked),
-      places: keys.flatMap((key) => this.#keyNews.placesOf(key)),
+      places: keys.flatMap((key) => this.#keyAnnouncements.placesOf(key)),
       shards: new Set(),
       deferred: new Map(),
       timer: new SilenceTimer(this.#runtime, ANSWER_MS, () => {
@@ -137,10 +137,10 @@ export class BalanceTurns {
   #finish(turn: Turn): void {
     const { keyPlaces } = this.#parts;
     turn.timer.stop();
-    const isInDoubt = this.#isInDoubt(turn);
+    const isUnconfirmed = this.#isUnconfirmed(turn);
     keyPlaces.learn(turn.places);
     for (const user of turn.users)
-      if (isInDoubt && needsAllCalls(user)) this.#runtime.wheel.set(RETRY_MS, this.take.bind(this, user));
+      if (isUnconfirmed && needsAllCalls(user)) this.#runtime.wheel.set(RETRY_MS, this.take.bind(this, user));
       else this.#run(user);
     keyPlaces.learn([]);
     this.#turn = undefined;
@@ -158,19 +158,19 @@ export class BalanceTurns {
   }
 
   /** Whether calls are missing from the answers, and may be there soon. */
-  #isInDoubt(turn: Turn): boolean {
-    const { mesh, peers, shards, ways } = this.#parts;
+  #isUnconfirmed(turn: Turn): boolean {
+    const { mesh, peers, shards, reachability } = this.#parts;
     const isTold = (shard: string): boolean =>
       turn.shards.has(shard) ||
-      !ways.isAt(ways.placeOf(shard)) ||
+      !reachability.isAt(reachability.placeOf(shard)) ||
       (mesh.owns(shard)
         ? mesh.isReady(shard)
         : peers.isOutdated(mesh.ownerOf(shard)?.pod ?? '', BALANCE_LEVEL));
     const nowMs = this.#runtime.monotonicMs();
-    const former = this.#doubt;
-    const sinceMs = former && nowMs - former.lastMs < DOUBT_FORGOTTEN_MS ? former.sinceMs : nowMs;
-    this.#doubt = shards.all.every(isTold) ? undefined : { sinceMs, lastMs: nowMs };
-    return this.#doubt !== undefined && nowMs - sinceMs < DOUBT_MS;
+    const former = this.#missing;
+    const sinceMs = former && nowMs - former.lastMs < FORGOTTEN_MS ? former.sinceMs : nowMs;
+    this.#missing = shards.all.every(isTold) ? undefined : { sinceMs, lastMs: nowMs };
+    return this.#missing !== undefined && nowMs - sinceMs < UNCONFIRMED_MS;
   }
 }
 

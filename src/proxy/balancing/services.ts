@@ -1,7 +1,7 @@
 import type { Core } from '../calls/core.ts';
 import { BalanceTurns } from './balance-turns.ts';
 import { countKey } from './call-keys.ts';
-import { ServerNews } from './server-news.ts';
+import { ServerAnnouncements } from './server-announcements.ts';
 
 /** The calls of each server on all pods, by which the server for the next call is chosen. */
 export interface BalancingServices {
@@ -10,9 +10,9 @@ export interface BalancingServices {
 
 export function buildBalancing(given: Core): BalancingServices {
   const { keyPlaces, runtime, serverCalls } = given;
-  const news = new ServerNews(runtime, given);
+  const announcements = new ServerAnnouncements(runtime, given);
   serverCalls.onChange((_server, call) => {
     countKey(call, keyPlaces);
   });
-  return { turns: new BalanceTurns(runtime, given, news) };
+  return { turns: new BalanceTurns(runtime, given, announcements) };
 }

@@ -16,7 +16,7 @@ export interface DecisionTap {
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void;
 }
 
-/** Where all layers say what they do with a call or request, and why. The capture layer passes it on to traces. */
+/** Where all services say what they do with a call or request, and why. `CapturedEvents` passes it on to traces. */
 export class Decisions implements DecisionTap {
   tap: DecisionTap | undefined;
 

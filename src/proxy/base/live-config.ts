@@ -23,7 +23,7 @@ export class LiveConfig {
     this.#runtime = runtime;
   }
 
-  /** Calls `apply` after each change of one of these sections. Lower layers are built first, and so hear of it first. */
+  /** Calls `apply` after each change of one of these sections. What is built first hears of it first. */
   onChange<S extends Section>(sections: readonly S[], apply: (config: Pick<ProxyConfig, S>) => void): void {
     this.#followers.push({ sections, apply });
   }

@@ -7,7 +7,7 @@ import { LiveConfig } from './live-config.ts';
 import type { Runtime } from './runtime.ts';
 import { Sites } from './sites.ts';
 
-/** What the process gives to every services. */
+/** What the process gives to every service. */
 export interface PodBasics {
   /** The config at the start. */
   readonly config: ProxyConfig;
@@ -19,7 +19,7 @@ export interface PodBasics {
   readonly touchReport: () => void;
 }
 
-/** What every layer may use. */
+/** What every service may use. */
 export interface BaseServices extends PodBasics {
   /** The config in force, `live.current`. Read its sections when they are needed, or follow them with `live`. */
   readonly config: ProxyConfig;

@@ -12,7 +12,7 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { CallWriter } from './call-writer.ts';
@@ -68,9 +68,9 @@ export interface CallCloserParts extends ServiceGapsParts {
   readonly lateByes: LateByes;
   readonly media: MediaSessions;
   readonly pacer: Pacer;
+  readonly reachability: Reachability;
   readonly requests: OwnRequests;
   readonly transfers: Transfers;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
 }
@@ -219,19 +219,23 @@ export class CallCloser {
     if (hangUp?.by !== 0 || talkMs > AT_ONCE_MS) return false;
     const mayBeRepeat = legs[0].transport === 'UDP' && answeredMs - createdMs >= REPEATED_MS;
     if (mayBeRepeat && talkMs <= WITH_ACK_MS) return true;
-    return this.#parts.mesh.silentPods().length > 0 || this.#parts.ways.hasOutage;
+    return this.#parts.mesh.silentPods().length > 0 || this.#parts.reachability.hasOutage;
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */
   #isGuess({ record: { answeredMs, hangUp }, takenFrom, unknownSince }: Call, cause: EndCause): boolean {
-    const { config, ways } = this.#parts;
+    const { config, reachability } = this.#parts;
     // If the other endpoint had left before this BYE, its own may have reached a pod beyond a network partition.
     if (hangUp || cause === 'bye')
-      return unknownSince !== undefined && unknownSince.by !== hangUp?.by && ways.awaitedFor(answeredMs) > 0;
+      return (
+        unknownSince !== undefined &&
+        unknownSince.by !== hangUp?.by &&
+        reachability.awaitedFor(answeredMs) > 0
+      );
     if (FOUND_ENDED.includes(cause)) return true;
     const overdueMs = this.#runtime.wallMs() - answeredMs - config.calls.maxDurationMs;
     const wasUnattended = config.calls.maxDurationMs > 0 && overdueMs > OVERDUE_MS;
-    return takenFrom !== undefined && (wasUnattended || ways.awaitedFor(answeredMs) > 0);
+    return takenFrom !== undefined && (wasUnattended || reachability.awaitedFor(answeredMs) > 0);
   }
 }
 

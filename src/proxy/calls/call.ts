@@ -98,7 +98,7 @@ export class Call implements MediaCall {
   /** The routes and targets towards whose limits the call does not count. Written by `CallTable`. */
   exemptFrom: readonly string[] | undefined;
   /** When a network partition last explained why a session was not refreshed, by the wall clock. */
-  doubtedMs = 0;
+  unconfirmedMs = 0;
   /** The copy from which the call was taken over last. */
   takenFrom: Pick<DialogRecord, 'epoch' | 'version'> | undefined;
   /** Undefined unless the server of the call may be replaced. Written by `InDialogExchange`. */

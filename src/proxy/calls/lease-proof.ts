@@ -2,7 +2,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Call } from './call.ts';
 
-/** A lease that still holds so long after a change was renewed since, so the standbys are not merely cut off. In ms. */
+/** A lease that still holds so long after a change was renewed since, so the standbys are not merely partitioned. In ms. */
 const LEASE_PROOF_MS = 1_000;
 
 export interface LeaseProofParts {
@@ -12,7 +12,7 @@ export interface LeaseProofParts {
 }
 
 /** Whether a change at `sinceMs` may be unknown to the next owner: the streams to the standbys break before the lease ends. */
-export function mayBeCutOff(
+export function mayBePartitioned(
   { config, mesh, monotonicMs }: LeaseProofParts,
   { record }: Call,
   sinceMs: number,

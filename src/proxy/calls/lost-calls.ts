@@ -4,7 +4,7 @@ import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { CallCloser, Ending } from './call-closer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
@@ -41,9 +41,9 @@ export interface LostCallParts {
   readonly mesh: MeshView;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
+  readonly reachability: Reachability;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
-  readonly ways: Ways;
 }
 
 /** Does with the calls of a lost server what `whenServerLost` says. */
@@ -67,7 +67,7 @@ export class LostCalls {
     });
   }
 
-  /** Asks `rescuer` before an answered call is ended, and before those of lower layers. */
+  /** Asks `rescuer` before an answered call is ended, and before those that were registered earlier. */
   register(rescuer: Rescuer): void {
     this.#rescuers.unshift(rescuer);
   }
@@ -102,12 +102,14 @@ export class LostCalls {
   }
 
   /** Whether a server may be silent only because it is beyond a network partition. Its call may go on there, and must not be ended (protocol §11). */
-  isInDoubt({ record }: Call, { cause, leg, server }: Loss): boolean {
-    const { ways } = this.#parts;
-    return cause === 'silent' && ways.isCutOff(ways.placeOfServer(record.legs[leg], server));
+  isUnconfirmed({ record }: Call, { cause, leg, server }: Loss): boolean {
+    const { reachability } = this.#parts;
+    return (
+      cause === 'silent' && reachability.isPartitioned(reachability.placeOfServer(record.legs[leg], server))
+    );
   }
 
-  /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only cut off. */
+  /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only partitioned. */
   hangUp(call: Call, { cause, leg, server }: Loss, detail = ''): Turn {
     const { closer } = this.#parts;
     const legs = cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)];
@@ -147,7 +149,7 @@ export class LostCalls {
       owedAnswers.repeat(call);
       return 'later';
     }
-    return this.rescue(call, loss) || this.isInDoubt(call, loss) ? 'needless' : this.hangUp(call, loss);
+    return this.rescue(call, loss) || this.isUnconfirmed(call, loss) ? 'needless' : this.hangUp(call, loss);
   }
 
   #lossOf(call: Call): Loss | undefined {

@@ -54,7 +54,7 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
     return this.isCurrent && this.call.phase.name === 'up' && this.#parts.hasLease(this.call.record);
   }
 
-  /** What a step does to the call is no news to the operation. */
+  /** What a step does to the call needs no further step. */
   notify(): void {
     if (!this.#isStepping) this.wake();
   }

@@ -1,11 +1,11 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { CallWriter } from './call-writer.ts';
 import type { Call } from './call.ts';
-import { mayBeCutOff, type LeaseProofParts } from './lease-proof.ts';
+import { mayBePartitioned, type LeaseProofParts } from './lease-proof.ts';
 import type { Intent } from './operation-rules.ts';
 import { Run, type RunParts } from './operation-run.ts';
 import type { Operation, OwnOffers } from './operation-slot.ts';
@@ -14,16 +14,16 @@ import { RETRY_MS, type Pacer } from './pacer.ts';
 export interface OperationsParts extends LeaseProofParts {
   readonly pacer: Pacer;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly servers: Servers;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
 }
 
 /** A kind of operation whose state is in the record. */
 export interface Resumable {
-  /** Goes on with what the former owner of a call has left, if anything. `isDoubtful`: its record may be outdated. */
-  resume(call: Call, isDoubtful: boolean): void;
+  /** Goes on with what the former owner of a call has left, if anything. `isStale`: its record may be outdated. */
+  resume(call: Call, isStale: boolean): void;
 }
 
 /** Runs all that the pod itself does to calls: re-homes, refreshes, moves, replacements and transfers. */
@@ -34,12 +34,12 @@ export class Operations {
   readonly #resumables: Resumable[] = [];
 
   constructor(parts: OperationsParts) {
-    const { mesh, pacer, peers, servers, ways, wheel } = parts;
+    const { mesh, pacer, peers, servers, reachability, wheel } = parts;
     const hasLease = ({ shard }: DialogRecord): boolean => mesh.mayAct(shard);
     this.#parts = parts;
     this.#ofChanges = { hasLease, pacer, running: new Set(), wheel };
     // Sessions are refreshed during a network partition, too (protocol §11).
-    this.#ofOffers = { hasLease: ways.mayRefresh.bind(ways), pacer, wheel };
+    this.#ofOffers = { hasLease: reachability.mayRefresh.bind(reachability), pacer, wheel };
     const wakeAll = (): void => {
       for (const run of this.#ofChanges.running) run.wake();
     };
@@ -88,8 +88,8 @@ export class Operations {
   }
 
   /** This pod has taken a call over. */
-  resume(call: Call, isDoubtful: boolean): void {
-    for (const kind of this.#resumables) kind.resume(call, isDoubtful);
+  resume(call: Call, isStale: boolean): void {
+    for (const kind of this.#resumables) kind.resume(call, isStale);
   }
 
   /**
@@ -102,7 +102,7 @@ export class Operations {
     const isHere = (): boolean => isWanted() && (call.phase.name === 'up' || call.phase.name === 'ending');
     const mayAct = (): boolean => isHere() && mesh.mayAct(call.record.shard);
     const saved = (isSafe: boolean): void => {
-      if (isSafe && mayAct() && !mayBeCutOff(this.#parts, call, sinceMs)) done(true);
+      if (isSafe && mayAct() && !mayBePartitioned(this.#parts, call, sinceMs)) done(true);
       else if (isHere()) wheel.set(RETRY_MS, save);
       else done(false);
     };

@@ -49,7 +49,7 @@ export class OwedAnswers {
     const { mesh, requests, transactions } = this.#parts;
     const { record } = call;
     // The next owner may have acknowledged it during the pause. If not, it comes again.
-    if (mesh.hasOverslept(record.shard)) return true;
+    if (mesh.hasLostLeaseInStall(record.shard)) return true;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
     const isKnown = open !== undefined && !isBeingReplaced(call, from) && mesh.mayAct(record.shard);
@@ -139,7 +139,7 @@ export class OwedAnswers {
   #send({ outbox, record, slot }: Call): void {
     const { mesh, send, transactions } = this.#parts;
     // The 2xx itself may still wait in the outbox.
-    if (outbox.isWaiting || mesh.hasOverslept(record.shard)) return;
+    if (outbox.isWaiting || mesh.hasLostLeaseInStall(record.shard)) return;
     for (const { answer, from, peer } of record.open) {
       // A re-home repeats the 2xx of a former owner, with another Contact.
       if (answer === '' || transactions.respondAgain(answer) || slot.offers?.kind === 'rehome') continue;

@@ -21,13 +21,13 @@ import type { Peers } from '../cluster/peers.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import { ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { Pacer, Turn } from './pacer.ts';
 
 const ROUND_MS = 1_000;
 /** For how long the failure of a BYE may be that of a gateway, or be due to a change of owner, in ms. */
-const DOUBT_MS = 60_000;
+const UNCONFIRMED_MS = 60_000;
 /** Number of dialogs of which the pod remembers that their BYE is over. */
 const MAX_REMEMBERED = 10_000;
 /** Pods of a lower level would take the copy for a call if they had to adopt it. */
@@ -58,10 +58,10 @@ export interface OwedByesParts {
   readonly monotonicMs: () => number;
   readonly pacer: Pacer;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
   readonly runtime: Runtime;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
 }
 
@@ -120,9 +120,9 @@ export class OwedByes implements RecordKind {
   }
 
   #begin(bye: OwedBye, { after, tried }: ByeOptions): void {
-    const { ways, wheel } = this.#parts;
+    const { reachability, wheel } = this.#parts;
     if (after) this.#failed(bye, after, connectionOf(bye.leg));
-    else if (ways.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
+    else if (reachability.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
     else if (tried) wheel.set(0, tried);
     if (!bye.isBusy) this.#share(bye);
   }
@@ -178,14 +178,19 @@ export class OwedByes implements RecordKind {
   }
 
   #check(bye: OwedBye): void {
-    const { mesh, pacer, ways } = this.#parts;
+    const { mesh, pacer, reachability } = this.#parts;
     const { dialog, key, leg } = bye;
     if (this.#ageOf(bye) >= LONGEST_OUTAGE_MS || mesh.hasEnded(dialog.shard, key)) {
       this.#settle(bye);
       return;
     }
     this.#share(bye);
-    if (bye.isBusy || ways.isCutOff(leg) || !(this.#needsNoLease(bye) || ways.mayRefresh(dialog))) return;
+    if (
+      bye.isBusy ||
+      reachability.isPartitioned(leg) ||
+      !(this.#needsNoLease(bye) || reachability.mayRefresh(dialog))
+    )
+      return;
     const run = (): Turn => {
       if (!this.#owed.has(key)) return 'needless';
       this.#attempt(bye);
@@ -233,10 +238,10 @@ export class OwedByes implements RecordKind {
     const over = (isBack: boolean): void => {
       bye.isBusy = false;
       if (isBack) this.#check(bye);
-      else if (!this.#isInDoubt(bye)) this.#settle(bye);
+      else if (!this.#isUnconfirmed(bye)) this.#settle(bye);
     };
     const untilMs = monotonicMs() + ABSENT_MS - this.#ageOf(bye);
-    const awaitsConnection = absent.isAway(leg, failure) && !this.#isInDoubt(bye);
+    const awaitsConnection = absent.isAway(leg, failure) && !this.#isUnconfirmed(bye);
     bye.isBusy = true;
     if (
       !awaitsConnection ||
@@ -246,11 +251,14 @@ export class OwedByes implements RecordKind {
   }
 
   /** Whether the cluster may be to blame for a failure. */
-  #isInDoubt(bye: OwedBye): boolean {
-    const { mesh, ways } = this.#parts;
+  #isUnconfirmed(bye: OwedBye): boolean {
+    const { mesh, reachability } = this.#parts;
     const lacksLease = !bye.isPrivate && !mesh.mayAct(bye.dialog.shard);
-    if (ways.isAwaited(bye.leg) || (lacksLease && !this.#needsNoLease(bye))) return true;
-    return this.#ageOf(bye) < DOUBT_MS && (lacksLease || ways.hasOutage || ways.to(bye.leg) !== 'send');
+    if (reachability.isAwaited(bye.leg) || (lacksLease && !this.#needsNoLease(bye))) return true;
+    return (
+      this.#ageOf(bye) < UNCONFIRMED_MS &&
+      (lacksLease || reachability.hasOutage || reachability.to(bye.leg) !== 'send')
+    );
   }
 
   #ageOf({ dialog }: OwedBye): number {

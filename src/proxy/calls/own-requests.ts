@@ -164,13 +164,19 @@ export class OwnRequests {
   }
 
   #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
-    const { credentials, ways, transactions } = this.#parts;
+    const { credentials, reachability, transactions } = this.#parts;
     const response = (message: SipMessage): void => {
       const answer = credentials.answer(message, { text: request.text, flow });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
     };
     const { branch, isPrivate = false, method, text } = request;
-    const sent = { text, method, branch, flow, mayRetransmit: () => isPrivate || ways.mayRefresh(record) };
+    const sent = {
+      text,
+      method,
+      branch,
+      flow,
+      mayRetransmit: () => isPrivate || reachability.mayRefresh(record),
+    };
     const client: ClientUser = {
       response,
       // Even a malformed 2xx shows that the endpoint has accepted the request.

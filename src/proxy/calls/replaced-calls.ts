@@ -15,8 +15,8 @@ import type { Peers } from '../cluster/peers.ts';
 import type { Calls } from './call-table.ts';
 
 export interface ReplacedCallParts {
-  readonly config: Pick<ProxyConfig, 'topologyHiding'>;
   readonly calls: Calls;
+  readonly config: Pick<ProxyConfig, 'topologyHiding'>;
   readonly peers: Peers;
 }
 

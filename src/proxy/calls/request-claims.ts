@@ -7,7 +7,7 @@ import type { Peers } from '../cluster/peers.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import { MAX_KEY_LENGTH, type RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
@@ -61,15 +61,15 @@ interface OpenClaim extends Omit<RequestClaim, 'limitMs'>, Question {
 export interface RequestClaimsParts {
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly remote: RemoteTransactions;
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
-  readonly ways: Ways;
 }
 
 /**
  * Settles which pod goes on with a request that two may have: its sender has repeated it to another pod, or the next owner has taken its
- * ringing call over. The pod in doubt asks all others. One that has the request keeps it; the rest send its repeats to the asker.
+ * ringing call over. The pod that is not sure asks all others. One that has the request keeps it; the rest send its repeats to the asker.
  */
 export class RequestClaims {
   readonly #runtime: Runtime;
@@ -198,7 +198,7 @@ export class RequestClaims {
       this.#parts.peers.send(pod, { kind: 'claim', key, isRinging: ringsIn !== undefined });
   }
 
-  /** A pod that is cut off from most others cannot know whether one of them has taken its ringing call over. */
+  /** A pod that is partitioned from most others cannot know whether one of them has taken its ringing call over. */
   #isWon(claim: OpenClaim): boolean {
     const { mesh } = this.#parts;
     const { ageMs, ringsIn } = claim;
@@ -221,10 +221,10 @@ export class RequestClaims {
 
   /** Setting up a call does not wait for a WAN that has failed (protocol §11). */
   #concerned({ ageMs, isLocal, isNew, via }: OpenClaim, pods: string[]): string[] {
-    const { mesh, ways } = this.#parts;
+    const { mesh, reachability } = this.#parts;
     if (isNew !== true && isLocal?.() !== true) return pods;
     const asksAfar = isNew === true && ageMs <= SHORT_LIMIT_MS;
-    return pods.filter((pod) => pod === via || ways.isNear(pod) || (asksAfar && mesh.isAlive(pod)));
+    return pods.filter((pod) => pod === via || reachability.isNear(pod) || (asksAfar && mesh.isAlive(pod)));
   }
 
   #settle({ done, key }: OpenClaim, winner: string | undefined): void {

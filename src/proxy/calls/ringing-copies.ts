@@ -125,7 +125,7 @@ export class RingingCopies {
     copy.call = undefined;
   }
 
-  /** Whether another pod may have gone on with the call, because this one was cut off or frozen and counted as dead. */
+  /** Whether another pod may have gone on with the call, because this one was partitioned or frozen and counted as dead. */
   mayBeTakenOver({ reach, shard }: RingingCopy): boolean {
     return reach === 'taken' || (reach === 'shared' && !this.#parts.mesh.mayAct(shard));
   }

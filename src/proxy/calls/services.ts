@@ -23,16 +23,18 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
+import { StoredOperations, type DefineOperation } from './stored-operations.ts';
 import { Transfers } from './transfers.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
 export interface CallsServices {
   readonly absent: AbsentEndpoints;
+  readonly calls: Calls;
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
+  readonly defineOperation: DefineOperation;
   readonly formerCalls: FormerCalls;
-
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
@@ -40,12 +42,11 @@ export interface CallsServices {
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly replaced: ReplacedCalls;
-  readonly writer: CallWriter;
   readonly requests: OwnRequests;
   readonly ringing: RingingCopies;
   readonly serverCalls: ServerCalls;
-  readonly calls: Calls;
   readonly transfers: Transfers;
+  readonly writer: CallWriter;
 }
 
 type Given = BaseServices &
@@ -77,13 +78,15 @@ export function buildCalls(given: Given): CallsServices {
   const writer = new CallWriter(runtime, parts);
   const closer = new CallCloser(runtime, { ...parts, requests, writer });
   const owedAnswers = new OwedAnswers({ ...given, requests });
+  const operations = new Operations({ ...parts, writer });
   const services: Given & CallsServices = {
     ...parts,
     closer,
 
+    defineOperation: (type) => new StoredOperations({ ...given, operations, writer }, type),
     lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
     newInheritedCallee: (record, cancel) => new InheritedCallee({ ...parts, requests }, record, cancel),
-    operations: new Operations({ ...parts, writer }),
+    operations,
     owedAnswers,
     replaced: new ReplacedCalls(parts),
     requests,

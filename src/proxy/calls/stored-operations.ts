@@ -29,9 +29,12 @@ export interface OperationType<State extends object> {
   /** Pods have different clocks, so a time in the state has to count from one of the record, such as `answeredMs`. */
   readonly codec: MessageType<State>;
   step(state: State, call: Call): Step<State>;
-  /** The state with which a next owner goes on; undefined ends the operation. `isDoubtful`: the former owner may have had a later one. */
-  resume(state: State, isDoubtful: boolean): State | undefined;
+  /** The state with which a next owner goes on; undefined ends the operation. `isStale`: the former owner may have had a later one. */
+  resume(state: State, isStale: boolean): State | undefined;
 }
+
+/** Adds a type of operation to a pod. */
+export type DefineOperation = <State extends object>(type: OperationType<State>) => StoredOperations<State>;
 
 export interface StoredOperationParts {
   readonly operations: Operations;
@@ -58,11 +61,11 @@ export class StoredOperations<State extends object> implements Resumable {
     return true;
   }
 
-  resume(call: Call, isDoubtful: boolean): void {
+  resume(call: Call, isStale: boolean): void {
     const { operation } = call.record;
     if (operation?.name !== this.#type.name || call.slot.change) return;
     const stored = decode(this.#type.codec, operation.state);
-    const state = typeof stored === 'string' ? undefined : this.#type.resume(stored, isDoubtful);
+    const state = typeof stored === 'string' ? undefined : this.#type.resume(stored, isStale);
     if (state === undefined) forget(this.#parts.writer, call);
     else new StoredOperation(this.#parts, this.#type, call, state);
   }

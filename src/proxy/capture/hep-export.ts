@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { PeerAddress } from '../../dialog/record.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { HepSettings } from '../../schema/config/capture-settings.ts';
@@ -6,13 +7,16 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { cseqMethodIn } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CapturedEvent } from './captured-event.ts';
+import type { CapturedEvent, CapturedMessage } from './captured-event.ts';
 import type { CapturedEvents } from './captured-events.ts';
-import { logContent, messageContent } from './hep-content.ts';
+import { PAYLOAD, type HepContent } from './hep/hep-encoder.ts';
 import { HepSender } from './hep/hep-sender.ts';
 
 /** Probes would outnumber the calls of most clusters. */
 const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
+
+/** Collectors drop a log without a correlation id. */
+const NO_CALL_ID = 'unknown';
 
 export interface HepExportParts {
   readonly config: ProxyConfig;
@@ -75,4 +79,25 @@ export class HepExport {
     const method = cseqMethodIn(event.text);
     if (!excluded.has(method)) sender.send(messageContent(event, method));
   }
+}
+
+/** A message as a packet between its real addresses. Collectors drop SIP without a Call-ID or CSeq, so that becomes a log. */
+function messageContent(message: CapturedMessage, method: string): HepContent {
+  const { atMs, correlationId, direction, local, remote, text, transport } = message;
+  const isReceived = direction === 'received';
+  return {
+    kind: correlationId === '' || method === '' ? PAYLOAD.log : PAYLOAD.sip,
+    atMs,
+    protocol: transport === 'UDP' ? 'UDP' : 'TCP',
+    source: isReceived ? remote : local,
+    destination: isReceived ? local : remote,
+    correlationId: correlationId || NO_CALL_ID,
+    payload: text,
+  };
+}
+
+/** A log from the pod to itself. */
+function logContent(payload: string, callId: string, atMs: number, pod: PeerAddress): HepContent {
+  const correlationId = callId || NO_CALL_ID;
+  return { kind: PAYLOAD.log, atMs, protocol: 'UDP', source: pod, destination: pod, correlationId, payload };
 }

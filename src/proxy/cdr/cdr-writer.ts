@@ -4,16 +4,16 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { LONGEST_OUTAGE_MS, type Owner } from '../../mesh/protocol/index.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { Cdr } from '../../schema/reports/cdr.ts';
+import type { Cdr, CdrCause } from '../../schema/reports/cdr.ts';
+import { REFUSAL_RULES } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { CdrQueue } from './cdr-queue.ts';
-import { endText } from './end-text.ts';
 import { cdrLine, cdrOfCall, mediaOf, type CallEnd } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
 import { revisionIn, REVISIONS } from './revision.ts';
@@ -27,6 +27,20 @@ const CONFIRMATION_MS = 10_000;
 const MAX_WAITING = 10_000;
 /** Number of calls taken over from other pods of which this one remembers that it has written the CDR. */
 const MAX_REMEMBERED = 10_000;
+
+/** What the cause adds to who ended a call. */
+const CAUSES: Readonly<Partial<Record<CdrCause, string>>> = {
+  unreachable: 'the other endpoint did not respond to the BYE',
+  left: 'an endpoint no longer knew the call',
+  lost: 'the call could not go on after a change of pods',
+  session_expired: 'nobody refreshed the session in time',
+  max_duration: 'the call reached calls.maxDuration',
+  keep_alive: 'an endpoint no longer answered the keep-alive',
+  server_lost: 'its server was lost',
+  site_lost: 'the site of an endpoint stayed silent',
+  shutdown: 'the pod was stopping, and no other one could take the call',
+  hangup: 'somebody ran "rehome hangup"',
+};
 
 /** The CDR of an answered call, on its way to the owner of the shard. */
 export interface AnsweredCdr {
@@ -51,9 +65,9 @@ export interface CdrWriterParts {
   readonly media: MediaSessions;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly recentCdrs: RecentCdrs;
   readonly stalled: StalledPods;
-  readonly ways: Ways;
 }
 
 /**
@@ -165,7 +179,7 @@ export class CdrWriter {
     this.#noteEnd(record, end);
     this.#parts.cdrQueue.add(shard, fields.cdr, cdr.line);
     if (isOnlyOne && this.#parts.mesh.mayAct(shard)) this.#parts.recentCdrs.write(cdr.line);
-    else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));
+    else this.#wait(cdr, this.#parts.reachability.mayBeTakenOver(record));
   }
 
   /** Writes the CDR or gives it to the owner of the shard; returns whether nothing is left to do. */
@@ -194,11 +208,44 @@ export class CdrWriter {
     return (this.#written.get(id) ?? -1) >= revisionIn(line);
   }
 
-  /** `isCutOff`: a pod beyond a network partition may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
-  #wait(cdr: AnsweredCdr, isCutOff = false): void {
-    const waiting = { ageMs: 0, cdr, limitMs: isCutOff ? LONGEST_OUTAGE_MS : MAX_WAIT_MS, sentTo: undefined };
+  /** `isPartitioned`: a pod beyond a network partition may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
+  #wait(cdr: AnsweredCdr, isPartitioned = false): void {
+    const waiting = {
+      ageMs: 0,
+      cdr,
+      limitMs: isPartitioned ? LONGEST_OUTAGE_MS : MAX_WAIT_MS,
+      sentTo: undefined,
+    };
     if (this.#waiting.get(cdr.id) || this.#settle(waiting)) return;
-    if (this.#waiting.size >= MAX_WAITING && !isCutOff) this.#write(cdr);
+    if (this.#waiting.size >= MAX_WAITING && !isPartitioned) this.#write(cdr);
     else this.#waiting.open(cdr.id, waiting);
   }
+}
+
+/** Who ended a call, when and why, for its trace. */
+function endText(record: DialogRecord, end: CallEnd, nowMs: number): string {
+  const reason = record.hangUp?.reason ?? end.reason ?? '';
+  const cause = end.rule ? `${REFUSAL_RULES[end.rule]} (${end.rule})` : CAUSES[end.cause];
+  const text =
+    cause === undefined ? whoEnded(record, end, nowMs) : `${whoEnded(record, end, nowMs)}: ${cause}`;
+  return `${text}${reason && ` (Reason: ${reason})`}${silenceIn(end)}`;
+}
+
+function whoEnded({ answeredMs, createdMs, hangUp }: DialogRecord, end: CallEnd, nowMs: number): string {
+  const tenths = Math.max(0, Math.round(((hangUp?.atMs ?? nowMs) - (answeredMs || createdMs)) / 100));
+  const after = `after ${String(tenths / 10)} s`;
+  if (answeredMs > 0)
+    return hangUp
+      ? `the ${hangUp.by === 0 ? 'caller' : 'callee'} hung up ${after}`
+      : `the pod ended the call ${after}`;
+  if (end.cause === 'cancelled') return `the caller cancelled the call ${after}`;
+  return hangUp ? 'the callee refused the call' : `the pod answered the caller with ${String(end.status)}`;
+}
+
+function silenceIn({ media }: CallEnd): string {
+  if (!media?.quality) return '';
+  const { calleePackets, callerPackets } = media.quality;
+  if (callerPackets > 0 && calleePackets > 0) return '';
+  const side = callerPackets > 0 ? 'the callee' : 'the caller';
+  return `; the relay got no media from ${callerPackets + calleePackets === 0 ? 'either side' : side}`;
 }

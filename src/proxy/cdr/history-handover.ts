@@ -5,7 +5,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import { CDR_LEVEL } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
 
 /** A pod that has not taken a block in this time gets no more, in ms. */
@@ -20,7 +20,7 @@ export interface HistoryHandoverParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly peers: Peers;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
   readonly wheel: TimingWheel;
 }
 
@@ -54,10 +54,10 @@ export class HistoryHandover {
 
   /** Spreads the blocks over the other pods, answered calls first. What nobody takes stays here. */
   async run(): Promise<void> {
-    const { leaving, mesh, monotonicMs, peers, ways } = this.#parts;
+    const { leaving, mesh, monotonicMs, peers, reachability } = this.#parts;
     this.#isLeaving = true;
     const staying = mesh.alivePods().filter((pod) => !leaving.has(pod) && !peers.isOutdated(pod, CDR_LEVEL));
-    const near = staying.filter((pod) => ways.isNear(pod));
+    const near = staying.filter((pod) => reachability.isNear(pod));
     const pods = new Set(near.length > 0 ? near : staying);
     const untilMs = monotonicMs() + LIMIT_MS;
     while (pods.size > 0 && this.#recent.blocks.length > 0 && monotonicMs() < untilMs) {

@@ -10,7 +10,7 @@ import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { Peers } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
-import type { Ways } from './ways.ts';
+import type { Reachability } from './reachability.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -26,9 +26,9 @@ export interface ClusterAddressesParts {
   readonly listeners: Listeners;
   readonly monotonicMs: () => number;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly runtime: Runtime;
   readonly tokens: TokenKeys;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
 }
 
@@ -41,7 +41,7 @@ export class ClusterAddresses {
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
   /** The same for private addresses that may mean any other host here. */
-  readonly #abroad = new Map<string, number>();
+  readonly #remote = new Map<string, number>();
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
 
@@ -89,11 +89,11 @@ export class ClusterAddresses {
     if (clock) this.#parts.runtime.clock.compare(clock);
     const nowMs = this.#parts.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others]) {
-      const known = this.#isAbroad(address, from) ? this.#abroad : this.#heard;
+      const known = this.#isRemote(address, from) ? this.#remote : this.#heard;
       known.set(address, Math.max(nowMs - ageMs, known.get(address) ?? -Infinity));
     }
-    for (const address of addresses) if (!this.#isAbroad(address, from)) this.#pods.set(address, from);
-    for (const [address, atMs] of this.#abroad) if (nowMs - atMs >= NAMED_MS) this.#abroad.delete(address);
+    for (const address of addresses) if (!this.#isRemote(address, from)) this.#pods.set(address, from);
+    for (const [address, atMs] of this.#remote) if (nowMs - atMs >= NAMED_MS) this.#remote.delete(address);
     for (const [address, atMs] of this.#heard) {
       if (nowMs - atMs >= TTL_MS) this.#pods.delete(address);
       if (nowMs - atMs >= NAMED_MS) this.#heard.delete(address);
@@ -120,7 +120,7 @@ export class ClusterAddresses {
   isNamedBy(uri: SipUri | undefined): boolean {
     if (uri === undefined) return false;
     return (
-      this.#ageOf(uri.host, uriPort(uri)) < NAMED_MS || this.#abroad.has(hostPortKey(uri.host, uriPort(uri)))
+      this.#ageOf(uri.host, uriPort(uri)) < NAMED_MS || this.#remote.has(hostPortKey(uri.host, uriPort(uri)))
     );
   }
 
@@ -146,11 +146,11 @@ export class ClusterAddresses {
     }
   }
 
-  #isAbroad(address: string, from: string): boolean {
-    const { ways } = this.#parts;
+  #isRemote(address: string, from: string): boolean {
+    const { reachability } = this.#parts;
     const host = splitHostPort(address)?.host ?? '';
     // The name of a pod is meant to be the same everywhere.
-    return scopeOf(host) === 'private' && !ways.isSameHost(host, from);
+    return scopeOf(host) === 'private' && !reachability.isSameHost(host, from);
   }
 
   get #own(): string[] {

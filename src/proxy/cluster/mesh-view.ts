@@ -143,11 +143,11 @@ export class MeshView {
 
   /** Whether this pod owns the shard but holds the requests of its established calls: it is not ready, or may have lost it during a pause. */
   isBlocked(shard: string): boolean {
-    return this.owns(shard) && (!this.#ready.has(shard) || this.hasOverslept(shard));
+    return this.owns(shard) && (!this.#ready.has(shard) || this.hasLostLeaseInStall(shard));
   }
 
   /** Whether the lease has ended during a pause, so that another pod may have done by now what this one was about to do. */
-  hasOverslept(shard: string): boolean {
+  hasLostLeaseInStall(shard: string): boolean {
     return this.hasJustWoken() && !this.mayAct(shard);
   }
 
@@ -194,7 +194,7 @@ export class MeshView {
     return pod === this.pod || this.isAlive(pod);
   }
 
-  /** False if this pod may be the one that is cut off. */
+  /** False if this pod may be the one that is partitioned. */
   hearsMajority(): boolean {
     return this.#mesh.report().majorityAlive;
   }

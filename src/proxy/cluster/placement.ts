@@ -3,7 +3,7 @@ import type { Owner } from '../../mesh/protocol/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { MissingTables } from './missing-tables.ts';
-import type { Ways } from './ways.ts';
+import type { Reachability } from './reachability.ts';
 
 /** How long a cordoned pod still takes new calls, in ms: until its callers have noticed (design §8). */
 export const CORDON_GRACE_MS = 3_000;
@@ -67,8 +67,8 @@ export type Placement =
 export interface PlacementParts {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
+  readonly reachability: Reachability;
   readonly shards: ShardTable;
-  readonly ways: Ways;
 }
 
 /** Chooses the pod and the shard of each new call. */
@@ -78,7 +78,7 @@ export class NewCallPlacement {
   readonly #shards: ShardTable;
   readonly #mesh: MeshView;
   readonly #missingTables: MissingTables;
-  readonly #ways: Ways;
+  readonly #reachability: Reachability;
   readonly #monotonicMs: Runtime['monotonicMs'];
   #isCordoned = false;
   #drainsTo: string | undefined;
@@ -88,8 +88,11 @@ export class NewCallPlacement {
   /** For each group, the index of the shard that got the last call. */
   readonly #lastTurns = new Map<string, number>();
 
-  constructor({ mesh, missingTables, shards, ways }: PlacementParts, monotonicMs: Runtime['monotonicMs']) {
-    this.#ways = ways;
+  constructor(
+    { mesh, missingTables, shards, reachability }: PlacementParts,
+    monotonicMs: Runtime['monotonicMs'],
+  ) {
+    this.#reachability = reachability;
     this.#shards = shards;
     this.#mesh = mesh;
     this.#missingTables = missingTables;
@@ -149,7 +152,7 @@ export class NewCallPlacement {
     const isAtHome = (shard: string): boolean => this.#isHome(shard) && this.#isOwned(shard, group);
     if (mayStay && this.#mesh.takenOverShards().some(isAtHome)) return undefined;
     const other = this.otherOwner(group, callId);
-    return other && (!mayStay || this.#ways.rankOf(other, this.#drainsTo) === 0) ? other : undefined;
+    return other && (!mayStay || this.#reachability.rankOf(other, this.#drainsTo) === 0) ? other : undefined;
   }
 
   /** Another pod that can take a call of this group, the same one for a repeated INVITE. */
@@ -170,12 +173,12 @@ export class NewCallPlacement {
   }
 
   #isHome(shard: string): boolean {
-    return this.#ways.isHome(shard, this.#mesh.pod);
+    return this.#reachability.isHome(shard, this.#mesh.pod);
   }
 
   #nearest(owners: { pod: string; shard: string }[]): { pod: string; shard: string }[] {
-    const least = Math.min(...owners.map((each) => this.#ways.rankOf(each, this.#drainsTo)));
-    return owners.filter((each) => this.#ways.rankOf(each, this.#drainsTo) === least);
+    const least = Math.min(...owners.map((each) => this.#reachability.rankOf(each, this.#drainsTo)));
+    return owners.filter((each) => this.#reachability.rankOf(each, this.#drainsTo) === least);
   }
 
   /** The first accepted shard of the group after the one that was chosen last. */

@@ -4,7 +4,7 @@ import { decodePodMessage, type PodMessage } from './pod-message.ts';
 /** Handles one kind of message of the pod `from`. */
 type Handler<Kind extends PodMessage['kind']> = (from: string, message: PodMessage & { kind: Kind }) => void;
 
-/** Gives each message of another pod to the layer that has registered for its kind. */
+/** Gives each message of another pod to the service that has registered for its kind. */
 export class PodInbox {
   readonly #runtime: Runtime;
   readonly #handlers = new Map<PodMessage['kind'], Handler<PodMessage['kind']>>();

@@ -20,7 +20,7 @@ import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
 import { ownText } from './own-text.ts';
 import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from './server-messages.ts';
-import { siteStandingFields } from '../../sites/standing.ts';
+import { siteStatusFields } from '../../sites/site-status.ts';
 
 /** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
 export const MESSAGE_LEVEL = 3;
@@ -34,7 +34,7 @@ export const BALANCE_LEVEL = 2;
 export const CDR_LEVEL = 3;
 
 /** What a pod without an operator announces about itself. */
-export interface Standing {
+export interface AnnouncedStatus {
   /** The digest of its orders. */
   orders: string;
   /** Whether it is ready, has finished its takeovers, and finds the cluster steady. */
@@ -123,7 +123,7 @@ export type RelayNote = Decoded<typeof relayNote>;
  *   pod dies, the next owner of its shard goes on with it.
  * - `adopt`: the record of a call that was answered or changed on the sender after the receiver took over its shard. The sender finishes the
  *   exchange that is open in it.
- * - `carried`: the record of a call that the sender has carried while its site was cut off. The owner of its shard answers `carriedTaken`;
+ * - `carried`: the record of a call that the sender has carried while its site was partitioned. The owner of its shard answers `carriedTaken`;
  *   without that, the sender repeats it.
  * - `moved`: the call in `record` has left `shard` for the one that the record names. The receiver owns one of the two. The record says if the
  *   call has ended since.
@@ -151,8 +151,8 @@ export type RelayNote = Decoded<typeof relayNote>;
  *   sends `reconnected` to all.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
- * - `standing`: in static mode, each second. A receiver with other orders answers `orders`.
- * - `siteStanding`: in a cluster with sites, each second and after a change.
+ * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
+ * - `siteStatus`: in a cluster with sites, each second and after a change.
  * - `orders`: all orders that the sender knows.
  * - `cannotVote`: the sender cannot write its voter file.
  * - `tables`: whether the sender waits for a number table. It repeats this while it does.
@@ -218,8 +218,8 @@ const podMessage = union({
   relayReply: [56, { question: [1, uint], text: [2, optional(text)], wasWorking: [3, flag] }],
   relays: [58, { notes: [1, list(relayNote)] }],
   keyPlaces: [57, { keys: [1, list(ownText)], places: [2, list(keyPlace)] }],
-  standing: [50, { orders: [1, ownText], mayRebalance: [2, flag], doneMove: [3, ownText] }],
-  siteStanding: [60, siteStandingFields],
+  status: [50, { orders: [1, ownText], mayRebalance: [2, flag], doneMove: [3, ownText] }],
+  siteStatus: [60, siteStatusFields],
   orders: [51, { orders: [1, list(order)] }],
   carried: [52, { record: [1, bytes], mayHaveEnded: [2, flag] }],
   carriedTaken: [53, { id: [1, text] }],

@@ -68,7 +68,7 @@ export const drainAnswer = shape({
   /** The shards for which it acts. */
   shards: [2, list(text)],
   /** Whether it waits for a silent pod, which may have ringing calls. */
-  isInDoubt: [3, flag],
+  isUnconfirmed: [3, flag],
 });
 export type DrainAnswer = Decoded<typeof drainAnswer>;
 

@@ -16,7 +16,7 @@ import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
 import { StalledPods } from './stalled-pods.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
-import { Ways } from './ways.ts';
+import { Reachability } from './reachability.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
 export interface ClusterServices {
@@ -24,8 +24,11 @@ export interface ClusterServices {
   readonly gateways: Gateways;
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
   readonly missingTables: MissingTables;
+  readonly peers: Peers;
   readonly placement: NewCallPlacement;
+  readonly reachability: Reachability;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
   readonly registered: RegisteredServers;
@@ -34,9 +37,6 @@ export interface ClusterServices {
   readonly sharedConnections: SharedConnections;
   readonly stalled: StalledPods;
   readonly unwritable: UnwritablePods;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly ways: Ways;
 }
 
 type Given = BaseServices & TransportServices;
@@ -49,8 +49,8 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
     shards.replace(groupedShards(changed));
   });
   const leaving = new LeavingPods(monotonicMs);
-  const ways = new Ways(given, mesh);
-  const parts = { ...given, mesh, peers, ways };
+  const reachability = new Reachability(given, mesh);
+  const parts = { ...given, mesh, peers, reachability };
   const missingTables = new MissingTables(parts);
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
@@ -63,7 +63,7 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
     inbox: new PodInbox(runtime),
     leaving,
     missingTables,
-    placement: new NewCallPlacement({ mesh, missingTables, shards, ways }, monotonicMs),
+    placement: new NewCallPlacement({ mesh, missingTables, shards, reachability }, monotonicMs),
     reconnections: new Reconnections(parts, gateways),
     records: new RecordKinds(),
     registered: new RegisteredServers(parts),
@@ -85,7 +85,8 @@ function groupedShards({
 }
 
 function handlePodMessages(services: Given & ClusterServices): void {
-  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable, ways } = services;
+  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable, reachability } =
+    services;
   inbox.on('accept', (from, { offerId, record, replaces }) => {
     peers.accepted(from, offerId, replaces, record);
   });
@@ -100,7 +101,7 @@ function handlePodMessages(services: Given & ClusterServices): void {
   });
   inbox.on('registered', (from, message) => {
     // The pods beyond the WAN have a registration of their own.
-    if (ways.isNear(from)) registered.learn(message);
+    if (reachability.isNear(from)) registered.learn(message);
   });
   inbox.on('catchUp', (from, { question }) => {
     stalled.asked(from, question);

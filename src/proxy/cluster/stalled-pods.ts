@@ -41,7 +41,7 @@ export class StalledPods {
   readonly #rounds: RepeatedTask;
   #questions = 0;
   /** When there last was a pod that might come back. */
-  #doubtedMs = -Infinity;
+  #unconfirmedMs = -Infinity;
 
   constructor(parts: StalledPodsParts) {
     this.#parts = parts;
@@ -51,7 +51,7 @@ export class StalledPods {
   /** A pod counts as dead from now on. */
   podDied(pod: string): void {
     this.#silent.set(pod, { diedMs: this.#parts.monotonicMs(), leftMs: STALL_LIMIT_MS });
-    if (this.has(pod)) this.#doubtedMs = this.#parts.monotonicMs();
+    if (this.has(pod)) this.#unconfirmedMs = this.#parts.monotonicMs();
     this.#rounds.wake();
   }
 
@@ -71,8 +71,8 @@ export class StalledPods {
   }
 
   /** Whether a silent pod may have a ringing call that no living one knows: it may still come back, or others are taking its calls over. */
-  get areCallsInDoubt(): boolean {
-    return this.#parts.monotonicMs() - this.#doubtedMs < STALL_LIMIT_MS;
+  get areCallsUnconfirmed(): boolean {
+    return this.#parts.monotonicMs() - this.#unconfirmedMs < STALL_LIMIT_MS;
   }
 
   /** The pods that have counted as dead since `sinceMs` or later, but may still come back. */
@@ -138,7 +138,7 @@ export class StalledPods {
     for (const [pod, silence] of this.#silent)
       if (silence.leftMs <= 0 || mesh.isAlive(pod)) this.#silent.delete(pod);
       else silence.leftMs -= ROUND_MS;
-    if (this.since(-Infinity).length > 0) this.#doubtedMs = this.#parts.monotonicMs();
+    if (this.since(-Infinity).length > 0) this.#unconfirmedMs = this.#parts.monotonicMs();
   }
 
   #finish(waiter: Waiter, isBack: boolean): void {

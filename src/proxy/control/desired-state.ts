@@ -50,7 +50,7 @@ export class DesiredState {
   }
 }
 
-/** The parts of a pod that a state changes. Its settings reach the layers through `live`. */
+/** The parts of a pod that a state changes. Its settings reach the services through `live`. */
 export interface ConfiguredPod {
   readonly assignment: AddressAssignment;
   readonly handovers: Handovers;

@@ -1,6 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { SipMessage } from '../../sip/index.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -13,9 +13,9 @@ import type { ServerEntry } from '../transactions/handles.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
-import { responseFlow, type Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import { CallRequests, type LaterTurns } from './call-requests.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { CallRequests } from './call-requests.ts';
+import { type LaterTurns } from './call-requests.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { ForwardedWith, Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
@@ -36,7 +36,6 @@ export interface DispatcherParts {
   readonly held: HeldRequests;
   readonly limitReports: LimitReports;
   readonly limits: RequestLimits;
-  readonly listeners: Listeners;
   readonly locator: RequestLocator;
   readonly marks: RequestMarks;
   readonly mesh: MeshView;
@@ -87,12 +86,10 @@ export class Dispatcher {
   /** A message from a socket of this pod. */
   readonly receive = (text: string, flow: Flow): void => {
     this.#guard(() => {
-      const { listeners, reception } = this.#parts;
+      const { reception } = this.#parts;
       const message = reception.read(text, flow);
       if (!message) return;
-      const replyFlow = message.isRequest
-        ? responseFlow(message, flow, listeners.reachOf(flow.listener))
-        : flow;
+      const replyFlow = message.isRequest ? reception.replyFlow(message, flow) : flow;
       if (this.#parts.backlog.isEmpty) this.#dispatch(message, replyFlow);
       else this.#dispatchInOrder(message, replyFlow);
     });

@@ -9,7 +9,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { encodeBinding } from '../phones/binding.ts';
 import type { Phones } from '../phones/phones.ts';
 import type { RequestMarks } from '../proxying/request-marks.ts';
@@ -38,10 +38,10 @@ export interface ForwarderParts {
   readonly mesh: MeshView;
   readonly peers: Peers;
   readonly phones: Phones;
+  readonly reachability: Reachability;
   readonly remote: RemoteTransactions;
   readonly responder: Responder;
   readonly stalled: StalledPods;
-  readonly ways: Ways;
   readonly wire: Wire;
 }
 
@@ -96,20 +96,20 @@ export class Forwarder {
   }
 
   /**
-   * The requests to locate again, because a pod that counted as dead `isBack` or is given up. If this one is cut off instead, the other one
+   * The requests to locate again, because a pod that counted as dead `isBack` or is given up. If this one is partitioned instead, the other one
    * most likely goes on with what it has begun, and answers from its own socket where it can.
    */
   leftOpenBy(pod: string, isBack: boolean): PendingRequest[] {
-    const { forwarded, mesh, ways } = this.#parts;
+    const { forwarded, mesh, reachability } = this.#parts;
     if (isBack) return forwarded.unansweredAt(pod);
     const open = forwarded.take(pod, this.#runtime.monotonicMs());
     if (open.length === 0 || !mesh.silentPods().includes(pod)) return open;
-    const isCutOff = !mesh.hearsMajority();
-    const mayBeAlive = isCutOff || !ways.isNear(pod);
+    const isPartitioned = !mesh.hearsMajority();
+    const mayBeAlive = isPartitioned || !reachability.isNear(pod);
     return open.filter(({ flow, hasProvisional, request }) => {
       const isAnsweredThere =
-        hasProvisional && flow.transport === 'UDP' && ways.isSameHost(flow.address, mesh.pod, pod);
-      if (isCutOff && isAnsweredThere) return false;
+        hasProvisional && flow.transport === 'UDP' && reachability.isSameHost(flow.address, mesh.pod, pod);
+      if (isPartitioned && isAnsweredThere) return false;
       if (!mayBeAlive || !beginsCall(request)) return true;
       // Its callee may be ringing, and must not be called twice.
       this.#parts.responder.answer(request, flow, overloaded('unavailable'), true);

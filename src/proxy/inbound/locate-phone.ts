@@ -7,7 +7,7 @@ import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { accountOf, type Binding } from '../phones/binding.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import { isForFlow, lacksOutboundHop } from '../phones/outbound.ts';
@@ -28,13 +28,13 @@ export interface PhoneLocatorParts {
   readonly held: HeldRequests;
   readonly mesh: MeshView;
   readonly phones: Phones;
+  readonly reachability: Reachability;
   readonly refreshes: Refreshes;
   readonly registrationRoom: RegistrationRoom;
   readonly registrations: Registrations;
   readonly routes: RouteTable;
   readonly shards: ShardTable;
   readonly tokens: TokenKeys;
-  readonly ways: Ways;
 }
 
 /** RFC 3261 §21.4.18. */
@@ -102,13 +102,13 @@ export class PhoneLocator {
 
   /** If no pod takes over a shard beyond a lasting network partition, a local one stands in (protocol §11). */
   #shardOf(request: SipMessage, account: string, group: string): string | undefined {
-    const { held, mesh, shards, ways } = this.#parts;
+    const { held, mesh, shards, reachability } = this.#parts;
     const hash = fnv1a(account.toLowerCase());
     const all = shards.inGroup(group).sort();
     const usual = all[hash % all.length];
-    if (usual === undefined || !ways.isGone(ways.placeOf(usual))) return usual;
+    if (usual === undefined || !reachability.isGone(reachability.placeOf(usual))) return usual;
     if (mesh.hearsMajority() && held.waitedMs(request, this.#monotonicMs()) < TAKEOVER_WAIT_MS) return usual;
-    const local = all.filter((shard) => ways.isAt(ways.placeOf(shard)));
+    const local = all.filter((shard) => reachability.isAt(reachability.placeOf(shard)));
     return local[hash % local.length] ?? usual;
   }
 
@@ -165,7 +165,7 @@ export class PhoneLocator {
     const hasWaited = this.#parts.held.waitedMs(request, this.#monotonicMs()) >= waitMs;
     if (!hasWaited) return { kind: 'hold', shard, lost };
     // Beyond a failed WAN, the phone most likely still has its flow.
-    return this.#parts.ways.isNear(lost.pod) || isForFlow(request)
+    return this.#parts.reachability.isNear(lost.pod) || isForFlow(request)
       ? unreachable(request, lost)
       : UNKNOWN_FOR_NOW;
   }

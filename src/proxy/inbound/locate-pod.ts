@@ -7,7 +7,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import { NO_GROUP, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -22,12 +22,12 @@ export interface PodLocatorParts {
   readonly listeners: Listeners;
   readonly mesh: MeshView;
   readonly placement: NewCallPlacement;
+  readonly reachability: Reachability;
   readonly remote: RemoteTransactions;
   readonly ringing: RingingCopies;
   readonly room: CallRoom;
   readonly shards: ShardTable;
   readonly stalled: StalledPods;
-  readonly ways: Ways;
 }
 
 /** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */
@@ -66,9 +66,10 @@ export class PodLocator {
 
   /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
   untilSettled(among: 'all' | 'heard' = 'all'): RequestLocation | undefined {
-    const { shards, ways } = this.#parts;
+    const { shards, reachability } = this.#parts;
     const isAwaited = (shard: string): boolean =>
-      !this.#isSettled(shard) && (among === 'all' || !ways.isCutOff(ways.placeOf(shard)));
+      !this.#isSettled(shard) &&
+      (among === 'all' || !reachability.isPartitioned(reachability.placeOf(shard)));
     // A pod that has just started knows no shards until its operator names them.
     const shard = shards.all.length === 0 ? '' : shards.all.find(isAwaited);
     return shard === undefined ? undefined : { kind: 'hold', shard, isUnknown: true };
@@ -110,9 +111,9 @@ export class PodLocator {
   }
 
   #mayLackCopy(shard: string): boolean {
-    const { mesh, ways } = this.#parts;
+    const { mesh, reachability } = this.#parts;
     const isComparing = this.#monotonicMs() - this.#returnedMs < COMPARISON_MS;
-    return isComparing || mesh.silentPods().length > 0 || !mesh.mayAct(shard) || ways.hasOutage;
+    return isComparing || mesh.silentPods().length > 0 || !mesh.mayAct(shard) || reachability.hasOutage;
   }
 
   /** A forwarded request is held before it is forwarded again. So pods that disagree on the owner do not exchange it without a pause. */
@@ -134,10 +135,11 @@ export class PodLocator {
   #unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const pod = this.#podThatHad(request);
     if (pod === undefined || pod === flow.via) return location;
-    const { mesh, stalled, ways } = this.#parts;
-    // A silent site may only be cut off, and have called the callee.
-    const mayBeCutOff = !ways.isNear(pod) && mesh.silentPods().includes(pod) && !stalled.has(pod);
-    return location.kind === 'newCall' && mayBeCutOff
+    const { mesh, stalled, reachability } = this.#parts;
+    // A silent site may only be partitioned, and have called the callee.
+    const mayBePartitioned =
+      !reachability.isNear(pod) && mesh.silentPods().includes(pod) && !stalled.has(pod);
+    return location.kind === 'newCall' && mayBePartitioned
       ? UNAVAILABLE
       : this.#repeatedTo(pod, location, { request, flow });
   }

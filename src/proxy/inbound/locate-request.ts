@@ -2,6 +2,7 @@ import { canonicalHost } from '../../common/ip-address.ts';
 import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { unrewritablePart } from '../../dialog/rewrite.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
@@ -26,15 +27,16 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import { phoneToken } from '../phones/phones.ts';
+import type { Answer } from '../proxying/responder.ts';
 import { dialsAnother } from '../routes/called-endpoint.ts';
-import type { Addressee } from '../routes/destinations.ts';
+import { rewritesFor, type Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
-import { PhoneLocator } from './locate-phone.ts';
-import { PodLocator } from './locate-pod.ts';
-import { TransferLocator } from './locate-transfer.ts';
+import type { PhoneLocator } from './locate-phone.ts';
+import type { PodLocator } from './locate-pod.ts';
+import type { TransferLocator } from './locate-transfer.ts';
 import {
   beyond,
   NOT_ALLOWED,
@@ -43,7 +45,6 @@ import {
   type RequestLocation,
   type RouteAnswered,
 } from './request-location.ts';
-import { unlessUnrewritable } from './unrewritable.ts';
 
 export interface LocatorParts {
   readonly addresses: ClusterAddresses;
@@ -400,4 +401,15 @@ function endpointOf({ record }: Call, token: ParsedToken, { requestUri }: SipMes
 /** The leg of the endpoint that a token stands for. */
 function legOfToken({ side }: ParsedToken): LegIndex {
   return side === 'a' ? 0 : 1;
+}
+
+/** The location of a request, or its refusal if it has an address that the rules of its addressee cannot be applied to. */
+function unlessUnrewritable(location: RequestLocation, request: SipMessage): RequestLocation {
+  const part =
+    'addressee' in location ? unrewritablePart(request, rewritesFor(location.addressee)) : undefined;
+  if (part === undefined) return location;
+  const status = part === 'Request-URI' ? 416 : 400;
+  const warning = `399 proxy "${part} needs a valid SIP or tel URI"`;
+  const answer: Answer = { status, headers: [[H.Warning, warning]], rule: 'unrewritable', reason: part };
+  return { kind: 'refuse', reason: 'unrewritable', answer };
 }

@@ -3,7 +3,8 @@ import type { FloodGuard } from '../admission/flood-guard.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { SharedConnections } from '../cluster/shared-connections.ts';
-import type { Flow } from '../transport/flow.ts';
+import { responseFlow, type Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { LocationNotes } from './location-notes.ts';
@@ -13,6 +14,7 @@ export interface ReceptionParts {
   readonly floodGuard: FloodGuard;
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
+  readonly listeners: Listeners;
   readonly notes: LocationNotes;
   readonly runtime: Runtime;
   readonly sharedConnections: SharedConnections;
@@ -56,6 +58,11 @@ export class Reception {
     if (source && !floodGuard.admits(source)) return undefined;
     const part = parseMessage(identifyingPart(text, message.code) ?? '', source);
     return part instanceof SipMessage ? part : undefined;
+  }
+
+  /** Where the responses to a request go that has come along `flow`. */
+  replyFlow(request: SipMessage, flow: Flow): Flow {
+    return responseFlow(request, flow, this.#parts.listeners.reachOf(flow.listener));
   }
 
   /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */

@@ -3,7 +3,7 @@ import type { LimitReports } from '../base/limit-reports.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { RequestLocator } from './locate-request.ts';
@@ -15,9 +15,9 @@ export interface RequestOfferParts {
   readonly limitReports: LimitReports;
   readonly locator: RequestLocator;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly replaced: ReplacedCalls;
   readonly stalled: StalledPods;
-  readonly ways: Ways;
 }
 
 /** What becomes of a request that no other pod takes. */
@@ -53,11 +53,11 @@ export class RequestOffers {
 
   /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
   #offer(request: SipMessage, flow: Flow, { hold, unknown }: OfferOutcomes): void {
-    const { forwarded, limitReports, locator, peers, stalled, ways } = this.#parts;
+    const { forwarded, limitReports, locator, peers, stalled, reachability } = this.#parts;
     const declined = (): void => {
       // An INVITE that this pod has forwarded may still wait somewhere, without a transaction.
       const mayFindInvite =
-        stalled.areCallsInDoubt || ways.hasOutage || forwarded.podOf(request) !== undefined;
+        stalled.areCallsUnconfirmed || reachability.hasOutage || forwarded.podOf(request) !== undefined;
       if ((request.method === 'CANCEL' && mayFindInvite) || !locator.isSettled) hold();
       else unknown();
     };

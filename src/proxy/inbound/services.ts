@@ -42,7 +42,11 @@ export function buildInbound(given: Given): InboundServices {
     held.limit = limits.heldMessages;
   });
   const base = { ...given, forwarded, held, notes: new LocationNotes(runtime.decisions) };
-  const parts = { ...base, limits: new RequestLimits(base), locator: newLocator(given, { forwarded, held }) };
+  const parts = {
+    ...base,
+    limits: new RequestLimits(base),
+    locator: buildLocator(given, { forwarded, held }),
+  };
   const dispatcher = new Dispatcher(runtime, {
     ...parts,
     forwarder: new Forwarder(runtime, parts),
@@ -56,7 +60,7 @@ export function buildInbound(given: Given): InboundServices {
   return services;
 }
 
-export function newLocator(
+export function buildLocator(
   given: Given,
   waiting: { forwarded: ForwardedRequests; held: HeldRequests },
 ): RequestLocator {

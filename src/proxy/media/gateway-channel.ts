@@ -2,7 +2,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
@@ -25,7 +25,7 @@ export interface GatewayChannelParts {
   /** The channel to the relays that this pod reaches. */
   readonly direct: RelayChannel;
   readonly peers: Peers;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
   readonly wheel: TimingWheel;
 }
 
@@ -57,7 +57,7 @@ export class GatewayChannel implements RelayChannel {
     settled: RelaySettled<Reply>,
   ): void {
     const { address, port } = relay;
-    if (this.#parts.ways.to(relay) === 'send') {
+    if (this.#parts.reachability.to(relay) === 'send') {
       this.#parts.direct.ask(relay, protocol, command, settled);
       return;
     }
@@ -94,10 +94,10 @@ export class GatewayChannel implements RelayChannel {
     command: Omit<RelayCommand, 'question'>,
     settle: OpenCommand['settle'],
   ): void {
-    const { peers, ways } = this.#parts;
+    const { peers, reachability } = this.#parts;
     const question = ++this.#questions;
     const message = { kind: 'relayCommand', question, ...command } as const;
-    const pod = ways.podsAt(relay).find((each) => peers.send(each, message));
+    const pod = reachability.podsAt(relay).find((each) => peers.send(each, message));
     if (pod === undefined) this.#parts.wheel.set(0, settle);
     else this.#open.open(question, { limitMs: REPLY_MS, pod, settle });
   }

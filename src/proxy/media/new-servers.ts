@@ -9,7 +9,7 @@ import {
 import { asWantedBy, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
-import type { Place } from '../cluster/ways.ts';
+import type { Place } from '../cluster/reachability.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
@@ -41,7 +41,7 @@ export class NewServers {
   }
 
   /**
-   * Finds the relay for a new server. A call keeps its own, at once, unless that is abroad: it may have died there, or be
+   * Finds the relay for a new server. A call keeps its own, at once, unless that is remote: it may have died there, or be
    * out of the server's reach. The old server goes on with it until the other endpoint accepts the new one.
    */
   prepare(

@@ -7,14 +7,14 @@ import { NO_SITE, type Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';
 import { Rtpengine } from './engines/rtpengine.ts';
 import { RtpProxy } from './engines/rtpproxy.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
-import type { RelaysAbroad } from './relays-abroad.ts';
+import type { RemoteRelays } from './remote-relays.ts';
 
 const PING_EVERY_MS = 250;
 /** Pings without an answer after which a relay takes no calls, and loses those that it has. A pause of this pod counts as one. */
@@ -36,14 +36,14 @@ interface Relay {
 }
 
 export interface MediaRelayParts {
-  readonly abroad: RelaysAbroad;
   readonly client: RelayChannel;
+  readonly reachability: Reachability;
+  readonly remoteRelays: RemoteRelays;
   readonly sites: Sites;
   readonly touchReport: () => void;
-  readonly ways: Ways;
 }
 
-/** The media relays of the targets that this pod reaches, and which of them work. About those of other sites, it asks `abroad`. */
+/** The media relays of the targets that this pod reaches, and which of them work. About those of other sites, it asks `remoteRelays`. */
 export class MediaRelays {
   readonly #runtime: Runtime;
   readonly #parts: MediaRelayParts;
@@ -131,7 +131,7 @@ export class MediaRelays {
 
   /** Grows whenever the set of usable relays may have changed. */
   get changes(): number {
-    return this.#changes + this.#parts.abroad.changes;
+    return this.#changes + this.#parts.remoteRelays.changes;
   }
 
   /** The relays that do not answer, as host:port. */
@@ -181,7 +181,7 @@ export class MediaRelays {
     const site = this.#siteNeededBy(record);
     const own = this.inOrder(target, id);
     if (site === undefined) return own;
-    const there = this.#parts.abroad
+    const there = this.#parts.remoteRelays
       .in(site, target)
       .sort((one, other) => hashOf(id, one) - hashOf(id, other));
     return [...there, ...own.filter((relay) => !there.some((each) => this.isSame(each, relay)))];
@@ -190,14 +190,14 @@ export class MediaRelays {
   /** Whether the relay of a call is in a drained site, in which no endpoint needs it. */
   isLeftBehind(record: DialogRecord): boolean {
     const { media } = record;
-    if (!media || !this.#parts.ways.isDrained(media)) return false;
-    return this.isAbroad(relayOf(media)) && this.#siteNeededBy(record) !== media.site;
+    if (!media || !this.#parts.reachability.isDrained(media)) return false;
+    return this.isRemote(relayOf(media)) && this.#siteNeededBy(record) !== media.site;
   }
 
   /** The other site in whose private network an endpoint of a call is; undefined if there is none. */
   #siteNeededBy({ legs }: DialogRecord): string | undefined {
-    const { sites, ways } = this.#parts;
-    return sites.exist ? legs.find((leg) => ways.to(leg) !== 'send')?.site : undefined;
+    const { sites, reachability } = this.#parts;
+    return sites.exist ? legs.find((leg) => reachability.to(leg) !== 'send')?.site : undefined;
   }
 
   /** The session of a call at a relay, as its record has it. */
@@ -212,7 +212,7 @@ export class MediaRelays {
   }
 
   /** Whether a relay belongs to another site, also by the config of this pod. */
-  isAbroad(relay: RelayAddress): boolean {
+  isRemote(relay: RelayAddress): boolean {
     const { own } = this.#parts.sites;
     return (
       distanceOf(relay, own) === ABROAD && distanceOf(this.#own(relay)?.address ?? relay, own) === ABROAD
@@ -222,12 +222,12 @@ export class MediaRelays {
   /** Whether a session may stay at its relay when the call gets this server. */
   suits(session: MediaSession, server: Place): boolean {
     const relay = relayOf(session);
-    return !this.isAbroad(relay) || (server.site === relay.site && this.isUsable(session.target, relay));
+    return !this.isRemote(relay) || (server.site === relay.site && this.isUsable(session.target, relay));
   }
 
   /** Calls `action` when the site of a relay is heard again, if it is silent now. */
   afterSilence(relay: RelayAddress, action: () => void): void {
-    if (this.#parts.ways.isCutOff(relay)) this.#parts.abroad.postpone(relay, action);
+    if (this.#parts.reachability.isPartitioned(relay)) this.#parts.remoteRelays.postpone(relay, action);
   }
 
   /** The external address of a relay's node; undefined if there is none. */
@@ -242,14 +242,14 @@ export class MediaRelays {
 
   /** Whether a relay belongs to a target and works. This is asked for all calls in a row, so it builds no names. */
   isUsable(target: string, relay: RelayAddress): boolean {
-    const told = this.isAbroad(relay) ? this.#parts.abroad.works(target, relay) : undefined;
+    const told = this.isRemote(relay) ? this.#parts.remoteRelays.works(target, relay) : undefined;
     if (told !== undefined || !this.#reaches(relay)) return told === true;
     return this.#byTarget.get(target)?.some(({ address, isUp }) => isUp && isAt(address, relay)) === true;
   }
 
   /** Whether a relay has answered all pings but the last one. */
   isAnswering(relay: RelayAddress): boolean {
-    return this.isAbroad(relay) || (this.#own(relay)?.unanswered ?? Infinity) <= 1;
+    return this.isRemote(relay) || (this.#own(relay)?.unanswered ?? Infinity) <= 1;
   }
 
   /** Asks whether a relay works now, and calls `works` if it answers within a second. */
@@ -277,7 +277,7 @@ export class MediaRelays {
 
   #find(target: string, relay: RelayAddress): { readonly external?: string | undefined } | undefined {
     const listed = this.#targets.get(target)?.addresses.find((each) => this.isSame(each, relay));
-    return listed ?? (this.isAbroad(relay) ? this.#parts.abroad.find(target, relay) : undefined);
+    return listed ?? (this.isRemote(relay) ? this.#parts.remoteRelays.find(target, relay) : undefined);
   }
 
   #reaches({ address, site = NO_SITE }: RelayAddress): boolean {
@@ -316,7 +316,7 @@ export class MediaRelays {
 
   /** Pings all relays again and again, as long as there are any. */
   #pingLater(): void {
-    const { abroad, sites } = this.#parts;
+    const { remoteRelays, sites } = this.#parts;
     this.#isPinging = this.#relays.size > 0 || (sites.exist && this.#targets.size > 0);
     if (!this.#isPinging) return;
     this.#runtime.wheel.set(PING_EVERY_MS, () => {
@@ -325,7 +325,7 @@ export class MediaRelays {
         if (relay.unanswered >= MAX_UNANSWERED) this.#judge(relay, false);
         this.#ping(relay);
       }
-      if (sites.exist) abroad.round(this.#notes);
+      if (sites.exist) remoteRelays.round(this.#notes);
       for (const listener of this.#listeners) listener();
     });
   }

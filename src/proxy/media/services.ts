@@ -5,14 +5,14 @@ import type { RelayChannel } from './engines/relay-channel.ts';
 import { GatewayChannel } from './gateway-channel.ts';
 import { MediaSessions } from './media-sessions.ts';
 import { NewServers } from './new-servers.ts';
-import { RelaysAbroad } from './relays-abroad.ts';
+import { RemoteRelays } from './remote-relays.ts';
 import { MediaRelays } from './relays.ts';
 
 /** Media relays, and the sessions that calls have there. */
 export interface MediaServices {
+  readonly media: MediaSessions;
   readonly newServers: NewServers;
   readonly relays: MediaRelays;
-  readonly media: MediaSessions;
 }
 
 type Given = BaseServices & TransportServices & ClusterServices;
@@ -22,16 +22,16 @@ export function buildMedia(given: Given, direct: RelayChannel): MediaServices {
   const client = new GatewayChannel({ ...given, direct });
   inbox.on('relayCommand', client.pass.bind(client));
   inbox.on('relayReply', client.replied.bind(client));
-  const abroad = new RelaysAbroad(given);
+  const remoteRelays = new RemoteRelays(given);
   inbox.on('relays', (from, { notes }) => {
-    abroad.learn(from, notes);
+    remoteRelays.learn(from, notes);
   });
-  const relays = new MediaRelays(runtime, { ...given, abroad, client });
+  const relays = new MediaRelays(runtime, { ...given, remoteRelays, client });
   const replace = (): void => {
     relays.replace(live.current.targets);
   };
   live.onChange(['targets'], replace);
-  given.ways.onChange(replace);
+  given.reachability.onChange(replace);
   const media = new MediaSessions(runtime, { ...given, relays });
   return { media, newServers: new NewServers(media, relays), relays };
 }

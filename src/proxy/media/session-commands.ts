@@ -91,7 +91,7 @@ export class SessionCommands {
     });
   }
 
-  /** Ends the session that a relay has for a call. One that is cut off gets the command again after the network partition. */
+  /** Ends the session that a relay has for a call. One that is partitioned gets the command again after the network partition. */
   end(
     record: DialogRecord,
     relay: RelayAddress,

@@ -12,11 +12,11 @@ const SAVED_TABLES = 'number-tables';
 
 /** The number tables of a pod. They are read before the pod is built, so that its first routes have them. */
 export interface NumbersServices {
-  readonly tables: NumberTables;
   stop(): Promise<void>;
+  readonly tables: NumberTables;
 }
 
-/** What the process gives to the services. */
+/** What the process gives to the number tables. */
 export interface NumbersBasics {
   readonly config: ProxyConfig;
   /** The config file. */

@@ -1,7 +1,7 @@
 import { orderForCall } from '../../common/rendezvous.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { flowOf, type Binding } from './binding.ts';
 import { pingPhone, type PhonePingsParts } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
@@ -13,9 +13,9 @@ const PAUSE_MS = 4_000;
 
 export interface FlowProbesParts extends PhonePingsParts {
   readonly mesh: MeshView;
+  readonly reachability: Reachability;
   readonly reconnections: Reconnections;
   readonly registrations: Registrations;
-  readonly ways: Ways;
 }
 
 /**
@@ -34,11 +34,13 @@ export class FlowProbes {
   /** Sends OPTIONS to a phone, unless it has just got them. */
   start(lost: Binding | undefined): void {
     if (lost?.flow.transport !== 'UDP' || this.#probed.has(lost.id)) return;
-    const { mesh, ways } = this.#parts;
+    const { mesh, reachability } = this.#parts;
     this.#probed.add(lost.id);
     this.#parts.runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
     const pods = [mesh.pod, sparePodOf(lost, this.#parts) ?? mesh.pod];
-    for (const via of new Set(pods.filter((pod) => ways.isSameHost(lost.flow.address, lost.pod, pod))))
+    for (const via of new Set(
+      pods.filter((pod) => reachability.isSameHost(lost.flow.address, lost.pod, pod)),
+    ))
       pingPhone(this.#parts, { contact: lost.contact, flow: { ...lost.flow, via } }, (isAnswered) => {
         if (isAnswered) this.#move(lost, via);
       });
@@ -57,19 +59,19 @@ export class FlowProbes {
 
 export interface SparePodOfParts {
   readonly mesh: MeshView;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
 }
 
 /**
  * The pod that takes over the flow of a phone over UDP if the one that has it dies; undefined if there is no other. Every pod finds the
  * same one, before and after that death. It is near that pod if any is.
  */
-export function sparePodOf(binding: Binding, { mesh, ways }: SparePodOfParts): string | undefined {
+export function sparePodOf(binding: Binding, { mesh, reachability }: SparePodOfParts): string | undefined {
   const { id, pod } = binding;
   const others = [mesh.pod, ...mesh.alivePods()].filter((each) => each !== pod);
   const inOrder = orderForCall(others, id, (key) => ({ key, weight: 1 }));
   return (
-    inOrder.find((each) => ways.isNear(each, pod)) ??
-    inOrder.find((each) => ways.isSameHost(binding.flow.address, pod, each))
+    inOrder.find((each) => reachability.isNear(each, pod)) ??
+    inOrder.find((each) => reachability.isSameHost(binding.flow.address, pod, each))
   );
 }

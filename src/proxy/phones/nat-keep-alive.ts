@@ -4,7 +4,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
 import { sparePodOf, type FlowProbes } from './flow-probes.ts';
 import { openNat, pingPhone, type PhonePingsParts } from './phone-pings.ts';
@@ -37,8 +37,8 @@ export interface NatKeepAliveParts extends PhonePingsParts {
   readonly live: LiveConfig;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly registrations: Registrations;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
 }
 

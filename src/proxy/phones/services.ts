@@ -13,11 +13,11 @@ import { Registrations } from './registrations.ts';
 
 /** Registered phones: their bindings, and the way to each. */
 export interface PhonesServices {
-  readonly phones: Phones;
+  readonly flowProbes: FlowProbes;
   readonly flowSearch: FlowSearch;
+  readonly phones: Phones;
   readonly refreshes: Refreshes;
   readonly registrationRoom: RegistrationRoom;
-  readonly flowProbes: FlowProbes;
   readonly registrations: Registrations;
 }
 

@@ -7,7 +7,7 @@ import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import { STALL_LIMIT_MS } from '../../mesh/protocol/index.ts';
 import type { RequestMarks } from './request-marks.ts';
@@ -29,8 +29,8 @@ export interface ExclusiveInviteParts {
   readonly marks: RequestMarks;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly ringing: RingingCopies;
-  readonly ways: Ways;
 }
 
 /** Keeps one INVITE from becoming two calls: after a stall, the outbox of its call waits until no other pod has it (design §4). */
@@ -91,7 +91,7 @@ export class ExclusiveInvite {
     this.#afterClaim(run);
   }
 
-  /** Unless the answer `isSafe`, standbys that know the call as ringing would end its dialog if this pod were cut off from now on. */
+  /** Unless the answer `isSafe`, standbys that know the call as ringing would end its dialog if this pod were partitioned from now on. */
   beforeAnswering(isSafe: boolean): void {
     const { reach, shard } = this.#start.copy;
     // The answer may have been in the outbox before the claim began.
@@ -117,7 +117,7 @@ export class ExclusiveInvite {
   #claim(claim: Pick<RequestClaim, 'isNew' | 'ringsIn' | 'sinceMs'>): void {
     if (this.#isClaiming) return;
     const { flow, key } = this.#start.server;
-    const isLocal = (): boolean => !this.#mayRingAbroad();
+    const isLocal = (): boolean => !this.#mayRingRemotely();
     const startMs = this.#runtime.monotonicMs();
     const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
       if (this.#isAnswered) this.#awaitsRepeat = true;
@@ -136,7 +136,7 @@ export class ExclusiveInvite {
   }
 
   /**
-   * The pod that has taken the call over may have forgotten the INVITE, or still be cut off. But only an ACK stops a 2xx over UDP, and no
+   * The pod that has taken the call over may have forgotten the INVITE, or still be partitioned. But only an ACK stops a 2xx over UDP, and no
    * callee waits longer than a transaction lasts.
    */
   #isAnswerOutdated(sinceMs: number): boolean {
@@ -170,10 +170,13 @@ export class ExclusiveInvite {
   }
 
   /** A pod beyond the WAN needs the INVITE and both endpoints to go on with the call, and the lease has to be over (protocol §11). */
-  #mayRingAbroad(): boolean {
-    const { mesh, ways } = this.#parts;
+  #mayRingRemotely(): boolean {
+    const { mesh, reachability } = this.#parts;
     const { call, copy, server } = this.#start;
     if (mesh.mayAct(call.record.shard)) return false;
-    return !ways.isNear(server.flow.via ?? '') || (copy.reach !== 'none' && !ways.isBoundHere(call.record));
+    return (
+      !reachability.isNear(server.flow.via ?? '') ||
+      (copy.reach !== 'none' && !reachability.isBoundHere(call.record))
+    );
   }
 }

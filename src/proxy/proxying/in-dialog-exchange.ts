@@ -1,10 +1,11 @@
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
+import { nextCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { viaOver, type Hop, type LegHop } from '../../dialog/hop.ts';
-import { isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
-import { otherLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
+import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -19,7 +20,7 @@ import type { OwnRequests } from '../calls/own-requests.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { Credentials, SentRequest } from '../routes/credentials.ts';
@@ -31,12 +32,47 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
-import { remedyFor500 } from './overtaken-requests.ts';
 import type { RequestMarks } from './request-marks.ts';
-import { awaitOwner, needsCopy } from './request-waits.ts';
 import type { Responder } from './responder.ts';
-import { beginHangUp, finishUndelivered } from './undelivered-bye.ts';
 import { judgeUnknown, mayFollowAnswer, type UnknownDialogParts } from './unknown-dialog.ts';
+
+/** A request is passed on this often at most. */
+const MAX_SENDINGS = 4;
+
+/** Requests that would do harm twice, such as digits or the result of a transfer. */
+const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'REFER']);
+
+const OWNER_CHECK_MS = 50;
+
+/** A BYE from the endpoint of leg `from`. */
+interface Bye {
+  readonly call: Call;
+  readonly from: LegIndex;
+  readonly server: ServerHandle;
+}
+
+/** A request of an endpoint, and how the pod has passed it on. */
+interface PassedRequest {
+  readonly from: LegIndex;
+  readonly request: SipMessage;
+  /** Its last CSeq on the other leg. */
+  readonly cseq: number;
+  readonly sendings: number;
+}
+
+/** What this pod knows of the call's shard. */
+interface Ownership {
+  /** Also true without the lease, if no other pod can have sent a request to that endpoint. */
+  readonly hasLease: boolean;
+  /** The call has no owner any more: it was ending at a handover, or the next owner has ended it. */
+  readonly hasEnded: boolean;
+}
+
+/**
+ * `refuse`: the sender gets 491 and tries again. `confirm`: it gets 200, since the call has ended anyway. `repeat`: with the next CSeq.
+ * `postpone`: until the pod has its lease or knows the new owner.
+ */
+type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
 
 /** A request inside a dialog that may pass. */
 export interface ExchangeStart {
@@ -69,13 +105,13 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly media: MediaSessions;
   readonly nextHops: NextHops;
   readonly owedAnswers: OwedAnswers;
+  readonly reachability: Reachability;
   readonly requests: OwnRequests;
   readonly responder: Responder;
   readonly runtime: Runtime;
   readonly sites: Sites;
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
-  readonly ways: Ways;
   readonly writer: CallWriter;
 }
 
@@ -200,7 +236,7 @@ export class InDialogExchange implements WaitingRequest {
     const client = { transactions, wheel: this.#runtime.wheel };
     const isOffer = makesOffer(server.request);
     const mayRetransmit = (): boolean =>
-      (!isOffer || this.#mayOffer()) && !mesh.hasOverslept(call.record.shard);
+      (!isOffer || this.#mayOffer()) && !mesh.hasLostLeaseInStall(call.record.shard);
     const request = {
       text: sent.text,
       method,
@@ -387,7 +423,7 @@ export class InDialogExchange implements WaitingRequest {
     const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
     const { id, shard } = call.record;
     const remedy = remedyFor500(call, sent, {
-      hasLease: this.#parts.ways.isOnlySender(call.record, otherLeg(from)),
+      hasLease: this.#parts.reachability.isOnlySender(call.record, otherLeg(from)),
       hasEnded: mesh.hasEnded(shard, id),
     });
     if (remedy === undefined) return false;
@@ -467,4 +503,87 @@ export class InDialogExchange implements WaitingRequest {
     this.#parts.media.refused(call, server.request);
     if (changed) this.#parts.writer.save(call);
   }
+}
+
+/**
+ * What to do about a 500, by which an endpoint rejects a CSeq below its last one (RFC 3261 §12.2.2). A later request of this pod may have
+ * overtaken this one; without the lease, also one of a new owner (protocol §4). Undefined if the sender gets the 500.
+ */
+function remedyFor500(
+  call: Call,
+  passed: PassedRequest,
+  { hasEnded, hasLease }: Ownership,
+): Remedy | undefined {
+  const { phase, record } = call;
+  const { cseq, from, request } = passed;
+  const ended = request.method === 'BYE' ? 'confirm' : undefined;
+  if (phase.name === 'ended') return ended;
+  if (phase.name === 'ringing') return undefined;
+  const isLast = nextCSeq(record.legs[otherLeg(from)], record.epoch) === cseq + 1;
+  if (isLast && hasEnded) return ended;
+  if (isLast && hasLease) return undefined;
+  if (makesOffer(request)) return 'refuse';
+  return hasLease || hasEnded || mayBeOwnFault(call, passed)
+    ? repeatUnlessOutdated(record, passed)
+    : 'postpone';
+}
+
+/** Without the lease, only a second 500 tells a new owner from a datagram that this pod's next one has overtaken. */
+function mayBeOwnFault({ phase, record }: Call, { cseq, from, sendings }: PassedRequest): boolean {
+  return phase.name === 'up' && sendings === 1 && record.legs[otherLeg(from)].localCSeq > cseq;
+}
+
+function repeatUnlessOutdated(
+  record: DialogRecord,
+  { from, request, sendings }: PassedRequest,
+): Remedy | undefined {
+  // The state in a NOTIFY must not replace a newer one.
+  const isOutdated = request.method === 'NOTIFY' && record.legs[from].remoteCSeq > request.cseq;
+  return isOutdated || sendings >= MAX_SENDINGS ? undefined : 'repeat';
+}
+
+/**
+ * Whether a request waits until a standby has it. The next owner would take its retransmission for a new request, or could not finish
+ * the INVITE.
+ */
+function needsCopy({ phase, record }: Call, { flow, request }: ServerHandle): boolean {
+  if (phase.name !== 'up' || record.subscription) return false;
+  return request.method === 'INVITE' || (flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method));
+}
+
+/** Lets the outbox of a call wait a moment if this pod may have lost the call during a pause, and is about to learn that. */
+function awaitOwner({ mesh, runtime }: InDialogExchangeParts, { outbox, phase, record }: Call): void {
+  if (outbox.isWaiting || phase.name !== 'up' || !mesh.hasLostLeaseInStall(record.shard)) return;
+  outbox.after(
+    (done) => runtime.wheel.set(OWNER_CHECK_MS, done),
+    () => undefined,
+  );
+}
+
+/** A BYE is about to be passed on. Its sender must not wait for a site that is probably dead. */
+function beginHangUp(
+  { closer, responder, reachability }: InDialogExchangeParts,
+  { call, from, server }: Bye,
+): void {
+  closer.beginEnd(call);
+  if (reachability.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
+}
+
+/** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
+function finishUndelivered(
+  { closer, reachability, requests, responder }: InDialogExchangeParts,
+  { call, from, server }: Bye,
+  cause: 'timeout' | 'transport',
+): void {
+  const { record } = call;
+  responder.respond(server, 200);
+  if (!endsCall(record, server.request)) return;
+  call.slot.clear();
+  // An end would win over the call that the caller may have with a new server by now (protocol §11).
+  if (call.phase.name === 'ending' && reachability.mayBeTakenOver(record)) {
+    closer.finishUnderLease(call);
+    return;
+  }
+  requests.hangUp(call, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
+  closer.close(call, 'unreachable');
 }

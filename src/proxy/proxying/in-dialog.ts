@@ -3,7 +3,8 @@ import { forwardRequest } from '../../dialog/forward-request.ts';
 import { withBranch } from '../../dialog/hop.ts';
 import { ANY_REFER, legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
-import { MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
+import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
+import { keyPressIn, MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
@@ -19,8 +20,8 @@ import { requestHash } from '../transactions/request-hash.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
-import { playKey } from './played-keys.ts';
+import type { InDialogExchange } from './in-dialog-exchange.ts';
+import { type ExchangeStart } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import type { ConsentTaker, ReceivedRequest, ReferTaker } from './request-takers.ts';
 import type { Responder } from './responder.ts';
@@ -163,4 +164,32 @@ export class InDialogRequests {
 
 function sayTrying(responder: Responder, server: ServerHandle): void {
   if (server.tx.state === 'proceeding' && server.tx.response === '') responder.respond(server, 100);
+}
+
+/** Has the relay play the key in an INFO to a server with `dtmf: RFC4733`. Calls `passOn` if the server has to get the INFO itself. */
+function playKey(
+  { media, responder, writer }: InDialogParts,
+  { call, from, server }: Pick<ExchangeStart, 'call' | 'from' | 'server'>,
+  passOn: () => void,
+): void {
+  const { record, servers } = call;
+  const to = otherLeg(from);
+  const takesEvents =
+    servers[to]?.settings?.dtmf === 'RFC4733' && /telephone-event/i.test(record.legs[to].sdpOriginal);
+  const key = takesEvents ? keyPressIn(server.request) : undefined;
+  if (!key) {
+    passOn();
+    return;
+  }
+  media.play(call, from, key, (isPlayed) => {
+    if (!isPlayed) {
+      passOn();
+      return;
+    }
+    responder.respond(server, 200);
+    if (call.phase.name === 'up')
+      writer.change(call, ({ legs }) => {
+        noteRemoteCSeq(legs[from], server.request.cseq);
+      });
+  });
 }

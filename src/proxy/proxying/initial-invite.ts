@@ -26,14 +26,10 @@ import type { ClientRequest, ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
 import { applyCalleeResponse } from './callee-response.ts';
-import {
-  CalleeSearch,
-  countWithTarget,
-  isHungUp,
-  type SearchStart,
-  type SearchUser,
-} from './callee-search.ts';
-import { ExclusiveInvite, type ExclusiveStart } from './exclusive-invite.ts';
+import type { CalleeSearch } from './callee-search.ts';
+import { countWithTarget, isHungUp, type SearchStart, type SearchUser } from './callee-search.ts';
+import type { ExclusiveInvite } from './exclusive-invite.ts';
+import { type ExclusiveStart } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
 import { LateAnswers } from './late-answers.ts';
 import { continueRecord, type NewCall, type NewRecord } from './new-call.ts';

@@ -13,8 +13,8 @@ const FOLLOWED: ReadonlySet<number> = new Set([300, 301, 302]);
 
 export interface RedirectParts {
   readonly destinations: Destinations;
-  readonly runtime: Runtime;
   readonly routes: RouteTable;
+  readonly runtime: Runtime;
 }
 
 /** `loop`: the request has been everywhere that the 3xx names, or at too many Contacts. `unlisted`: the 3xx names no allowed target and number. */

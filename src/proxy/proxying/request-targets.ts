@@ -16,7 +16,6 @@ import type { Route, RouteTable } from '../routes/routes.ts';
 import { shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { mayFollow, Redirects } from './redirects.ts';
-import { afterChallenge, isAmong, serverOf } from './resumed-search.ts';
 
 /** A destination, and the route to its target; a phone or the endpoint of a call has none. */
 interface Stop {
@@ -302,4 +301,27 @@ export class RequestTargets {
       target === this.current.target || this.#parts.callLimits.enterFurther(this.#request.method, meters)
     );
   }
+}
+
+/** The addresses of a target for a request that goes on at the last server in `tried`: that one first, and none of the others. */
+function afterChallenge(destination: Destination, tried: readonly TriedServer[]): Destination {
+  const { balancing, target } = destination;
+  const challenger = tried.slice(-1).filter((server) => server.target === target);
+  const failed = tried.slice(0, -1).filter((server) => server.target === target);
+  const hops = [
+    ...destination.hops.filter((hop) => isAmong(challenger, hop)),
+    ...destination.hops.filter((hop) => !isAmong(challenger, hop) && !isAmong(failed, hop)),
+  ];
+  if (!balancing) return { ...destination, hops };
+  // The key of a balanced call leads it to the challenger.
+  const next: Balancing['next'] = (since) => balancing.next([...failed, ...since]);
+  return { ...destination, hops, balancing: { ...balancing, next } };
+}
+
+function serverOf({ peer: { address, port }, target = '' }: CalleeStart): TriedServer {
+  return { target, address, port };
+}
+
+function isAmong(servers: readonly TriedServer[], { peer }: CalleeStart): boolean {
+  return servers.some(({ address, port }) => address === peer.address && port === peer.port);
 }

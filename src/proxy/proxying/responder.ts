@@ -105,8 +105,9 @@ export class Responder {
   #unlessTaken(server: ServerHandle, refuse: () => void): void {
     const { claims, marks } = this.#parts;
     const { flow, isCancelled, request } = server;
-    const isInDoubt = beginsCall(request) && marks.mayHaveRival(request, flow) && marks.checkLate(request);
-    if (isInDoubt && !isCancelled) claims.beforeRefusing(server, refuse);
+    const isUnconfirmed =
+      beginsCall(request) && marks.mayHaveRival(request, flow) && marks.checkLate(request);
+    if (isUnconfirmed && !isCancelled) claims.beforeRefusing(server, refuse);
     else refuse();
   }
 

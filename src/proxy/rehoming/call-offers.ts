@@ -1,5 +1,5 @@
 import { isReplaced } from '../../dialog/in-dialog-check.ts';
-import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import {
   bringsOffer,
   next,
@@ -9,6 +9,7 @@ import {
   type RehomeJob,
 } from '../../rehoming/index.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
+import type { Decisions } from '../base/decisions.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
@@ -24,14 +25,15 @@ import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Pacer, Turn } from '../calls/pacer.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { NextHops } from '../routes/next-hop.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { noteLeg } from './leg-notes.ts';
 import type { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
+
+const HOME = ['the caller sends to this pod now', 'the callee sends to this pod now'] as const;
 
 export interface CallOfferParts {
   readonly absent: AbsentEndpoints;
@@ -49,11 +51,11 @@ export interface CallOfferParts {
   readonly pacer: Pacer;
   /** The number of legs of all calls that wait for their turn. */
   readonly queued: { legs: number };
+  readonly reachability: Reachability;
   readonly reached: ReachedPeers;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
   readonly send: Send;
-  readonly ways: Ways;
   readonly writer: CallWriter;
 }
 
@@ -183,7 +185,7 @@ export class CallOffers implements OwnOffers {
 
   /** Marks the legs that are left alone now; returns whether that has changed. */
   #review(): boolean {
-    const { calls, ways } = this.#parts;
+    const { calls, reachability } = this.#parts;
     const { legs, record, state } = this.#job;
     if (state !== 'active') return false;
     const replaced = this.#call.slot.current?.leg;
@@ -192,7 +194,7 @@ export class CallOffers implements OwnOffers {
       const { isLeftAlone, leg, reoffer } = progress;
       // The other endpoint gets one re-INVITE, for both its new server and this pod.
       const awaitsServer = isLeftAlone && otherLeg(leg) === replaced && !reoffer;
-      progress.isLeftAlone = awaitsServer || ways.isLeftAlone(record, leg);
+      progress.isLeftAlone = awaitsServer || reachability.isLeftAlone(record, leg);
       hasChanged ||= isLeftAlone !== progress.isLeftAlone;
     }
     calls.setLeftAlone(this.#call, legs[0].isLeftAlone && legs[1].isLeftAlone);
@@ -293,11 +295,12 @@ export class CallOffers implements OwnOffers {
 
   /** Whether the call waits for an endpoint to connect again. */
   #awaits(leg: LegIndex): boolean {
-    const { absent, ways } = this.#parts;
+    const { absent, reachability } = this.#parts;
     if (!this.#run.isCurrent) return false;
     return absent.add(this.#call, leg, (isBack) => {
-      // The endpoint may still have its connection to a pod that is cut off.
-      if (isBack || ways.silenceCounts(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
+      // The endpoint may still have its connection to a pod that is partitioned.
+      if (isBack || reachability.silenceCounts(this.#call.record))
+        this.notify({ type: 'awaited', leg, isBack });
     });
   }
 
@@ -318,8 +321,8 @@ export class CallOffers implements OwnOffers {
 
   /** Whether silence is the fault of the endpoint, and not of this pod's network or of a network partition. */
   #reachesOthers(flow: Flow): boolean {
-    const { monotonicMs, reached, ways } = this.#parts;
-    return ways.silenceCounts(this.#call.record) && reached.hasOthers(flow, monotonicMs());
+    const { monotonicMs, reached, reachability } = this.#parts;
+    return reachability.silenceCounts(this.#call.record) && reached.hasOthers(flow, monotonicMs());
   }
 
   #end(effect: RehomeEffect & { type: 'ended' }): void {
@@ -348,4 +351,22 @@ export class CallOffers implements OwnOffers {
     absent.forget(this.#call);
     return observers;
   }
+}
+
+/** Tells the trace of a call how the re-homing of one leg went. */
+function noteLeg(
+  decisions: Decisions,
+  record: DialogRecord,
+  effect: RehomeEffect & { type: 'home' | 'kept' },
+): void {
+  if (effect.type === 'home') {
+    decisions.aboutCall(record, 'home', HOME[effect.leg]);
+    return;
+  }
+  const side = effect.leg === 0 ? 'caller' : 'callee';
+  decisions.aboutCall(
+    record,
+    'away',
+    `could not re-home the ${side}, and tries again later: ${effect.reason}`,
+  );
 }

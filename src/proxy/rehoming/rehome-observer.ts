@@ -7,7 +7,7 @@ export interface RehomeObserver {
   requestSent?(): void;
   /** A leg has a new home, or keeps the old one. */
   leg?(call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void;
-  /** Neither endpoint gets anything for now, because a pod that is cut off may still carry the call. */
+  /** Neither endpoint gets anything for now, because a pod that is partitioned may still carry the call. */
   leftAlone?(call: Call): void;
   /** The call turned out to be over. */
   ended?(call: Call, effect: RehomeEffect & { type: 'ended' }): void;

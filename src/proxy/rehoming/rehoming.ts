@@ -14,7 +14,8 @@ import type { Call } from '../calls/call.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { CallOffers, offersOf } from './call-offers.ts';
+import type { CallOffers } from './call-offers.ts';
+import { offersOf } from './call-offers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
 
 export interface RehomingParts {
@@ -74,7 +75,7 @@ export class Rehoming {
   }
 
   #sameOwner({ record: { epoch } }: Call): Omit<NewOwner, 'hops'> {
-    return { pod: this.#parts.mesh.pod, epoch, homeSince: 0, inSync: true, doubtful: false };
+    return { pod: this.#parts.mesh.pod, epoch, homeSince: 0, inSync: true, isStale: false };
   }
 
   /** Undefined if this pod lacks a listener of the call. */

@@ -6,7 +6,7 @@ import { type Call, BOTH_LEGS } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { Operations } from '../calls/operations.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { leaveRelay, leaveRelayLater, type FormerRelaysParts } from '../media/former-relays.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
@@ -52,10 +52,10 @@ export interface MediaMovesParts extends FormerRelaysParts {
   readonly calls: Calls;
   readonly monotonicMs: () => number;
   readonly operations: Operations;
+  readonly reachability: Reachability;
   readonly rehoming: Rehoming;
   readonly relays: MediaRelays;
   readonly runtime: Runtime;
-  readonly ways: Ways;
   readonly writer: CallWriter;
 }
 
@@ -144,18 +144,19 @@ export class MediaMoves {
     return this.#parts.relays.isLeftBehind(call.record) && !call.slot.lastPause('relayDrain');
   }
 
-  /** An endpoint that is cut off may still have audio, and keeps its relay until it responds. */
+  /** An endpoint that is partitioned may still have audio, and keeps its relay until it responds. */
   #isStranded(call: Call): boolean {
-    const { calls, ways } = this.#parts;
+    const { calls, reachability } = this.#parts;
     const isAway = (leg: Leg, index: number): boolean =>
-      ways.isAway(leg) || ((call.servers[index]?.silences ?? 0) > 0 && ways.isCutOff(leg));
+      reachability.isAway(leg) ||
+      ((call.servers[index]?.silences ?? 0) > 0 && reachability.isPartitioned(leg));
     return calls.isLeftAlone(call) || call.record.legs.some(isAway);
   }
 
   #relaysFor(call: Call): RelayAddress[] {
-    const { relays, ways } = this.#parts;
+    const { relays, reachability } = this.#parts;
     const all = relays.forCall(call.record.media?.target ?? '', call.record);
-    return this.#lacksRelay(call) ? all : all.filter((relay) => !ways.isDrained(relay));
+    return this.#lacksRelay(call) ? all : all.filter((relay) => !reachability.isDrained(relay));
   }
 
   #mustMove(call: Call): boolean {

@@ -10,7 +10,7 @@ import type { Run } from '../calls/operation-run.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import type { Operations } from '../calls/operations.ts';
 import { peersOf } from '../calls/pacer.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { placeOfServer, policyOf } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 import { ServerSearch, type SearchStart } from './server-search.ts';
@@ -26,7 +26,7 @@ export interface ReplacementRequest {
   readonly cause: ReplacementCause;
   /** host:port of the server; any if left out. */
   readonly wanted?: string | undefined;
-  /** The server counts as lost only because it is cut off. The call is not ended if it gets no other one. */
+  /** The server counts as lost only because it is partitioned. The call is not ended if it gets no other one. */
   readonly isStranded?: boolean;
   readonly settled?: (result: ReplacementResult) => void;
 }
@@ -38,7 +38,7 @@ export interface CallReplacementParts extends StandInParts {
   readonly newSwitch: (start: SwitchStart) => ServerSwitch;
   readonly notes: ReplacementNotes;
   readonly operations: Operations;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
 }
 
 /** The replacement of one call's server: a search, then a switch. A call that is left without a server is ended. */
@@ -165,17 +165,17 @@ export class CallReplacement implements Operation {
     this.#stage = undefined;
     this.#failure = failure;
     this.#run.pace({ priority: 'hangUp', peers: peersOf(call.record) }, () => {
-      if (!lostCalls.isInDoubt(call, loss)) return lostCalls.hangUp(call, loss, FAILURES[failure]);
+      if (!lostCalls.isUnconfirmed(call, loss)) return lostCalls.hangUp(call, loss, FAILURES[failure]);
       this.#end(failure);
       return 'needless';
     });
   }
 
-  /** A server that is no longer cut off may still have the call, and may have withdrawn its consent. */
+  /** A server that is no longer partitioned may still have the call, and may have withdrawn its consent. */
   #isServerBack(): boolean {
-    const { ways } = this.#parts;
+    const { reachability } = this.#parts;
     if (this.#request.isStranded !== true || this.#loss || this.#stage instanceof ServerSwitch) return false;
-    return !ways.isCutOff(placeOfServer(this.#call, this.leg, ways));
+    return !reachability.isPartitioned(placeOfServer(this.#call, this.leg, reachability));
   }
 
   #end(result: ReplacementResult): void {

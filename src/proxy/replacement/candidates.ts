@@ -3,7 +3,7 @@ import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { LegIndex, ReplacementCause } from '../../dialog/record.ts';
 import { uriAtNewServer } from '../../replacement/request-uri.ts';
 import type { Call } from '../calls/call.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { isShared } from '../routes/balance-key.ts';
 import type { Balancer } from '../routes/balancer.ts';
 import type { RouteTable } from '../routes/routes.ts';
@@ -15,9 +15,9 @@ export interface CandidatesParts {
   readonly balancer: Balancer;
   readonly monotonicMs: () => number;
   readonly paused: PausedServers;
+  readonly reachability: Reachability;
   readonly routes: RouteTable;
   readonly targets: Targets;
-  readonly ways: Ways;
 }
 
 /** The servers that a call may go on at. */
@@ -82,10 +82,10 @@ export class Candidates {
     return this.#parts.targets.servers.get(target, peer)?.isLost === true;
   }
 
-  /** A call does not go to a place that is being emptied nor stay in one that is cut off. */
+  /** A call does not go to a place that is being emptied nor stay in one that is partitioned. */
   #mayUse(server: Server, own: Server): boolean {
-    const { ways } = this.#parts;
-    return !ways.isDrained(server) && !(ways.isCutOff(server) && server.isNear(own));
+    const { reachability } = this.#parts;
+    return !reachability.isDrained(server) && !(reachability.isPartitioned(server) && server.isNear(own));
   }
 
   /** A server that has missed a probe may have died with the call's own. One that has forgotten the call may crash on it again. */

@@ -9,14 +9,14 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { ConsentTaker } from '../proxying/request-takers.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 
 export interface ConsentsParts {
   readonly notes: ReplacementNotes;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
   readonly writer: CallWriter;
 }
 
@@ -83,13 +83,13 @@ export class Consents implements ConsentTaker {
     };
     this.#parts.writer.change(call, note, 'remote', (isSafe) => {
       if (hasLongKey(info)) respond(400);
-      else respond(isSafe && !this.#isCutOff(call) ? 200 : 500);
+      else respond(isSafe && !this.#isPartitioned(call) ? 200 : 500);
     });
   }
 
   /** A local standby still acknowledges, but a pod beyond a network partition may have the call by now. */
-  #isCutOff({ record }: Call): boolean {
-    const { ways } = this.#parts;
-    return ways.mayHaveLost(record.shard);
+  #isPartitioned({ record }: Call): boolean {
+    const { reachability } = this.#parts;
+    return reachability.mayHaveLost(record.shard);
   }
 }

@@ -4,7 +4,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { ServerCalls } from '../calls/server-calls.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Server } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 import { placeOfServer } from './policy-of.ts';
@@ -17,10 +17,10 @@ const RETRY_ROUNDS = 2;
 
 export interface EvacuationParts {
   readonly mesh: MeshView;
+  readonly reachability: Reachability;
   readonly replacements: Replacements;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
 }
 
@@ -44,7 +44,7 @@ export class Evacuations {
     servers.onChange(changed);
     serverCalls.onChange(changed);
     // The settings of a server may change while it drains.
-    servers.onNews(() => {
+    servers.onAnnouncement(() => {
       servers.troubled.forEach(changed);
     });
     mesh.onDeath(() => {
@@ -53,17 +53,17 @@ export class Evacuations {
   }
 
   #isWatched(server: Server): boolean {
-    return mayBeEmptied(server) || (this.#parts.ways.hasOutage && isReplaced(server));
+    return mayBeEmptied(server) || (this.#parts.reachability.hasOutage && isReplaced(server));
   }
 
   /** Returns whether there may be calls to replace. */
   #round(): boolean {
-    const { serverCalls, ways } = this.#parts;
+    const { serverCalls, reachability } = this.#parts;
     const watched = [...serverCalls.busy].filter((server) => this.#isWatched(server));
-    const stranded = ways.isAnyGone ? watched.filter(isReplaced).filter(isSilent) : [];
+    const stranded = reachability.isAnyGone ? watched.filter(isReplaced).filter(isSilent) : [];
     const draining = watched
       .filter(mayBeEmptied)
-      .filter((server) => server.drainCause !== undefined || ways.isDrained(server));
+      .filter((server) => server.drainCause !== undefined || reachability.isDrained(server));
     if (stranded.length + draining.length === 0 || this.#roundsToWait-- > 0) return watched.length > 0;
     for (const server of stranded) for (const [call, leg] of this.#legsAt(server)) this.#rescue(call, leg);
     for (const server of draining)
@@ -79,22 +79,25 @@ export class Evacuations {
   }
 
   #rescue(call: Call, leg: LegIndex): void {
-    const { replacements, ways } = this.#parts;
-    if (ways.isGone(placeOfServer(call, leg, ways)) && ways.to(call.record.legs[otherLeg(leg)]) !== 'wait')
+    const { replacements, reachability } = this.#parts;
+    if (
+      reachability.isGone(placeOfServer(call, leg, reachability)) &&
+      reachability.to(call.record.legs[otherLeg(leg)]) !== 'wait'
+    )
       replacements.attempt(call, { leg, cause: 'lost', isStranded: true });
   }
 
   #drain(call: Call, leg: LegIndex, server: Server): void {
-    const { replacements, ways } = this.#parts;
-    if (isOnlyMissingInDns(server, call.record.legs[leg]) && !ways.isDrained(server)) return;
+    const { replacements, reachability } = this.#parts;
+    if (isOnlyMissingInDns(server, call.record.legs[leg]) && !reachability.isDrained(server)) return;
     // The media of a caller behind a gateway might not reach a server here.
-    if (ways.to(call.record.legs[otherLeg(leg)]) === 'send')
+    if (reachability.to(call.record.legs[otherLeg(leg)]) === 'send')
       replacements.attempt(call, { leg, cause: 'drain' });
   }
 }
 
-function mayBeEmptied({ drainCause, isAbroad, settings }: Server): boolean {
-  return (drainCause !== undefined || isAbroad) && settings?.whenServerDrains === 'Replace';
+function mayBeEmptied({ drainCause, isRemote, settings }: Server): boolean {
+  return (drainCause !== undefined || isRemote) && settings?.whenServerDrains === 'Replace';
 }
 
 /** A name server may return only some addresses at a time, so its answer is no reason to move a call. */
@@ -110,7 +113,7 @@ function isReplaced({ settings }: Server): boolean {
   return settings?.whenServerLost === 'Replace';
 }
 
-/** A server that this pod reaches may have outlived the pods near it. One that is not abroad may never have been there. */
-function isSilent({ hasAnswered, isAbroad, isLost, isReached, silences }: Server): boolean {
-  return isAbroad ? !isReached || (hasAnswered && silences > 0) : isLost;
+/** A server that this pod reaches may have outlived the pods near it. One that is not remote may never have been there. */
+function isSilent({ hasAnswered, isRemote, isLost, isReached, silences }: Server): boolean {
+  return isRemote ? !isReached || (hasAnswered && silences > 0) : isLost;
 }

@@ -2,7 +2,7 @@ import type { LegIndex } from '../../dialog/record.ts';
 import type { ReplacementPolicy } from '../../replacement/policy.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Call } from '../calls/call.ts';
-import type { Place, Ways } from '../cluster/ways.ts';
+import type { Place, Reachability } from '../cluster/reachability.ts';
 
 const DEFAULTS: ReplacementPolicy = {
   calls: 'WithState',
@@ -23,6 +23,6 @@ export function replacesServers({ whenServerDrains, whenServerLost }: TargetConf
 }
 
 /** Where the server is that a call would lose. */
-export function placeOfServer({ record, servers }: Call, leg: LegIndex, ways: Ways): Place {
-  return ways.placeOfServer(record.legs[leg], servers[leg]);
+export function placeOfServer({ record, servers }: Call, leg: LegIndex, reachability: Reachability): Place {
+  return reachability.placeOfServer(record.legs[leg], servers[leg]);
 }

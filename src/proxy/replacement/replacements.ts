@@ -1,7 +1,7 @@
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
 import { emptyLeg } from '../../dialog/empty-record.ts';
 import { otherLeg, type EditableLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
-import { doubtConsent } from '../../replacement/consent.ts';
+import { dropStaleConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
@@ -99,7 +99,7 @@ export class Replacements implements Rescuer, Resumable {
     if (call.record.hangUp) return false;
     if (!known && !(this.#isReplaced(call, leg) && call.isFreeFor('rescue'))) return false;
     // `Evacuations` looks after it.
-    if (this.#parts.lostCalls.isInDoubt(call, loss)) return true;
+    if (this.#parts.lostCalls.isUnconfirmed(call, loss)) return true;
     (known ?? new CallReplacement(this.#parts, call, 'rescue', { leg, cause: 'lost' })).lose(loss);
     return true;
   }
@@ -116,15 +116,15 @@ export class Replacements implements Rescuer, Resumable {
     return servers[leg]?.settings?.whenServerLost === 'Replace' && this.#isOn(leg);
   }
 
-  resume(call: Call, isDoubtful: boolean): void {
+  resume(call: Call, isStale: boolean): void {
     for (const leg of BOTH_LEGS) {
       const replacement = replacementAt(call.record, leg);
       if (!replacement) continue;
-      if (isDoubtful)
+      if (isStale)
         this.#parts.writer.change(
           call,
           (record) => {
-            doubtConsent(replacementOf(record, leg));
+            dropStaleConsent(replacementOf(record, leg));
           },
           'local',
         );
@@ -153,7 +153,7 @@ export class Replacements implements Rescuer, Resumable {
         return { ...record, legs: [record.legs[otherLeg(leg)], called], rewrites };
       });
       const callee = this.#parts.newInheritedCallee(draft, text);
-      // A former owner that is only cut off may be using that server.
+      // A former owner that is only partitioned may be using that server.
       const isOrphan = mesh.silentPods().length === 0;
       callee.cancel(() => {
         if (isOrphan) callee.hangUp();

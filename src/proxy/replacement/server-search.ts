@@ -43,7 +43,7 @@ export interface SearchStart {
   readonly search: Search;
   /** host:port of the only server to call; undefined for any. */
   readonly wanted: string | undefined;
-  /** The old server is cut off, so a request to it does not hold the search up. */
+  /** The old server is partitioned, so a request to it does not hold the search up. */
   readonly isStranded: boolean;
   /** A server has answered, and the media relay has its description. `accept` takes what sends the ACK. */
   readonly found: (server: NewServer, accept: ServerInvite['accept']) => void;
@@ -215,7 +215,7 @@ export class ServerSearch {
           call,
           this.#leg,
           runtime.random.hex(16),
-          run.resumeWith<void>(prepared.bind(undefined, relay)),
+          run.resumeWith(prepared).bind(undefined, relay),
         );
       else prepared(relay);
     };
@@ -303,7 +303,7 @@ export class ServerSearch {
           consent: consentIn(success),
           ack,
           media: this.#nextRelay?.media,
-          isOldInDoubt: isStranded,
+          isLossUnconfirmed: isStranded,
         };
         found(server, invite.accept.bind(invite));
       } else {

@@ -11,7 +11,6 @@ import { ServerSearch } from './server-search.ts';
 /** Gives calls another server when theirs is lost or drains. */
 export interface ReplacementServices {
   readonly consents: Consents;
-
   readonly replacements: Replacements;
 }
 

@@ -15,8 +15,8 @@ const FIRST_PROBE_WITHIN_MS = 1_000;
 /** The address asks not to be used (RFC 3261 §21.5.4), or a proxy in front of it got no answer (§21.4.9). */
 const UNAVAILABLE: ReadonlySet<number> = new Set([408, 503]);
 
-/** `doubtful`: there was no answer, but the pod itself may have been stalled or cut off. */
-export type ProbeResult = 'answered' | 'silent' | 'doubtful';
+/** `unconfirmed`: there was no answer, but the pod itself may have been stalled or partitioned. */
+export type ProbeResult = 'answered' | 'silent' | 'unconfirmed';
 
 /** Is told what the probes find. */
 export interface ProbeUser {
@@ -126,8 +126,8 @@ export class AddressProber {
           const isUnsent = cause === 'transport' && address.transport === 'UDP';
           const hasStalled =
             this.#runtime.lag.stalledMs - stalledMs > this.#probed.probe.timeoutSeconds * 500;
-          const wasCutOff = mesh.isolations !== isolations || !mesh.hearsMajority();
-          const result = isUnsent || hasStalled || wasCutOff ? 'doubtful' : 'silent';
+          const wasPartitioned = mesh.isolations !== isolations || !mesh.hearsMajority();
+          const result = isUnsent || hasStalled || wasPartitioned ? 'unconfirmed' : 'silent';
           this.#settle(probe, result, false, cause === 'timeout' ? 'no answer' : 'cannot be reached');
         },
       },

@@ -1,7 +1,7 @@
 import { sortedBy } from '../../common/order.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
 import { isShared } from './balance-key.ts';
 import type { KeyPlaces } from './key-places.ts';
@@ -12,8 +12,8 @@ import type { RoutedServer } from './targets.ts';
 export interface BalancerParts {
   readonly keyPlaces: KeyPlaces;
   readonly paused: PausedServers;
+  readonly reachability: Reachability;
   readonly servers: Servers;
-  readonly ways: Ways;
 }
 
 /** A call that needs a server of a target. */
@@ -106,15 +106,15 @@ export class Balancer {
 
   /** Half a call is added so that few calls are shared fairly, too (the method of Sainte-Laguë). Equals keep their order. */
   #byLoad({ target }: BalancedCall, inOrder: readonly RoutedServer[]): RoutedServer[] {
-    const { paused, servers, ways } = this.#parts;
+    const { paused, servers, reachability } = this.#parts;
     return sortedBy(inOrder, (server) => {
       const { weight = 1 } = server;
       // A server that has just died soon has the fewest calls.
-      const isDoubtful = paused.has(server) || (servers.get(target, server)?.silences ?? 0) > 0;
-      const trouble = servers.isDown(target, server) ? 2 : Number(isDoubtful);
+      const isStale = paused.has(server) || (servers.get(target, server)?.silences ?? 0) > 0;
+      const trouble = servers.isDown(target, server) ? 2 : Number(isStale);
       const load = (this.callsAt(target, server) + 0.5) / Math.max(weight, 1);
       const isReserve = weight === 0;
-      return [trouble, isReserve, ways.distanceTo(server), load];
+      return [trouble, isReserve, reachability.distanceTo(server), load];
     });
   }
 }

@@ -34,10 +34,10 @@ export class Server implements PeerAddress {
   /** The site that it belongs to; '' for none. */
   site = '';
   /** Whether that is another site than the one of this pod. */
-  isAbroad = false;
+  isRemote = false;
   /** Whether this pod may send there. If not, its address may also be that of another server. */
   isReached = true;
-  /** Why it drains, as the pods of its site say, if it is abroad. */
+  /** Why it drains, as the pods of its site say, if it is remote. */
   toldDrain: DrainCause | undefined;
   /** The last settings of its target; undefined if this pod has never had any. */
   settings: TargetConfig | undefined;
@@ -113,7 +113,7 @@ export class Server implements PeerAddress {
 
   /** Whether only the config of another site counts for it: this pod does not reach it, or does not list it. */
   get isForeign(): boolean {
-    return this.isAbroad && (!this.isReached || this.listing === 'unlisted');
+    return this.isRemote && (!this.isReached || this.listing === 'unlisted');
   }
 
   isNear(other: Server): boolean {

@@ -44,7 +44,7 @@ export class Servers {
   readonly #troubled = new Set<Server>();
   readonly #unlisted = new Set<Server>();
   readonly #listeners: ServerListener[] = [];
-  readonly #newsListeners: (() => void)[] = [];
+  readonly #announcementListeners: (() => void)[] = [];
   #targets: ReadonlyMap<string, TargetConfig> = new Map();
   #cordoned: ReadonlySet<string> = new Set();
 
@@ -53,7 +53,7 @@ export class Servers {
     this.#sites = parts.sites;
     this.probes = new ServerProbes(runtime, parts, (server) => {
       this.#update(server);
-      this.#tellNews();
+      this.#announce();
     });
   }
 
@@ -133,8 +133,8 @@ export class Servers {
   }
 
   /** Calls `listener` when servers have been listed, or a probe has had a result that other pods should know. */
-  onNews(listener: () => void): void {
-    this.#newsListeners.push(listener);
+  onAnnouncement(listener: () => void): void {
+    this.#announcementListeners.push(listener);
   }
 
   /** The server at which a call is, listed or not. `pathOfCall` is used if no route leads there. */
@@ -156,7 +156,7 @@ export class Servers {
       (each) => this.get(each.target, each, each) ?? this.#add(each.target, each, each.site),
     );
     for (const server of this.#all) this.#list(server, entries.get(server) ?? []);
-    this.#tellNews();
+    this.#announce();
   }
 
   /** Replaces the servers that users have cordoned, each by one of its names. */
@@ -171,7 +171,7 @@ export class Servers {
     if (this.#all.has(server)) this.#update(server);
   }
 
-  /** Takes what the pods of its site say about a server abroad. Whether one that it reaches is lost, this pod finds out itself. */
+  /** Takes what the pods of its site say about a remote server. Whether one that it reaches is lost, this pod finds out itself. */
   setTold(server: Server, told: { drainCause: DrainCause | undefined; isLost: boolean }): void {
     server.toldDrain = told.drainCause;
     if (this.#all.has(server)) this.setLost(server, server.isReached ? server.isLost : told.isLost);
@@ -215,7 +215,7 @@ export class Servers {
   #place(server: Server, assigned: string): void {
     const sites = this.#sites;
     server.site = assigned || sites.impliedBy(server.address);
-    server.isAbroad = server.site !== NO_SITE && server.site !== sites.own;
+    server.isRemote = server.site !== NO_SITE && server.site !== sites.own;
     server.isReached = sites.reaches(server.site, server.address);
   }
 
@@ -268,7 +268,7 @@ export class Servers {
   #log(server: Server, former: ServerState, formerCause: DrainCause | undefined): void {
     const { log } = this.#runtime;
     const { calls, drainCause, state, target } = server;
-    const address = server.isAbroad ? server.fullName : server.name;
+    const address = server.isRemote ? server.fullName : server.name;
     if (state === 'lost' && former !== 'lost')
       log.warn('server lost', { code: 'SERVER_LOST', target, address, calls });
     if (drainCause === formerCause) return;
@@ -276,8 +276,8 @@ export class Servers {
     else log.info('server takes new calls again', { target, address });
   }
 
-  #tellNews(): void {
-    for (const listener of this.#newsListeners) listener();
+  #announce(): void {
+    for (const listener of this.#announcementListeners) listener();
   }
 }
 

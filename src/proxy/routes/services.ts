@@ -57,7 +57,7 @@ export function buildRoutes(given: Given): RoutesServices {
 }
 
 function followConfig(services: Given & RoutesServices): void {
-  const { credentials, live, routes, runtime, targetRegistrations, targets, ways } = services;
+  const { credentials, live, routes, runtime, targetRegistrations, targets, reachability } = services;
   const slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   function* replaceRouting(routing: Pick<ProxyConfig, 'routes' | 'servers' | 'targets'>): Steps<void> {
     yield* routes.replaceInSteps(routing);
@@ -70,7 +70,7 @@ function followConfig(services: Given & RoutesServices): void {
     targets.replace(live.current);
   };
   live.onChange(['servers'], relist);
-  ways.onChange(relist);
+  reachability.onChange(relist);
   live.follow(['servers'], ({ servers }) => {
     targets.servers.setCordoned(servers?.cordoned ?? []);
   });

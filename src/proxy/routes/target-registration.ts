@@ -1,11 +1,22 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
-import type { Hop } from '../../dialog/hop.ts';
+import { ALLOW } from '../../dialog/allow.ts';
+import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
+import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
-import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
+import {
+  buildRequest,
+  flat,
+  H,
+  parseDeltaSeconds,
+  parseNameAddr,
+  reasonPhrase,
+  type HeaderLine,
+  type SipMessage,
+} from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { RegisteredServers, TargetAccount } from '../cluster/registered-servers.ts';
@@ -18,10 +29,25 @@ import type { Listeners } from '../transport/listeners.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
-import { contactOfPod, writeRegister } from './register-request.ts';
 import { registeredContacts } from './registered-contacts.ts';
 import { beginningWith } from './server-order.ts';
-import { serviceRouteIn } from './service-route.ts';
+
+/** Each call to the target carries the route, and each pod gets it. */
+const MAX_SERVICE_ROUTE_BYTES = 2_000;
+
+/** The content of a REGISTER, without its route. */
+export interface RegisterRequest {
+  /** Address of record, as user@domain. */
+  address: string;
+  /** URI of this pod. */
+  contact: string;
+  callId: string;
+  fromTag: string;
+  cseq: number;
+  expiresSeconds: number;
+  /** URIs of pods that no longer take the calls. */
+  removed: readonly string[];
+}
 
 /** A target that wants a REGISTER. */
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
@@ -344,4 +370,52 @@ export class TargetRegistration {
     wheel.clear(this.#timer);
     this.#timer = wheel.set(delayMs, then);
   }
+}
+
+/**
+ * The Service-Route in the 2xx to a REGISTER, in the order in which requests pass it (RFC 3608 §6.1); undefined if it is too
+ * long, or has anything but SIP URIs. A part of a route is of no use.
+ */
+function serviceRouteIn(response: SipMessage): string[] | undefined {
+  const values = response.list(H.ServiceRoute);
+  return values.join('').length <= MAX_SERVICE_ROUTE_BYTES && values.every(isRoute)
+    ? values.map(flat)
+    : undefined;
+}
+
+function isRoute(value: string): boolean {
+  const scheme = parseNameAddr(value)?.sipUri?.scheme;
+  return scheme === 'sip' || scheme === 'sips';
+}
+
+/** The URI at which this pod takes the calls for an address of record. */
+function contactOfPod(address: string, { sentBy, transport }: Hop): string {
+  const user = address.slice(0, address.lastIndexOf('@'));
+  return `sip:${user}@${sentBy}${transportParameter(transport)}`;
+}
+
+/** Writes a REGISTER (RFC 3261 §10.2). */
+function writeRegister(hop: Hop, request: RegisterRequest): string {
+  const { address, callId, contact, cseq, expiresSeconds, fromTag, removed } = request;
+  const { authorization = [], proxyAuthorization = [] } = hop.credentials ?? {};
+  return buildRequest({
+    method: 'REGISTER',
+    uri: `sip:${address.slice(address.lastIndexOf('@') + 1)}`,
+    headers: [
+      [H.Via, viaOf(hop)],
+      [H.MaxForwards, String(MAX_FORWARDS)],
+      [H.From, `<sip:${address}>;tag=${fromTag}`],
+      [H.To, `<sip:${address}>`],
+      [H.CallId, callId],
+      [H.CSeq, `${String(cseq)} REGISTER`],
+      [H.Contact, `<${contact}>;expires=${String(expiresSeconds)}`],
+      ...removed.map((uri): HeaderLine => [H.Contact, `<${uri}>;expires=0`]),
+      [H.Expires, String(expiresSeconds)],
+      [H.Allow, ALLOW],
+      // RFC 3327 §4.1: without it, a proxy in front of the registrar may not stay in the way of calls.
+      [H.Supported, 'path'],
+      ...authorization.map((value): HeaderLine => [H.Authorization, value]),
+      ...proxyAuthorization.map((value): HeaderLine => [H.ProxyAuthorization, value]),
+    ],
+  });
 }

@@ -8,7 +8,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import {
   TargetRegistration,
   type RegisteringTarget,
@@ -21,10 +21,10 @@ const CHECK_MS = 1_000;
 export interface TargetRegistrationsParts extends TargetRegistrationParts {
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
+  readonly reachability: Reachability;
   readonly shards: ShardTable;
   readonly sites: Sites;
   readonly touchReport: () => void;
-  readonly ways: Ways;
 }
 
 /** Registers at the targets that want it. In each site that owns shards, each target has one of them, whose owner registers there. */
@@ -62,9 +62,9 @@ export class TargetRegistrations {
   /** The shards of this pod may have changed. */
   update(): void {
     const shards = this.#isStarted && this.#targets.length > 0 ? this.#parts.shards.all.sort() : [];
-    const { sites, ways } = this.#parts;
+    const { sites, reachability } = this.#parts;
     if (sites.exist && shards.length > 0) this.#checks.wake();
-    const others = [...new Set(shards.map((shard) => ways.placeOf(shard).site))].filter(
+    const others = [...new Set(shards.map((shard) => reachability.placeOf(shard).site))].filter(
       (site) => site !== sites.own,
     );
     const wanted = new Map(this.#targets.flatMap((target) => this.#owned(target, shards, others.sort())));
@@ -103,11 +103,11 @@ export class TargetRegistrations {
 
   /** The shard whose owner registers at a target for this site. Those of other homes come and go, so they count last. */
   #shardOf(target: string, all: readonly string[]): string | undefined {
-    const { sites, ways } = this.#parts;
+    const { sites, reachability } = this.#parts;
     const first = parseInt(shardHash(target), 16) % all.length;
     if (!sites.exist) return all[first];
     const here = [...all.slice(first), ...all.slice(0, first)].filter(
-      (shard) => ways.placeOf(shard).site === sites.own,
+      (shard) => reachability.placeOf(shard).site === sites.own,
     );
     return here.find((shard) => sites.homeOf(shard) === sites.own) ?? here[0];
   }

@@ -4,7 +4,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Server } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 
@@ -15,9 +15,9 @@ export interface DrainQuestionsParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly servers: Servers;
   readonly stalled: StalledPods;
-  readonly ways: Ways;
 }
 
 /** Answers whether this pod has calls at the servers that drain requests wait for, or could still send them some. */
@@ -42,7 +42,7 @@ export class DrainQuestions {
     return {
       busy: selectors.flatMap((selector, index) => (this.#isBusy(selector, asker) ? [index] : [])),
       shards: acting,
-      isInDoubt: stalled.areCallsInDoubt,
+      isUnconfirmed: stalled.areCallsUnconfirmed,
     };
   }
 
@@ -51,7 +51,7 @@ export class DrainQuestions {
     if (selector.drains) for (const server of selected) this.#drain(server);
     // The operator has not seen the pod terminate yet.
     if (this.#parts.servers.hasTarget(selector.target) && selected.length === 0)
-      return this.#parts.ways.isNear(asker);
+      return this.#parts.reachability.isNear(asker);
     return selected.some((server) => server.ownCalls > 0 || server.mayGetCalls);
   }
 

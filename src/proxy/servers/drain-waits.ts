@@ -136,20 +136,23 @@ export class DrainWaits {
 
   /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of 35dc2ae6 give none. */
   #coverage(): 'all' | 'heard' | 'unknown' {
-    const { mesh, shards, ways } = this.#parts;
+    const { mesh, shards, reachability } = this.#parts;
     const { answers } = this.#question;
     const acting = new Set([...answers.values()].flatMap((answer) => answer.shards));
-    if ([...answers.values()].some(({ isInDoubt }) => isInDoubt) || acting.size === 0) return 'unknown';
+    if ([...answers.values()].some(({ isUnconfirmed }) => isUnconfirmed) || acting.size === 0)
+      return 'unknown';
     if (!mesh.alivePods().every((pod) => answers.has(pod))) return 'unknown';
     const missing = shards.all.filter((shard) => !acting.has(shard));
     if (missing.length === 0) return 'all';
-    return missing.every((shard) => ways.isGone(ways.placeOf(shard))) ? 'heard' : 'unknown';
+    return missing.every((shard) => reachability.isGone(reachability.placeOf(shard))) ? 'heard' : 'unknown';
   }
 
   /** Whether the servers of a wait are near this pod, and the pods that are gone had no calls there when they were last heard. */
   #isIdleAtHome({ selector }: Wait): boolean {
-    const { mesh, servers, ways } = this.#parts;
-    return servers.select(selector, mesh.pod).every((server) => ways.isAt(server) && server.calls === 0);
+    const { mesh, servers, reachability } = this.#parts;
+    return servers
+      .select(selector, mesh.pod)
+      .every((server) => reachability.isAt(server) && server.calls === 0);
   }
 
   #finish(wait: Wait, outcome: DrainOutcome): void {

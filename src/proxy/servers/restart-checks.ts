@@ -63,7 +63,7 @@ export class RestartChecks {
     parts.serverCalls.onChange(({ isWatched }) => {
       if (isWatched) this.#rounds.wake();
     });
-    parts.servers.onNews(() => {
+    parts.servers.onAnnouncement(() => {
       this.#rounds.wake();
     });
   }

@@ -6,7 +6,7 @@ import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { CallMoves } from '../takeover/call-moves.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SiteStatuses } from './site-statuses.ts';
 
 /** Calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
@@ -16,7 +16,7 @@ export interface BoundCallsParts {
   readonly calls: Calls;
   readonly mesh: MeshView;
   readonly sites: Sites;
-  readonly siteStandings: SiteStandings;
+  readonly siteStatuses: SiteStatuses;
 }
 
 /** Moves each call that only one site can reach into a shard of that site (protocol §11). */
@@ -57,10 +57,10 @@ export class BoundCalls {
 
   /** The pods that may get calls in each site. */
   #podsBySite(): (site: string) => readonly string[] {
-    const { mesh, sites, siteStandings } = this.#parts;
-    const pods = new Map(sites.all.map((site) => [site, siteStandings.steady(site)]));
+    const { mesh, sites, siteStatuses } = this.#parts;
+    const pods = new Map(sites.all.map((site) => [site, siteStatuses.steady(site)]));
     // This pod first: the endpoints send to it already.
-    pods.set(sites.own, [mesh.pod, ...siteStandings.trusted(sites.own)]);
+    pods.set(sites.own, [mesh.pod, ...siteStatuses.trusted(sites.own)]);
     return (site) => pods.get(site) ?? [];
   }
 

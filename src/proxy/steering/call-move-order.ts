@@ -6,14 +6,14 @@ import {
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
 import type { Orders } from './orders.ts';
-import type { Standings } from './standings.ts';
+import type { PodStatuses } from './pod-statuses.ts';
 import type { Steadiness } from './steadiness.ts';
 
 export interface CallMoveOrderParts {
   readonly mesh: MeshView;
   readonly orders: Orders;
   readonly requestedMoves: RequestedMoves;
-  readonly standings: Standings;
+  readonly statuses: PodStatuses;
   readonly steadiness: Steadiness;
 }
 
@@ -58,11 +58,11 @@ export class CallMoveOrder {
   }
 
   endIfDone(): void {
-    const { mesh, orders, standings } = this.#parts;
+    const { mesh, orders, statuses } = this.#parts;
     const move = this.underWay;
     const order = orders.find('moveCalls', '');
     if (move === undefined || order === undefined) return;
-    if (![mesh.pod, ...mesh.alivePods()].every((pod) => standings.of(pod)?.doneMove === move.id)) return;
+    if (![mesh.pod, ...mesh.alivePods()].every((pod) => statuses.of(pod)?.doneMove === move.id)) return;
     // The lowest version that will do, so that this cannot replace the next move.
     const version = order.version + 1;
     orders.merge([{ ...order, value: JSON.stringify({ ...move, ended: 'Finished' }), version }]);

@@ -56,9 +56,9 @@ export class HangUps {
   }
 
   /** Whether a call that rang at a dead pod may be in the table of no pod. */
-  get areCallsInDoubt(): boolean {
+  get areCallsUnconfirmed(): boolean {
     const { monotonicMs, stalled } = this.#parts;
-    return stalled.areCallsInDoubt || monotonicMs() - this.#lastDeathMs < RINGS_AGAIN_MS;
+    return stalled.areCallsUnconfirmed || monotonicMs() - this.#lastDeathMs < RINGS_AGAIN_MS;
   }
 
   /** A request may be repeated. */

@@ -14,7 +14,7 @@ import type { Replacements } from '../replacement/replacements.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { Orders } from './orders.ts';
 import type { SiteDrain } from './site-drain.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SiteStatuses } from './site-statuses.ts';
 import type { Steadiness } from './steadiness.ts';
 
 export interface OrderChecksParts {
@@ -28,7 +28,7 @@ export interface OrderChecksParts {
   readonly servers: Servers;
   readonly shards: ShardTable;
   readonly sites: Sites;
-  readonly siteStandings: SiteStandings;
+  readonly siteStatuses: SiteStatuses;
   readonly steadiness: Steadiness;
 }
 
@@ -97,23 +97,23 @@ export class OrderChecks {
 
   /** The receipt for an order that is in force already. A cordon keeps its first reason, and a move that is repeated is tried again. */
   repeated({ kind, name, value }: OrderRequest): OrderReceipt | undefined {
-    const { orders, siteStandings } = this.#parts;
+    const { orders, siteStatuses } = this.#parts;
     const before = orders.valueOf(kind, name);
     if (kind === 'cordon' && (before === undefined) === (value === undefined)) return { changed: false };
     if (kind !== 'cordonSite' || before !== value) return undefined;
-    if (value !== undefined || !siteStandings.isDrained(name)) return { changed: false };
+    if (value !== undefined || !siteStatuses.isDrained(name)) return { changed: false };
     return { changed: false, warning: `${name} stays drained while its config files have sites.drainTo` };
   }
 
   /** What is in the way of an order that was taken. */
   obstacle({ kind, name, value }: OrderRequest): string | undefined {
-    const { mesh, siteStandings, steadiness } = this.#parts;
+    const { mesh, siteStatuses, steadiness } = this.#parts;
     if (kind === 'cordonSite') return this.#obstacleToDrain(name, value);
     if (kind !== 'cordon' || !isPodName(name)) return undefined;
     if (!mesh.isUp(name)) return `${name} is down, and learns of this when it is back`;
     if (
       value === undefined ||
-      [...steadiness.receivers, ...siteStandings.takers()].some((pod) => pod !== name)
+      [...steadiness.receivers, ...siteStatuses.takers()].some((pod) => pod !== name)
     )
       return undefined;
     return 'no pod is left that could take the calls, so they stay where they are';
@@ -142,7 +142,7 @@ export class OrderChecks {
   }
 
   #closed(site: string): string | undefined {
-    const isOpen = this.#parts.siteStandings.takers(site).length > 0;
+    const isOpen = this.#parts.siteStatuses.takers(site).length > 0;
     return isOpen ? undefined : `no pod of ${site} takes calls: they are down, cordoned or drained`;
   }
 
@@ -163,10 +163,10 @@ export class OrderChecks {
   }
 
   #receiver(pod: string): string | undefined {
-    const { leaving, mesh, orders, siteStandings } = this.#parts;
+    const { leaving, mesh, orders, siteStatuses } = this.#parts;
     if (orders.valueOf('cordon', pod) !== undefined) return `${pod} is cordoned`;
     if (leaving.has(pod)) return `${pod} is shutting down`;
-    if (siteStandings.of(pod)?.takesShards === false) return `the site of ${pod} is drained`;
+    if (siteStatuses.of(pod)?.takesShards === false) return `the site of ${pod} is drained`;
     return this.#proxy(pod) ?? (mesh.isUp(pod) ? undefined : `${pod} is down`);
   }
 

@@ -8,7 +8,7 @@ import type { CallMoveOrder } from './call-move-order.ts';
 import { hasOperator } from './has-operator.ts';
 import type { OrderChecks } from './order-checks.ts';
 import type { Orders } from './orders.ts';
-import type { Standings } from './standings.ts';
+import type { PodStatuses } from './pod-statuses.ts';
 import type { Steering } from './steering.ts';
 
 /** Why an order was not taken. With status 503, another pod may take it. */
@@ -24,7 +24,7 @@ export interface OrderDeskParts {
   readonly mesh: MeshView;
   readonly orders: Orders;
   readonly runtime: Runtime;
-  readonly standings: Standings;
+  readonly statuses: PodStatuses;
   readonly steering: Steering;
 }
 
@@ -38,7 +38,7 @@ export class OrderDesk {
 
   /** `client` is the address that has sent `body`. Resolves when the order is on disk. */
   async take(body: string, client: string): Promise<OrderReceipt | OrderRefusal> {
-    const { checks, orders, standings, steering } = this.#parts;
+    const { checks, orders, statuses, steering } = this.#parts;
     const parsed = parseOrderRequest(body);
     if (!parsed.ok) return malformed(parsed.problems);
     const request = this.#refusalOfPod(parsed.value) ?? this.#checked(parsed.value);
@@ -47,7 +47,7 @@ export class OrderDesk {
     if (repeated) return repeated;
     this.#parts.runtime.log.info('order taken', { ...request, client });
     orders.merge([{ ...request, version: orders.nextVersion(this.#clusterMs()) }]);
-    standings.spreadOrders();
+    statuses.spreadOrders();
     const error = await steering.saved;
     const warning = error === '' ? checks.obstacle(request) : `this pod could not save the order: ${error}`;
     return { changed: true, ...(warning !== undefined && { warning }) };

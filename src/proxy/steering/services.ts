@@ -12,9 +12,9 @@ import { Orders } from './orders.ts';
 import { ShardMoves } from './shard-moves.ts';
 import { SiteDrain } from './site-drain.ts';
 import { SiteMoves } from './site-moves.ts';
-import { SiteStandings } from './site-standings.ts';
+import { SiteStatuses } from './site-statuses.ts';
 import { SiteSteering, type SiteProcess } from './site-steering.ts';
-import { Standings } from './standings.ts';
+import { PodStatuses } from './pod-statuses.ts';
 import { Steadiness } from './steadiness.ts';
 import { Steering, type SteeredProcess } from './steering.ts';
 
@@ -23,38 +23,38 @@ export interface SteeringServices {
   readonly callMove: CallMoveOrder;
   readonly desk: OrderDesk;
   readonly hangUps: HangUps;
+  /** Resolves when a pod that shuts down has handed over its calls. `planned` returns the moves of its operator, if it has one. */
+  leave(planned: (() => readonly PlannedMove[]) | undefined): Promise<void>;
   readonly orders: Orders;
   readonly siteDrain: SiteDrain;
   /** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
   startSteering(process: SteeredProcess & SiteProcess): Promise<void>;
-  /** Resolves when a pod that shuts down has handed over its calls. `planned` returns the moves of its operator, if it has one. */
-  leave(planned: (() => readonly PlannedMove[]) | undefined): Promise<void>;
 }
 
 type Given = Core & ReplacementServices & TakeoverServices;
 
 export function buildSteering(given: Given): SteeringServices {
-  const { config, inbox, mesh, monotonicMs, servers, ways } = given;
+  const { config, inbox, mesh, monotonicMs, servers, reachability } = given;
   const orders = new Orders();
   orders.listen(() => {
     servers.setCordoned(orders.inForce.flatMap(({ kind, name }) => (kind === 'cordon' ? [name] : [])));
   });
-  const siteStandings = new SiteStandings(given);
-  const base = { ...given, list: new MoveList(mesh, monotonicMs), orders, siteStandings };
+  const siteStatuses = new SiteStatuses(given);
+  const base = { ...given, list: new MoveList(mesh, monotonicMs), orders, siteStatuses };
   const siteDrain = new SiteDrain(base);
-  const standings = new Standings(base);
-  const parts = { ...base, drain: siteDrain, standings, steadiness: new Steadiness(base) };
+  const statuses = new PodStatuses(base);
+  const parts = { ...base, drain: siteDrain, statuses, steadiness: new Steadiness(base) };
   const siteLoop = new SiteSteering({ ...parts, moves: new SiteMoves(parts) });
   const callMove = new CallMoveOrder(parts);
   const steered = { ...parts, callMove, moves: new ShardMoves(parts) };
   const steering = new Steering(steered);
   const desk = new OrderDesk({ ...steered, checks: new OrderChecks(parts), steering });
-  ways.followDrains((site) => siteStandings.isDrained(site));
-  inbox.on('siteStanding', (from, standing) => {
-    siteStandings.learn(from, standing);
+  reachability.followDrains((site) => siteStatuses.isDrained(site));
+  inbox.on('siteStatus', (from, status) => {
+    siteStatuses.learn(from, status);
   });
-  inbox.on('standing', (from, standing) => {
-    standings.learn(from, standing);
+  inbox.on('status', (from, status) => {
+    statuses.learn(from, status);
   });
   inbox.on('orders', (_from, message) => {
     // Under an operator, no pod may give orders to another (decision 0014).

@@ -8,7 +8,7 @@ import type { PlannedMove } from '../takeover/handovers.ts';
 import { nextMoves, type HeldShard } from './even-shares.ts';
 import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from './move-list.ts';
 import type { Orders } from './orders.ts';
-import type { Standings } from './standings.ts';
+import type { PodStatuses } from './pod-statuses.ts';
 import type { Steadiness } from './steadiness.ts';
 
 const PLANNER = Symbol('shares');
@@ -21,7 +21,7 @@ export interface ShardMovesParts {
   readonly orders: Orders;
   readonly shards: ShardTable;
   readonly sites: Sites;
-  readonly standings: Standings;
+  readonly statuses: PodStatuses;
   readonly steadiness: Steadiness;
 }
 
@@ -97,8 +97,8 @@ export class ShardMoves {
 
   /** Every receiver has to agree, and no other pod may still have shards of the pool. */
   #isRebalanceDue(receivers: readonly string[]): boolean {
-    const { mesh, standings, steadiness } = this.#parts;
-    if (!this.mayRebalance || !receivers.every((pod) => standings.of(pod)?.mayRebalance)) return false;
+    const { mesh, statuses, steadiness } = this.#parts;
+    if (!this.mayRebalance || !receivers.every((pod) => statuses.of(pod)?.mayRebalance)) return false;
     return steadiness.shards.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
   }
 

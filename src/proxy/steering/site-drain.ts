@@ -4,11 +4,11 @@ import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { SiteNeed } from '../../sites/standing.ts';
+import type { SiteNeed } from '../../sites/site-status.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { Orders } from './orders.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SiteStatuses } from './site-statuses.ts';
 
 /** What still needs a site. */
 type Remainder = Pick<SiteDrainStatus, 'shards' | 'calls' | 'callsThroughPods'>;
@@ -19,7 +19,7 @@ export interface SiteDrainParts {
   readonly orders: Orders;
   readonly shards: ShardTable;
   readonly sites: Sites;
-  readonly siteStandings: SiteStandings;
+  readonly siteStatuses: SiteStatuses;
 }
 
 /** Whether the site of this pod is drained, and to which one (protocol §11). */
@@ -87,21 +87,21 @@ export class SiteDrain {
 
   /** The pods of a site that take the shards of a drained one. */
   receivers(site: string): string[] {
-    const { siteStandings } = this.#parts;
-    return siteStandings.trusted(site).filter((pod) => siteStandings.of(pod)?.isAskedToDrain === false);
+    const { siteStatuses } = this.#parts;
+    return siteStatuses.trusted(site).filter((pod) => siteStatuses.of(pod)?.isAskedToDrain === false);
   }
 
   /** A shard counts as one of this site until its new owner has counted its calls, unless the site was empty before it moved. */
   remainder(): Remainder {
-    const { mesh, shards, sites, siteStandings } = this.#parts;
+    const { mesh, shards, sites, siteStatuses } = this.#parts;
     const owners = shards.all.map((shard) => mesh.ownerOf(shard)?.pod);
     const total = { shards: 0, calls: 0, callsThroughPods: 0 };
     for (const pod of [mesh.pod, ...mesh.alivePods()]) {
-      const standing = siteStandings.of(pod);
-      const counted = sites.isLocal(pod) ? 0 : (standing?.shards ?? 0);
+      const status = siteStatuses.of(pod);
+      const counted = sites.isLocal(pod) ? 0 : (status?.shards ?? 0);
       if (sites.isLocal(pod) || !this.#wasEmpty)
         total.shards += Math.max(0, owners.filter((owner) => owner === pod).length - counted);
-      const need = standing?.needs.find(({ site }) => site === sites.own);
+      const need = status?.needs.find(({ site }) => site === sites.own);
       total.calls += need?.calls ?? 0;
       total.callsThroughPods += need?.callsThroughPods ?? 0;
     }
@@ -109,13 +109,13 @@ export class SiteDrain {
   }
 
   #problem({ to }: SiteCordon): string | undefined {
-    const { mesh, sites, siteStandings } = this.#parts;
+    const { mesh, sites, siteStatuses } = this.#parts;
     if (to === undefined) return this.#to === '' ? 'no other site takes calls' : undefined;
     if (to === this.#to) return undefined;
     if (!sites.all.includes(to)) return `there is no site ${to}`;
     const pods = mesh.alivePods().filter((pod) => sites.siteOf(pod) === to);
     if (pods.length === 0) return `no proxy of ${to} is heard`;
-    if (pods.some((pod) => siteStandings.of(pod)?.isAskedToDrain)) return `${to} is to be drained, too`;
+    if (pods.some((pod) => siteStatuses.of(pod)?.isAskedToDrain)) return `${to} is to be drained, too`;
     return `no proxy of ${to} has been ready for long enough`;
   }
 }

@@ -47,13 +47,13 @@ export class SiteMoves {
 
   /** The moves of a pod that stays: shards of other sites return. Only a round begins new ones, which paces them. */
   planReturns(isRound: boolean): PlannedMove[] {
-    const { list, mesh, monotonicMs, sites, siteStandings } = this.#parts;
+    const { list, mesh, monotonicMs, sites, siteStatuses } = this.#parts;
     this.#dropEnded((cause) => cause === RETURN_HOME);
     if (!isRound) return list.of(PLANNER);
     const nowMs = monotonicMs();
     const due = mesh.ownedShards().filter((shard) => {
       const home = sites.homeOf(shard);
-      return home !== sites.own && siteStandings.steady(home).length > 0;
+      return home !== sites.own && siteStatuses.steady(home).length > 0;
     });
     this.#dueSince = new Map(due.map((shard) => [shard, this.#dueSince.get(shard) ?? nowMs]));
     const staying = this.#bound.moveAway(new Set(due));
@@ -66,14 +66,14 @@ export class SiteMoves {
 
   /** The moves that empty this pod, apart from those of the site's own shards within the site. */
   planExit({ isUrgent, mayLeaveSite, ...why }: Exit): PlannedMove[] {
-    const { drain, list, mesh, sites, siteStandings } = this.#parts;
-    const local = drain.isDrained ? [] : siteStandings.takers(sites.own).filter((pod) => pod !== mesh.pod);
+    const { drain, list, mesh, sites, siteStatuses } = this.#parts;
+    const local = drain.isDrained ? [] : siteStatuses.takers(sites.own).filter((pod) => pod !== mesh.pod);
     const mayLeave = local.length === 0 && mayLeaveSite;
     this.#dropEnded(
       (cause, to) => cause === RETURN_HOME || (sites.isLocal(to) ? local.includes(to) : mayLeave),
     );
     const left = mesh.ownedShards().filter((shard) => list.get(shard) === undefined);
-    const plan = mayLeave ? this.#planAbroad() : this.#spread(this.#foreignShardsHere(), local);
+    const plan = mayLeave ? this.#planRemote() : this.#spread(this.#foreignShardsHere(), local);
     for (const shard of left) {
       const to = plan.get(shard);
       if (to !== undefined && (isUrgent || this.#hasRoom())) this.#add(shard, to, why);
@@ -88,20 +88,20 @@ export class SiteMoves {
   }
 
   #addReturns(home: string, free: readonly string[]): void {
-    const { shards, sites, siteStandings } = this.#parts;
+    const { shards, sites, siteStatuses } = this.#parts;
     const all = shards.all.filter((shard) => sites.homeOf(shard) === home);
-    const plan = [...this.#spread(all, siteStandings.steady(home))].filter(([shard]) => free.includes(shard));
+    const plan = [...this.#spread(all, siteStatuses.steady(home))].filter(([shard]) => free.includes(shard));
     for (const [shard, to] of plan.slice(0, Math.ceil(all.length / RETURN_ROUNDS)))
       if (this.#hasRoom())
         this.#add(shard, to, { cause: RETURN_HOME, reason: `the shard belongs to ${home}` });
   }
 
   /** Each shard goes home if it can, and otherwise to the site that gets the calls of this one. */
-  #planAbroad(): Map<string, string> {
-    const { drain, mesh, shards, sites, siteStandings } = this.#parts;
+  #planRemote(): Map<string, string> {
+    const { drain, mesh, shards, sites, siteStatuses } = this.#parts;
     const heir = drain.isDrained ? drain.to : drain.receiverOf(sites.own, undefined);
     // A site that is to be drained, or has just failed, is better than none.
-    const lastResort = drain.isDrained ? [] : siteStandings.takers().filter((pod) => !sites.isLocal(pod));
+    const lastResort = drain.isDrained ? [] : siteStatuses.takers().filter((pod) => !sites.isLocal(pod));
     const heirs = heir === undefined ? lastResort : drain.receivers(heir);
     const homes = new Set(mesh.ownedShards().map((shard) => sites.homeOf(shard)));
     const plans = [...homes].flatMap((home) => {
@@ -135,15 +135,15 @@ export class SiteMoves {
   }
 
   #dropEnded(isWanted: (cause: string, to: string) => boolean): void {
-    const { list, mesh, shards, sites, siteStandings } = this.#parts;
+    const { list, mesh, shards, sites, siteStatuses } = this.#parts;
     for (const shard of shards.all) {
       const owner = mesh.ownerOf(shard)?.pod;
       if (owner !== undefined && sites.siteOf(owner) === sites.homeOf(shard))
         this.#homeOwners.set(shard, owner);
     }
-    const takers = siteStandings.takers();
+    const takers = siteStatuses.takers();
     const isPossible = ({ cause, to }: Move): boolean => takers.includes(to) && isWanted(cause, to);
-    for (const { to } of list.dropEnded(PLANNER, isPossible)) siteStandings.failed(to);
+    for (const { to } of list.dropEnded(PLANNER, isPossible)) siteStatuses.failed(to);
   }
 
   #hasRoom(): boolean {

@@ -1,6 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
-import type { SiteStanding } from '../../sites/standing.ts';
+import type { AnnouncedSiteStatus } from '../../sites/site-status.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
@@ -13,7 +13,7 @@ import { hasOperator } from './has-operator.ts';
 import type { Orders } from './orders.ts';
 import { countSiteNeeds, type SiteDrain } from './site-drain.ts';
 import type { SiteMoves } from './site-moves.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SiteStatuses } from './site-statuses.ts';
 
 const ROUND_MS = 1_000;
 /** A pod that fetches the copy of a shard is unready for a moment. It still counts as ready for this long, in ms. */
@@ -34,7 +34,7 @@ export interface SiteSteeringParts {
   readonly placement: NewCallPlacement;
   readonly runtime: Runtime;
   readonly sites: Sites;
-  readonly siteStandings: SiteStandings;
+  readonly siteStatuses: SiteStatuses;
   readonly touchReport: () => void;
 }
 
@@ -53,7 +53,7 @@ export class SiteSteering {
   #isLeaving = false;
   #readyAtMs = -Infinity;
   #uncordonedAtMs = 0;
-  #counts: Pick<SiteStanding, 'needs' | 'shards'> = { needs: [], shards: 0 };
+  #counts: Pick<AnnouncedSiteStatus, 'needs' | 'shards'> = { needs: [], shards: 0 };
 
   constructor(parts: SiteSteeringParts) {
     this.#parts = parts;
@@ -83,13 +83,13 @@ export class SiteSteering {
 
   /** The pod shuts down, so the drain that this returns hands over the shards from now on. `withinSite` returns the moves that others have planned. */
   leave(withinSite: () => readonly PlannedMove[]): Drain {
-    const { drain, handovers, mesh, moves, newDrain, sites, siteStandings } = this.#parts;
+    const { drain, handovers, mesh, moves, newDrain, sites, siteStatuses } = this.#parts;
     const process = this.#process;
     if (process === undefined) return newDrain(withinSite);
     this.#isLeaving = true;
     handovers.override([]);
     this.#steer(process, false);
-    const stays = (pod: string): boolean => sites.isLocal(pod) && siteStandings.of(pod)?.isLeaving === false;
+    const stays = (pod: string): boolean => sites.isLocal(pod) && siteStatuses.of(pod)?.isLeaving === false;
     return newDrain(
       () => [...withinSite(), ...moves.planExit({ ...SHUTDOWN, isUrgent: true, mayLeaveSite: true })],
       () => (mesh.alivePods().some(stays) ? undefined : drain.remainder()),
@@ -104,13 +104,13 @@ export class SiteSteering {
   }
 
   #steer(process: SiteProcess, isRound: boolean): void {
-    const { drain, handovers, siteStandings } = this.#parts;
+    const { drain, handovers, siteStatuses } = this.#parts;
     const nowMs = this.#parts.monotonicMs();
     const isCordoned = process.readiness.cordon !== undefined;
     if (!isCordoned) this.#uncordonedAtMs = nowMs;
-    siteStandings.look();
+    siteStatuses.look();
     this.#followDrain(process);
-    siteStandings.announce({
+    siteStatuses.announce({
       ...this.#counts,
       isAskedToDrain: drain.request !== undefined,
       isLeaving: this.#isLeaving,

@@ -4,11 +4,11 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { Orders } from './orders.ts';
 import { RecentFailures, STEADY_MS } from './recent-failures.ts';
-import type { SiteStandings } from './site-standings.ts';
+import type { SiteStatuses } from './site-statuses.ts';
 
 /** How long the shards of a site that takes none stay with the pods that got them, in ms. Most outages end sooner. */
 const ABROAD_MS = 60_000;
-/** The pause after a shard has changed its owner, in ms. All pods announce their standing within it. */
+/** The pause after a shard has changed its owner, in ms. All pods announce their status within it. */
 const PAUSE_MS = 2_000;
 
 export interface SteadinessParts {
@@ -18,7 +18,7 @@ export interface SteadinessParts {
   readonly orders: Orders;
   readonly shards: ShardTable;
   readonly sites: Sites;
-  readonly siteStandings: SiteStandings;
+  readonly siteStatuses: SiteStatuses;
 }
 
 /**
@@ -56,10 +56,10 @@ export class Steadiness {
 
   /** The pods of the pool that are alive, and neither cordoned nor known to shut down. This pod is among them. */
   get receivers(): string[] {
-    const { leaving, mesh, orders, sites, siteStandings } = this.#parts;
+    const { leaving, mesh, orders, sites, siteStatuses } = this.#parts;
     return [mesh.pod, ...mesh.alivePods()]
       .filter((pod) => !leaving.has(pod) && orders.valueOf('cordon', pod) === undefined)
-      .filter((pod) => sites.isLocal(pod) && siteStandings.of(pod)?.takesShards !== false)
+      .filter((pod) => sites.isLocal(pod) && siteStatuses.of(pod)?.takesShards !== false)
       .sort();
   }
 
@@ -77,8 +77,8 @@ export class Steadiness {
 
   /** Notes what has changed since the last look. */
   look(): void {
-    const { mesh, monotonicMs, sites, siteStandings } = this.#parts;
-    for (const pod of siteStandings.takers()) this.#openAtMs.set(sites.siteOf(pod), monotonicMs());
+    const { mesh, monotonicMs, sites, siteStatuses } = this.#parts;
+    for (const pod of siteStatuses.takers()) this.#openAtMs.set(sites.siteOf(pod), monotonicMs());
     for (const [pod, deaths] of this.#deaths) if (mesh.deathsOf(pod) > deaths) this.failed(pod);
     const { receivers } = this;
     this.#deaths = new Map(receivers.map((pod) => [pod, mesh.deathsOf(pod)]));

@@ -11,7 +11,7 @@ import type { CallMoveOrder } from './call-move-order.ts';
 import { OrderFile } from './order-file.ts';
 import type { Orders } from './orders.ts';
 import type { ShardMoves } from './shard-moves.ts';
-import type { Standings } from './standings.ts';
+import type { PodStatuses } from './pod-statuses.ts';
 import type { Steadiness } from './steadiness.ts';
 
 const ROUND_MS = 1_000;
@@ -27,7 +27,7 @@ export interface SteeringParts {
   readonly orders: Orders;
   readonly placement: NewCallPlacement;
   readonly runtime: Runtime;
-  readonly standings: Standings;
+  readonly statuses: PodStatuses;
   readonly steadiness: Steadiness;
 }
 
@@ -92,11 +92,11 @@ export class Steering {
   }
 
   #round({ reports }: SteeredProcess): void {
-    const { callMove, moves, orders, standings } = this.#parts;
+    const { callMove, moves, orders, statuses } = this.#parts;
     this.#planHandovers();
     callMove.endIfDone();
     const isIdle = moves.mayRebalance && !this.#isRehoming();
-    standings.announce({
+    statuses.announce({
       orders: orders.digest,
       mayRebalance: isIdle && reports.unreadyReason() === '',
       doneMove: callMove.doneId(),

@@ -29,7 +29,7 @@ import type { MediaSessions } from '../media/media-sessions.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { FormerLegs } from './former-legs.ts';
-import { mayBeCutOff, type LeaseProofParts } from '../calls/lease-proof.ts';
+import { mayBePartitioned, type LeaseProofParts } from '../calls/lease-proof.ts';
 
 export interface ServerSwitchParts extends LeaseProofParts {
   readonly formerLegs: FormerLegs;
@@ -137,7 +137,7 @@ export class ServerSwitch {
     // Another site that missed the commit of a transfer would call its party again.
     const durability = this.#call.record.beforeTransfer ? 'remote' : 'confirmed';
     this.#parts.writer.save(this.#call, durability, (isConfirmed) => {
-      const isSafe = isConfirmed && !mayBeCutOff(this.#parts, this.#call, this.#beganMs);
+      const isSafe = isConfirmed && !mayBePartitioned(this.#parts, this.#call, this.#beganMs);
       if (isSafe) this.#acknowledge();
       if (this.#state !== 'copying') return;
       if (isSafe) this.#goOn('copied');
@@ -182,7 +182,7 @@ export class ServerSwitch {
     const { done, leg } = this.#start;
 
     const { former } = replacementAt(call.record, leg)?.switched ?? {};
-    // The return to a server that is cut off is no better than having none.
+    // The return to a server that is partitioned is no better than having none.
     const leftMs = !former || this.#start.cause === 'lost' ? patientUntilMs - this.#parts.monotonicMs() : 0;
     if (leftMs > 0) {
       this.#start.run.wakeIn(leftMs);

@@ -18,7 +18,7 @@ import type { Operations } from '../calls/operations.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { MediaMoves } from '../relay-moves/media-moves.ts';
@@ -43,10 +43,10 @@ export interface CallTakeoverParts {
   readonly moved: MovedCalls;
   readonly operations: Operations;
   readonly owned: OwnedShards;
+  readonly reachability: Reachability;
   readonly rehoming: Rehoming;
   readonly routes: RouteTable;
   readonly transactions: Transactions;
-  readonly ways: Ways;
   readonly writer: CallWriter;
 }
 
@@ -79,7 +79,7 @@ export class CallTakeover {
     const elsewhere = moved.follow(shard, { record, version: copy.version });
     if (elsewhere) return elsewhere;
     const known = calls.get(record.id);
-    if (known && !copy.doubtful && offersOf(known)?.hasSent) {
+    if (known && !copy.isStale && offersOf(known)?.hasSent) {
       this.#keep(known, record);
       return known;
     }
@@ -88,7 +88,7 @@ export class CallTakeover {
     call.takenFrom = { epoch: record.epoch, version: record.version };
     if (!owned) return call;
     owned.progress.add();
-    this.#enter(call, owned, { doubtful: copy.doubtful, formerOwner: owned.formerOwner });
+    this.#enter(call, owned, { isStale: copy.isStale, formerOwner: owned.formerOwner });
     return call;
   }
 
@@ -131,11 +131,11 @@ export class CallTakeover {
     if (!record || !(known ?? this.#parts.mesh.merge(copy))) return;
     const call = this.#callWith(record, known);
     if (!known) owned.progress.add();
-    this.#enter(call, owned, { doubtful: false, formerOwner });
+    this.#enter(call, owned, { isStale: false, formerOwner });
     this.#parts.writer.save(call, 'now');
   }
 
-  /** Goes on with a call that a cut-off pod has changed. `merged` has what both pods know, and `carried` what that one has reported. */
+  /** Goes on with a call that a partitioned pod has changed. `merged` has what both pods know, and `carried` what that one has reported. */
   renew(call: Call, merged: EditableRecord, { epoch, version }: DialogRecord): void {
     const { addresses, owned, writer } = this.#parts;
 
@@ -234,7 +234,7 @@ export class CallTakeover {
   }
 
   /** Starts to act for a call: now, or when its former owner has finished. */
-  #enter(call: Call, owned: OwnedShard, how: { doubtful: boolean; formerOwner: string | undefined }): void {
+  #enter(call: Call, owned: OwnedShard, how: { isStale: boolean; formerOwner: string | undefined }): void {
     const { record } = call;
     const { addresses, mesh, writer } = this.#parts;
     if (call.phase.name === 'relayed' || call.phase.name === 'finishing')
@@ -242,7 +242,7 @@ export class CallTakeover {
     writer.reset(call);
     writer.edit(call, (taken) => {
       noteFormerPods(taken, { pod: mesh.pod, previous: owned.previous });
-      this.#noteUnattended(taken, owned, how.doubtful);
+      this.#noteUnattended(taken, owned, how.isStale);
       this.#runtime.decisions.aboutCall(taken, 'takeover', takeoverText(taken, owned));
       takeOverRecord(taken, this.#epochOf(taken), owned.inSync && !this.#wasLeftAlone(taken, owned));
       addresses.redirect(taken);
@@ -258,15 +258,15 @@ export class CallTakeover {
     }
     this.#stopAwaiting(call);
     this.#parts.moved.arrived(call);
-    this.#rehome(call, how.doubtful);
+    this.#rehome(call, how.isStale);
   }
 
-  #noteUnattended(record: EditableRecord, owned: OwnedShard, doubtful: boolean): void {
+  #noteUnattended(record: EditableRecord, owned: OwnedShard, isStale: boolean): void {
     const { homeSince, progress, unattendedSinceMs } = owned;
     // A call that comes later, by itself, has had an owner all the time.
     if (unattendedSinceMs === undefined || (progress.hasBegun && record.formerShards.length > 0)) return;
     const isAway = ({ home }: Leg): boolean =>
-      doubtful || home.pod !== this.#parts.mesh.pod || home.epoch < homeSince;
+      isStale || home.pod !== this.#parts.mesh.pod || home.epoch < homeSince;
     for (const leg of record.legs.filter(isAway)) noteUnattended(leg, unattendedSinceMs);
   }
 
@@ -281,27 +281,27 @@ export class CallTakeover {
     return shards;
   }
 
-  #rehome(call: Call, doubtful: boolean): void {
+  #rehome(call: Call, isStale: boolean): void {
     const { record } = call;
     const owned = this.#parts.owned.get(record.shard);
     if (!owned) return;
     const { deadOwner, homeSince, inSync, progress } = owned;
     const { mediaMoves, mesh, rehoming, routes } = this.#parts;
     const hasFailed = owned.unattendedSinceMs !== undefined;
-    const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, doubtful, hasFailed };
+    const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, isStale, hasFailed };
     const target =
       rehoming.policy.body === 'Inbound' ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
     call.slot.makeWay('rehome');
     const awaitsRelay = mediaMoves.mayNeedRelay(call, target, deadOwner !== undefined);
     if (!rehoming.begin(call, { ...owner, awaitsRelay }, progress)) progress.settled(call, 'rehomed');
-    this.#parts.operations.resume(call, doubtful);
+    this.#parts.operations.resume(call, isStale);
   }
 
   /** The last owner has written nothing, so the record may still lack what a pod beyond a network partition has sent (protocol §11). */
   #wasLeftAlone(record: DialogRecord, { previous }: OwnedShard): boolean {
-    const { ways } = this.#parts;
-    const isAbroad = ({ home }: Leg): boolean => !ways.isNear(home.pod, previous);
-    return record.epoch < this.#epochOf(record) - 1 && record.legs.some(isAbroad);
+    const { reachability } = this.#parts;
+    const isRemote = ({ home }: Leg): boolean => !reachability.isNear(home.pod, previous);
+    return record.epoch < this.#epochOf(record) - 1 && record.legs.some(isRemote);
   }
 
   #epochOf(record: DialogRecord): number {

@@ -7,7 +7,7 @@ import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { CarriedReports } from './carried-reports.ts';
 
 const STEP_MS = 20;
@@ -29,9 +29,9 @@ export interface CarriedCallParts {
   readonly calls: Calls;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   /** Takes a report for a shard that has come back to this pod. */
   readonly take: CarriedReports['take'];
-  readonly ways: Ways;
 }
 
 /**
@@ -53,13 +53,13 @@ export class CarriedCalls {
 
   /** This pod has lost a shard with these calls without handing it over. */
   lost(shard: string, calls: readonly Call[]): void {
-    const { mesh, ways } = this.#parts;
-    if (!ways.hasOutage && ways.isNear(mesh.ownerOf(shard)?.pod ?? '')) return;
+    const { mesh, reachability } = this.#parts;
+    if (!reachability.hasOutage && reachability.isNear(mesh.ownerOf(shard)?.pod ?? '')) return;
     const nowMs = this.#runtime.monotonicMs();
     for (const call of calls) {
       const { phase, record } = call;
       if ((phase.name !== 'up' && phase.name !== 'ending') || this.#parts.calls.isLeftAlone(call)) continue;
-      const mayHaveEnded = ways.mayHaveEnded(record);
+      const mayHaveEnded = reachability.mayHaveEnded(record);
       this.#reports.set(record.id, {
         call,
         record,

@@ -9,7 +9,7 @@ import type { Calls } from '../calls/call-table.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
@@ -19,8 +19,8 @@ export interface CarriedReportParts {
   readonly closer: CallCloser;
   readonly mesh: MeshView;
   readonly owners: OwnerChanges;
+  readonly reachability: Reachability;
   readonly requests: OwnRequests;
-  readonly ways: Ways;
   readonly writer: CallWriter;
 }
 
@@ -80,12 +80,12 @@ export class CarriedReports {
 
   /** The call has ended here, and no BYE could reach an endpoint beyond the partition. */
   #endConfined(carried: EditableRecord): void {
-    const { mesh, requests, ways } = this.#parts;
+    const { mesh, requests, reachability } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {
       // The numbers that this pod has used have gone with the call.
       skipLostMove(carried.legs[leg]);
-      if (carried.hangUp?.by !== leg && ways.isConfined(carried.legs[leg]))
+      if (carried.hangUp?.by !== leg && reachability.isConfined(carried.legs[leg]))
         requests.hangUp({ ...carried, epoch }, leg);
     }
   }

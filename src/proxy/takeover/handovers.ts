@@ -4,7 +4,7 @@ import type { Calls } from '../calls/call-table.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MissingTables } from '../cluster/missing-tables.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
@@ -42,7 +42,7 @@ export interface HandoversParts {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
 }
 
 interface Work extends PlannedMove {
@@ -159,9 +159,9 @@ export class Handovers {
    * that stays becomes one.
    */
   #successor(work: Work): string | undefined {
-    const { leaving, mesh, ways } = this.#parts;
+    const { leaving, mesh, reachability } = this.#parts;
     const stays = (pod: string): boolean => !leaving.has(pod) && this.#mayGet(work, pod);
-    const staysHere = (pod: string): boolean => stays(pod) && ways.isNear(pod);
+    const staysHere = (pod: string): boolean => stays(pod) && reachability.isNear(pod);
     const local = mesh.successor(work.shard, staysHere);
     if (local !== undefined) return local;
     const neighbour = mesh.alivePods().find(staysHere);

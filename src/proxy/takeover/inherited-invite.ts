@@ -11,7 +11,7 @@ import type { Calls } from '../calls/call-table.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { CallEnd } from '../cdr/cdr.ts';
 import type { CdrWriter } from '../cdr/cdr-writer.ts';
-import { InheritedCallee } from '../calls/inherited-callee.ts';
+import type { InheritedCallee } from '../calls/inherited-callee.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { resumedKey, type RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
@@ -212,7 +212,7 @@ export class InheritedInvite {
     const server = transactions.openServer(this.#invite, this.#callerFlow());
     const call = calls.add(record, { name: 'ringing', setup: this.#whileRelayed() });
     this.#note('passes on the answer: the callee had picked up');
-    // A pod that was only cut off learns from this that the call has gone on.
+    // A pod that was only partitioned learns from this that the call has gone on.
     mesh.end(record.shard, resumedKey(record.id));
     media.translate(call, 1, success, (response) => {
       if (server && call.phase.name === 'ringing') this.#connect(call, server, response);

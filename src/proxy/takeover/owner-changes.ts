@@ -122,7 +122,7 @@ export class OwnerChanges {
       return;
     }
     this.#takeOverWaiting(shard, key);
-    this.#parts.records.of(key).takeOver(shard, { key, epoch, version, bytes, doubtful: false });
+    this.#parts.records.of(key).takeOver(shard, { key, epoch, version, bytes, isStale: false });
   }
 
   /** A former owner gives this pod a record, such as a call in which it still finishes an exchange, or has finished it. */

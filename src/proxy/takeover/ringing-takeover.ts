@@ -11,11 +11,12 @@ import type { RingingCopies } from '../calls/ringing-copies.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Transactions } from '../transactions/transactions.ts';
-import { InheritedInvite, inviteOf } from './inherited-invite.ts';
+import type { InheritedInvite } from './inherited-invite.ts';
+import { inviteOf } from './inherited-invite.ts';
 
 /** How soon a call is looked at again that waits for a silent site, in ms. */
 const SITE_RETRY_MS = 1_000;
@@ -44,12 +45,12 @@ export interface RingingTakeoverParts {
     settled: () => void,
   ) => InheritedInvite;
   readonly pacer: Pacer;
+  readonly reachability: Reachability;
   readonly records: RecordKinds;
   readonly ringing: RingingCopies;
   readonly routes: RouteTable;
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
-  readonly ways: Ways;
 }
 
 /** Decides when and how this pod settles the calls that rang at a former owner (protocol §6). */
@@ -88,10 +89,10 @@ export class RingingTakeover implements RecordKind {
   }
 
   /** Takes the copy of a ringing call. After the death of an owner, the call goes on here if its process is gone; otherwise that finishes it. */
-  takeOver(shard: string, { key, bytes, doubtful }: KindRecord, deadOwner?: Owner): void {
+  takeOver(shard: string, { key, bytes, isStale }: KindRecord, deadOwner?: Owner): void {
     const { mesh, ringing } = this.#parts;
     if (ringing.read(key) || this.#waiting.has(key)) return;
-    const inherited = deadOwner && !doubtful ? this.#read(key, bytes, deadOwner) : undefined;
+    const inherited = deadOwner && !isStale ? this.#read(key, bytes, deadOwner) : undefined;
     if (!inherited) {
       mesh.end(shard, key);
       return;
@@ -119,8 +120,8 @@ export class RingingTakeover implements RecordKind {
    */
   endRestored({ records }: TakenOver): void {
     const keys = new Set(records.map(({ key }) => key));
-    for (const { bytes, doubtful, key } of records) {
-      const call = doubtful && key.startsWith(RINGING_KEY_PREFIX) ? decodeRingingCall(bytes) : undefined;
+    for (const { bytes, isStale, key } of records) {
+      const call = isStale && key.startsWith(RINGING_KEY_PREFIX) ? decodeRingingCall(bytes) : undefined;
       if (call && !keys.has(call.record.id))
         this.#parts.pacer.add({
           priority: 'call',
@@ -131,10 +132,10 @@ export class RingingTakeover implements RecordKind {
   }
 
   #end(call: RingingCall<EditableRecord>): Turn {
-    const { mesh, ways } = this.#parts;
+    const { mesh, reachability } = this.#parts;
     const { pod } = call.record.legs[0].home;
     // A pod beyond a cut may never have died. If it has, its own file is newer.
-    const invite = ways.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
+    const invite = reachability.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
     if (!invite) return 'needless';
     const inherited = this.#inviteFor(call, invite, () => undefined);
     if (call.refusal) inherited.resume();
@@ -192,12 +193,12 @@ export class RingingTakeover implements RecordKind {
     else invite.writeOff();
   }
 
-  /** A site that is only cut off goes on with a call of which no other one reaches an endpoint (protocol §11). */
+  /** A site that is only partitioned goes on with a call of which no other one reaches an endpoint (protocol §11). */
   #awaitsSite(inherited: Inherited): boolean {
-    const { ways } = this.#parts;
+    const { reachability } = this.#parts;
     const { legs } = inherited.call.record;
-    inherited.awaited ??= legs.find((leg) => ways.to(leg) === 'wait');
-    return inherited.awaited !== undefined && ways.isAwaited(inherited.awaited);
+    inherited.awaited ??= legs.find((leg) => reachability.to(leg) === 'wait');
+    return inherited.awaited !== undefined && reachability.isAwaited(inherited.awaited);
   }
 
   #forget({ call, invite, key }: Inherited): void {
@@ -212,7 +213,7 @@ export class RingingTakeover implements RecordKind {
     const { invite, pod } = inherited;
     const key = serverKey(invite) ?? '';
     const done = (winner: string | undefined): void => {
-      // A pod that is only cut off may carry that call.
+      // A pod that is only partitioned may carry that call.
       if (this.#hasGoneOn(inherited) || (claims.isFinishing(key) && mesh.silentPods().includes(pod))) {
         this.#forget(inherited);
       } else if (winner !== undefined || transactions.hasServer(key)) {
@@ -228,11 +229,11 @@ export class RingingTakeover implements RecordKind {
     else claims.claim({ key, ringsIn: undefined, isNew: true, sinceMs: Infinity, done });
   }
 
-  /** A silent site may only be cut off, and have answered the call. Then nobody must be rung again. */
+  /** A silent site may only be partitioned, and have answered the call. Then nobody must be rung again. */
   #goOn(inherited: Inherited): void {
-    const { mesh, ways } = this.#parts;
+    const { mesh, reachability } = this.#parts;
     const { call, pod } = inherited;
-    const mayLive = !ways.isNear(pod) && mesh.silentPods().includes(pod);
+    const mayLive = !reachability.isNear(pod) && mesh.silentPods().includes(pod);
     if (mayLive && !call.refusal) this.#settle(inherited).fail('site_lost');
     else this.#settle(inherited).resume();
   }

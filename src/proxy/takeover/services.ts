@@ -28,9 +28,9 @@ import { TakeoverHistory } from './takeover-progress.ts';
 /** Shards and single calls that come to this pod or leave it: failovers, handovers, moves and the drain. */
 export interface TakeoverServices {
   readonly callMoves: CallMoves;
-  readonly meshEvents: MeshEvents;
   readonly handovers: Handovers;
   readonly history: TakeoverHistory;
+  readonly meshEvents: MeshEvents;
   readonly moved: MovedCalls;
   readonly newDrain: NewDrain;
   readonly owners: OwnerChanges;

@@ -10,7 +10,7 @@ export class UnmergedRecords {
     const known = this.#copies.get(key);
     if (known && !isNewer({ epoch, version }, known)) return;
     // The bytes are a view, which would keep a whole chunk of the stream in memory.
-    this.#copies.set(key, { key, epoch, version, bytes: new Uint8Array(bytes), doubtful: false });
+    this.#copies.set(key, { key, epoch, version, bytes: new Uint8Array(bytes), isStale: false });
   }
 
   end(id: string): void {

@@ -14,7 +14,7 @@ const MAX_PEERS = 10_000;
 type Use = (hasTcp: boolean) => void;
 
 /** A peer that is not known to have TCP. */
-interface Doubt {
+interface Trial {
   /** The requests that wait for the connection; undefined once it is late or has failed. */
   waiting: Use[] | undefined;
   readonly untilMs: number;
@@ -24,7 +24,7 @@ interface Doubt {
 export class TcpTrials {
   readonly #runtime: Runtime;
   readonly #connections: SipConnections;
-  readonly #doubts = new BoundedMap<string, Doubt>({ count: MAX_PEERS });
+  readonly #trials = new BoundedMap<string, Trial>({ count: MAX_PEERS });
 
   constructor(runtime: Runtime, connections: SipConnections) {
     this.#runtime = runtime;
@@ -33,40 +33,40 @@ export class TcpTrials {
 
   /** Tells `use` whether a request can take this flow over TCP: at once, unless a connection has to be tried first. */
   ask(flow: Flow, use: Use): void {
-    const doubt = this.#doubts.get(keyOf(flow));
-    if (doubt?.waiting) doubt.waiting.push(use);
-    else if (doubt && doubt.untilMs > this.#runtime.monotonicMs()) use(false);
+    const trial = this.#trials.get(keyOf(flow));
+    if (trial?.waiting) trial.waiting.push(use);
+    else if (trial && trial.untilMs > this.#runtime.monotonicMs()) use(false);
     else if (this.#connections.hasConnection(flow)) use(true);
     else this.#try(flow, use);
   }
 
   /** A request over the connection has got no response in time. */
   noteSilence(flow: Flow): void {
-    this.#doubt(flow, undefined);
+    this.#note(flow, undefined);
   }
 
   /** A request over the connection has got a response, however late. */
   noteAnswer(flow: Flow): void {
-    this.#doubts.delete(keyOf(flow));
+    this.#trials.delete(keyOf(flow));
   }
 
   #try(flow: Flow, use: Use): void {
-    const doubt = this.#doubt(flow, [use]);
+    const trial = this.#note(flow, [use]);
     const settle = (hasTcp: boolean): void => {
-      const { waiting = [] } = doubt;
+      const { waiting = [] } = trial;
       patience.stop();
-      doubt.waiting = undefined;
-      if (hasTcp) this.#doubts.delete(keyOf(flow));
+      trial.waiting = undefined;
+      if (hasTcp) this.#trials.delete(keyOf(flow));
       for (const each of waiting) each(hasTcp);
     };
     const patience = new SilenceTimer(this.#runtime, PATIENCE_MS, settle.bind(undefined, false));
     this.#connections.open(flow, settle);
   }
 
-  #doubt(flow: Flow, waiting: Use[] | undefined): Doubt {
-    const doubt = { waiting, untilMs: this.#runtime.monotonicMs() + REMEMBERED_MS };
-    this.#doubts.set(keyOf(flow), doubt);
-    return doubt;
+  #note(flow: Flow, waiting: Use[] | undefined): Trial {
+    const trial = { waiting, untilMs: this.#runtime.monotonicMs() + REMEMBERED_MS };
+    this.#trials.set(keyOf(flow), trial);
+    return trial;
   }
 }
 

@@ -26,11 +26,12 @@ import { descriptionAfterSwitch, originalFor } from '../media/new-servers.ts';
 import { CANCELLED } from '../proxying/call-failures.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
-import { ServerSwitch, type SwitchStart } from '../switching/server-switch.ts';
+import type { ServerSwitch } from '../switching/server-switch.ts';
+import { type SwitchStart } from '../switching/server-switch.ts';
 import { standIn, type StandInParts } from '../switching/stand-in.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { billParty, detach, type DialledLegsParts } from './dialled-legs.ts';
-import { DialledParty } from './dialled-party.ts';
+import type { DialledParty } from './dialled-party.ts';
 import { InheritedParty, type InheritedPartyParts } from './inherited-party.ts';
 import { INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
 import type { RunningTransfer } from './running-transfer.ts';
@@ -64,7 +65,7 @@ export class CallTransfer implements Operation {
   #failure: CallEnd | undefined;
   /** How the server of the leg was lost. That matters once the transfer is over. */
   #loss: Loss | undefined;
-  #isDoubtful = false;
+  #isStale = false;
 
   constructor(parts: CallTransferParts, running: RunningTransfer) {
     this.#parts = parts;
@@ -89,15 +90,15 @@ export class CallTransfer implements Operation {
     else this.#failWith({ status: 400, cause: 'refused' });
   }
 
-  /** Goes on with the transfer of a former owner. A copy that `isDoubtful` may lack a party that has picked up. */
-  resume(isDoubtful: boolean): void {
+  /** Goes on with the transfer of a former owner. A copy that `isStale` may lack a party that has picked up. */
+  resume(isStale: boolean): void {
     const { call, transfer } = this.#running;
     const switched = replacementAt(call.record, this.leg)?.switched;
     const party = transfer.dialling && decodeRecord(transfer.dialling.call);
-    this.#isDoubtful = isDoubtful;
+    this.#isStale = isStale;
     if (switched) this.#beginSwitch().resume(switched);
     else if (party) this.#party = new InheritedParty(this.#parts, this.#run, transfer, party);
-    else if (isDoubtful) this.#failure = INTERRUPTED;
+    else if (isStale) this.#failure = INTERRUPTED;
     else this.dial();
     if (!switched && transfer.hasLeft) offersOf(call)?.notify({ type: 'gone', leg: this.leg });
   }
@@ -162,7 +163,7 @@ export class CallTransfer implements Operation {
 
   #follow(party: Party): void {
     const { answer, failure, record } = party;
-    if (party instanceof InheritedParty && party.mayRingAgain && !this.#isDoubtful) {
+    if (party instanceof InheritedParty && party.mayRingAgain && !this.#isStale) {
       this.#dropParty(INTERRUPTED);
       this.dial();
     } else if (failure) {

@@ -2,14 +2,17 @@ import { flat } from '../../common/flat.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
 import { forkOf, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
 import type { Editable } from '../../dialog/editable.ts';
+import { replacementAt, rewritesTo } from '../../dialog/either-leg.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { WITHHELD_USER, withTokenOf } from '../../dialog/hop.ts';
+import { removes } from '../../dialog/lasting-privacy.ts';
 import { otherLeg, type DialogRecord, type EditableRecord } from '../../dialog/record.ts';
+import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
-import { addressesOf } from '../../dialog/withheld-identity.ts';
+import { addressesOf, withholdsByRule } from '../../dialog/withheld-identity.ts';
 import { storedCall } from '../../replacement/transfer-steps.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
-import { H, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../sip/index.ts';
+import { H, MessageEdit, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
@@ -26,19 +29,20 @@ import type { OwnRequests } from '../calls/own-requests.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { NO_MEDIA_RELAY, unanswered } from '../proxying/call-failures.ts';
-import { CalleeSearch, type SearchStart, type SearchUser } from '../proxying/callee-search.ts';
+import type { CalleeSearch } from '../proxying/callee-search.ts';
+import { type SearchStart, type SearchUser } from '../proxying/callee-search.ts';
 import { SUCCESSOR_MS } from '../calls/invite-attempt.ts';
 import type { NewRecord } from '../proxying/new-call.ts';
-import { RequestTargets, type TargetsStart } from '../proxying/request-targets.ts';
+import type { RequestTargets } from '../proxying/request-targets.ts';
+import { type TargetsStart } from '../proxying/request-targets.ts';
 import type { Answer } from '../proxying/responder.ts';
-import type { Destinations } from '../routes/destinations.ts';
+import type { Addressee, Destinations } from '../routes/destinations.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { PartyQuestion, PartyRoute } from './party-routes.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
-import { addressedTo, asReplacing, isWithheldParty } from './replaced-party.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
 
@@ -300,4 +304,40 @@ export class DialledParty implements Party, SearchUser, Setup {
     if (this.#call) this.#parts.closer.forget(this.#call);
     this.#call = undefined;
   }
+}
+
+// What the new party of an attended transfer takes along from the call that is replaced.
+
+/** A leg that replaces a call goes on with its relays, and counts and is billed where that was. */
+function asReplacing(destination: Destination, addressee: Addressee): Destination {
+  if (addressee.kind !== 'endpoint') return destination;
+  const { chosenBy, media, numbers, route: key, target } = addressee.record;
+  return {
+    ...destination,
+    media: media?.target ?? '',
+    ...(addressee.leg === 1 && { chosenBy, numbers, route: key, target }),
+  };
+}
+
+/** The INVITE with the To that the party has in that call, before any rules. No route has judged Refer-To, and some carriers dial To. */
+function addressedTo(addressee: Addressee, invite: SipMessage): SipMessage {
+  if (addressee.kind !== 'endpoint') return invite;
+  const { leg, record } = addressee;
+  const dialled = replacementAt(record, leg)?.dialled;
+  const [caller] = ((dialled && decodeRecord(dialled.call)) ?? record).legs;
+  const to = leg === 0 && !dialled ? caller.remote : caller.local;
+  const changed = parseMessage(new MessageEdit(invite).set(H.To, to).toString());
+  return changed instanceof SipMessage ? changed : invite;
+}
+
+/** Whether the identity of the party is withheld there, or removed. Its answer to the new INVITE need not say so. */
+function isWithheldParty(addressee: Addressee): boolean {
+  if (addressee.kind !== 'endpoint') return false;
+  const { leg, record } = addressee;
+  const rewrites = rewritesTo(record, otherLeg(leg));
+  return (
+    replacementAt(record, otherLeg(leg))?.isOtherWithheld === true ||
+    withholdsByRule(rewrites) ||
+    removes(rewrites, H.PAssertedIdentity)
+  );
 }

@@ -4,7 +4,7 @@ import type { Transfer } from '../../dialog/transfer-record.ts';
 import { sdpOf, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallEnd } from '../cdr/cdr.ts';
-import { InheritedCallee } from '../calls/inherited-callee.ts';
+import type { InheritedCallee } from '../calls/inherited-callee.ts';
 import type { Run } from '../calls/operation-run.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';

@@ -29,7 +29,7 @@ import { CallTransfer } from './call-transfer.ts';
 import { judgeRefer, refusalOfNewRefer, type PassedRefersParts } from './passed-refers.ts';
 import { isFromServer, isOfHandledTarget } from './referrers.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
-import { TransferReports } from './transfer-reports.ts';
+import type { TransferReports } from './transfer-reports.ts';
 
 const LATER: Answer = { status: 500, headers: [[H.RetryAfter, '1']] };
 
@@ -74,13 +74,13 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     return status !== undefined;
   }
 
-  resume(call: Call, isDoubtful: boolean): void {
+  resume(call: Call, isStale: boolean): void {
     const running = this.#runningIn(call);
     if (!running) return;
     const { transfer } = running;
     const referrer = referrerOf(call.record, transfer);
     if (referrer && !transfer.dialling) this.#parts.send(flowTo(referrer), transfer.acceptance);
-    if (transfer.status === 0) this.#parts.newTransfer(running).resume(isDoubtful);
+    if (transfer.status === 0) this.#parts.newTransfer(running).resume(isStale);
     else this.#parts.reports.conclude(running);
   }
 

@@ -15,7 +15,7 @@ import type { Operations } from '../calls/operations.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Pacer, Turn } from '../calls/pacer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { FormerLegs } from '../switching/former-legs.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
@@ -46,9 +46,9 @@ export interface TransferReportsParts {
   readonly monotonicMs: () => number;
   readonly operations: Operations;
   readonly pacer: Pacer;
+  readonly reachability: Reachability;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
-  readonly ways: Ways;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
 }
@@ -100,17 +100,19 @@ export class TransferReports {
         this.#concluding.delete(transfer);
         return 'needless';
       }
-      if ((phase.name !== 'ended' && !mesh.mayAct(record.shard)) || this.#isCutOff(report)) return 'later';
+      if ((phase.name !== 'ended' && !mesh.mayAct(record.shard)) || this.#isPartitioned(report))
+        return 'later';
       outbox.add(this.#send.bind(this, report));
       return 'sent';
     };
     pacer.add({ priority: 'call', peers: [referrer.peer], run });
   }
 
-  #isCutOff({ referrer, sendings, untilMs }: Report): boolean {
-    const { monotonicMs, ways } = this.#parts;
+  #isPartitioned({ referrer, sendings, untilMs }: Report): boolean {
+    const { monotonicMs, reachability } = this.#parts;
     return (
-      (sendings === 1 ? ways.to(referrer) === 'wait' : ways.isCutOff(referrer)) && monotonicMs() < untilMs
+      (sendings === 1 ? reachability.to(referrer) === 'wait' : reachability.isPartitioned(referrer)) &&
+      monotonicMs() < untilMs
     );
   }
 
@@ -149,8 +151,8 @@ export class TransferReports {
       failed: () => {
         settle(
           !this.#parts.mesh.mayAct(dialog.shard) ||
-            this.#parts.ways.hasOutage ||
-            this.#parts.ways.to(referrer) !== 'send',
+            this.#parts.reachability.hasOutage ||
+            this.#parts.reachability.to(referrer) !== 'send',
         );
       },
     });

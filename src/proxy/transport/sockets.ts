@@ -5,7 +5,7 @@ import type { Flow, Send } from './flow.ts';
 /** Receives a message as it came, and the flow over which it came. */
 export type Receive = (text: string, flow: Flow) => void;
 
-/** What other layers may ask about the sockets of the pod. */
+/** What other folders may ask about the sockets of the pod. */
 export interface SipConnections {
   /** The live connection for a flow. */
   connectionTo(flow: Flow): object | undefined;

@@ -9,10 +9,10 @@ const STEP_MS = 50;
 const CALLS_PER_STEP = 1_000;
 
 export interface CallRoundParts {
-  readonly pacer: Pacer;
-  readonly calls: { readonly size: number };
   /** Begins a round, and returns its calls. */
   readonly begin: () => Iterator<Call>;
+  readonly calls: { readonly size: number };
+  readonly pacer: Pacer;
   /** `wallMs`: the wall-clock time at which this step of the round began. */
   readonly visit: (call: Call, wallMs: number) => void;
 }

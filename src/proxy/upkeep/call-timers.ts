@@ -14,7 +14,7 @@ import { peersOf, type Pacer } from '../calls/pacer.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
@@ -50,10 +50,10 @@ export interface CallTimerParts {
   readonly nextHops: NextHops;
   readonly pacer: Pacer;
   readonly phoneLegs: PhoneLegs;
+  readonly reachability: Reachability;
   readonly reconnections: Reconnections;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
-  readonly ways: Ways;
   readonly writer: CallWriter;
 }
 
@@ -81,7 +81,7 @@ export class CallTimers {
   constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, pacer, ways } = parts;
+    const { calls, pacer, reachability } = parts;
     calls.onAdded(this.#wake.bind(this));
     this.#deadlines = new CallRounds(runtime, {
       calls,
@@ -91,7 +91,8 @@ export class CallTimers {
     });
     const lost = (call: Call, legs: readonly LegIndex[]): void => {
       // A 481 ends the call in any case.
-      if (legs.length === 1 || ways.silenceCounts(call.record)) this.#end(call, { ...KEEP_ALIVE, legs });
+      if (legs.length === 1 || reachability.silenceCounts(call.record))
+        this.#end(call, { ...KEEP_ALIVE, legs });
     };
     const refresh: KeepAliveParts['refresh'] = (call, leg, done) =>
       this.#refresh(call, leg, {
@@ -144,30 +145,31 @@ export class CallTimers {
     const { mesh, phoneLegs } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
-    if (this.#parts.ways.isGivenUp(record)) this.#endAfterOutage(call);
+    if (this.#parts.reachability.isGivenUp(record)) this.#endAfterOutage(call);
     if (!this.#mayBeDue(record, nowMs)) return;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next one.
     if (owned === undefined || owned.epoch < record.epoch) return;
     if (call.phase.name !== 'up') return;
     if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
-    else if (!record.subscription && this.#parts.ways.mayRefresh(record)) this.#refreshDue(call, nowMs);
+    else if (!record.subscription && this.#parts.reachability.mayRefresh(record))
+      this.#refreshDue(call, nowMs);
   }
 
   #act(call: Call, ownedSinceMs: number, nowMs: number): void {
     const { record } = call;
-    const { closer, ways } = this.#parts;
+    const { closer, reachability } = this.#parts;
     this.#follow(call);
-    // The endpoints may send their refreshes to a pod that is cut off, or cannot reach this one.
-    if (!ways.silenceCounts(record)) call.doubtedMs = nowMs;
-    const { doubtedMs } = call;
+    // The endpoints may send their refreshes to a pod that is partitioned, or cannot reach this one.
+    if (!reachability.silenceCounts(record)) call.unconfirmedMs = nowMs;
+    const { unconfirmedMs } = call;
     if (record.subscription) {
-      if (doubtedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');
+      if (unconfirmedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');
       // The NOTIFY that follows reaches the subscriber.
       else if (this.#needsGateway(record) && !call.slot.current) this.#refresh(call, 1);
       return;
     }
-    const ending = this.#endingOf(record, Math.max(ownedSinceMs, doubtedMs), nowMs);
+    const ending = this.#endingOf(record, Math.max(ownedSinceMs, unconfirmedMs), nowMs);
     if (ending) this.#end(call, ending);
     else this.#refreshDue(call, nowMs);
   }

@@ -95,7 +95,7 @@ export class SimulatedPod {
     const { meshEvents: events } = this.#pod;
     const records = [...this.#pod.calls.values()].map((call): ReplicatedRecord => {
       const { id: key, epoch, version, bytes } = copyOf(call);
-      return { key, epoch, version, bytes, doubtful: false };
+      return { key, epoch, version, bytes, isStale: false };
     });
     for (const { key } of records)
       events.dispatch({ kind: 'merged', shard: NAME, key, ended: true, record: undefined });

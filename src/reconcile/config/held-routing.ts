@@ -47,7 +47,7 @@ export function withFormerRouting({ observed }: World, wanted: SpecInForce): Spe
 }
 
 /**
- * What a pod gets that does not understand even the routing in force, as one that was cut off when it changed: no route, because leaving
+ * What a pod gets that does not understand even the routing in force, as one that was partitioned when it changed: no route, because leaving
  * out some would send their calls to others.
  */
 export function understoodRouting(

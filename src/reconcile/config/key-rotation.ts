@@ -25,10 +25,10 @@ export function keySteps(world: World): Step[] {
     const from = keys[ring];
     const change = from === undefined ? firstKey(world, ring) : rotation(world, ring, from);
     if (change === undefined) return [];
-    const isNews = from !== undefined && change.to[0] !== from[0];
+    const isNew = from !== undefined && change.to[0] !== from[0];
     return [
       { type: 'writeKeys', ring, from: from ?? [], ...change },
-      ...(isNews ? [eventStep(clusterSubject(world.observed), 'KeysRotated', change.reason)] : []),
+      ...(isNew ? [eventStep(clusterSubject(world.observed), 'KeysRotated', change.reason)] : []),
     ];
   });
 }

@@ -64,7 +64,7 @@ function accusers(pod: PodView, world: World): PodView[] {
 }
 
 function hearsMajority(pod: PodView, world: World): boolean {
-  // The pods of a site that is cut off still tell which of them have died.
+  // The pods of a site that is partitioned still tell which of them have died.
   if (world.spec.sites !== undefined) return hearsVoters(pod) || isInMinority(world);
   const { report } = pod;
   if (report === undefined) return false;

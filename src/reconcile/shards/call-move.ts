@@ -141,8 +141,8 @@ function progress(before: CallMoveStatus, request: CallMove, world: World): Call
 
 /** Whether the owners of all shards in this site have nothing left to move, and no shard is on its way to another pod. */
 function isDone({ id }: CallMove, world: World): boolean {
-  const isLeft = world.shards.some(({ abroad, owner, ownerReport }) => {
-    if (abroad !== undefined) return false;
+  const isLeft = world.shards.some(({ remote, owner, ownerReport }) => {
+    if (remote !== undefined) return false;
     const report = ownerReport?.acting === true ? owner?.report?.callMove : undefined;
     return report?.id !== id || report.waiting > 0;
   });

@@ -64,9 +64,9 @@ export const unsettled = memoised(({ nowMs, shards }: World): readonly ShardView
 );
 
 /** Whether a shard has left its old owner, and the new one has not reported the takeover yet. */
-export function isInTransit({ abroad, owner, takeover, resource }: ShardView, nowMs: number): boolean {
+export function isInTransit({ remote, owner, takeover, resource }: ShardView, nowMs: number): boolean {
   const pending = resource.status?.pendingMove;
-  if (pending === undefined || pending.refused !== undefined || abroad !== undefined) return false;
+  if (pending === undefined || pending.refused !== undefined || remote !== undefined) return false;
   const hasArrived = owner?.name === pending.to && owner.name !== pending.from;
   const hasLeft = owner === undefined || (hasArrived && takeover === undefined);
   return hasLeft && nowMs - timeOf(pending.requestedAt) < TRANSIT_TIMEOUT_MS;
@@ -103,7 +103,7 @@ function moveOf({ shard, owner: to, move }: Assignment, { receivers }: Placement
 /** A rebalance waits until all replicas can take shards, no pod is being drained, and no shard is in another site. */
 function mayRebalance({ draining, receivers, shards, spec }: PlacementView): boolean {
   const isDraining = shards.some((shard) => shard.owner !== undefined && draining.has(shard.owner.name));
-  const areHome = shards.every(({ abroad }) => abroad === undefined);
+  const areHome = shards.every(({ remote }) => remote === undefined);
   return spec.rebalance.enabled && receivers.length >= spec.replicas && !isDraining && areHome;
 }
 

@@ -102,7 +102,7 @@ function troubleText(pod: PodView): string[] {
 
 function protectedFinding(world: Decisions): Finding {
   const desired = possibleStandbys(world);
-  const here = world.shards.filter(({ abroad }) => abroad === undefined);
+  const here = world.shards.filter(({ remote }) => remote === undefined);
   if (
     desired === 0 &&
     world.spec.sites &&

@@ -32,8 +32,8 @@ export function restartStatus(world: World): Pick<SipClusterStatus, 'processes' 
   };
 }
 
-function isRecorded({ abroad, arrival, ownerReport, resource, takeover }: ShardView): boolean {
-  if (abroad !== undefined) return true;
+function isRecorded({ remote, arrival, ownerReport, resource, takeover }: ShardView): boolean {
+  if (remote !== undefined) return true;
   if (ownerReport === undefined || takeover === undefined) return false;
   return (arrival?.epoch ?? 0) <= (resource.status?.lastMove?.epoch ?? 0);
 }

@@ -3,7 +3,7 @@ import type { TakeoverReport } from '../../schema/reports/control.ts';
 import type { ShardLoss } from '../../schema/status/shard-status-schema.ts';
 import { callsLost } from './last-move.ts';
 import { timeOf } from '../views/pod-view.ts';
-import { isServedAbroad, type ShardView } from '../views/shard-view.ts';
+import { isServedRemotely, type ShardView } from '../views/shard-view.ts';
 import type { World } from '../views/world.ts';
 
 // A loss is first written to the status of its shard, together with the move that revealed it. The status of the cluster then adds up the
@@ -47,7 +47,7 @@ export function countedDialogs(shard: ShardView): number {
   const { owner, takeover, dialogs } = shard;
   const { status, formerOwnerDialogs } = shard.resource;
   const former = formerOwnerDialogs ?? status?.dialogs ?? 0;
-  if (owner === undefined) return isServedAbroad(shard) ? dialogs : former;
+  if (owner === undefined) return isServedRemotely(shard) ? dialogs : former;
   if (dialogs > 0) return dialogs;
   if (takeover === undefined) return isRecorded(shard) ? 0 : former;
   return Math.abs(owner.object.reportedAtMs - takeover.startedAtMs) < RECOUNT_MS
@@ -57,7 +57,7 @@ export function countedDialogs(shard: ShardView): number {
 
 /** Dialogs of the cluster that no pod reports, because their shards are between two owners. */
 export function unreportedDialogs({ shards }: World): number {
-  const here = shards.filter(({ abroad }) => abroad === undefined);
+  const here = shards.filter(({ remote }) => remote === undefined);
   return here.reduce((sum, shard) => sum + countedDialogs(shard) - (shard.owner ? shard.dialogs : 0), 0);
 }
 
@@ -75,8 +75,8 @@ function isGathering(world: World): boolean {
 }
 
 /** Whether a shard had calls, and its status does not say yet what became of them. */
-function mayHaveLost({ abroad, ownerReport, arrival, epoch, resource: { status } }: ShardView): boolean {
-  if (status === undefined || status.dialogs === 0 || abroad?.isHeard === true) return false;
+function mayHaveLost({ remote, ownerReport, arrival, epoch, resource: { status } }: ShardView): boolean {
+  if (status === undefined || status.dialogs === 0 || remote?.isHeard === true) return false;
   return ownerReport === undefined || (arrival?.epoch ?? epoch) !== status.lastMove?.epoch;
 }
 

@@ -42,7 +42,7 @@ function drainingPhase({ cause, reason }: MoveReason, isGone: boolean): PhaseRea
 function phaseOf(pod: PodView, world: Decisions): PhaseReason {
   if (pod.dead)
     return { phase: 'Dead', reason: pod.object.trouble ?? 'its containers have exited, or its node is gone' };
-  const doubt = doubtText(pod, world);
+  const doubt = disagreementText(pod, world);
   if (doubt !== undefined) return { phase: 'Unready', reason: doubt };
   const serves = isLeavingSite(pod) ? 'its site is drained' : 'it accepts calls';
   if (pod.ready) return { phase: 'Ready', reason: `${serves}${waitingText(pod, world)}` };
@@ -60,7 +60,7 @@ function unreadyPhase(pod: PodView, world: Decisions): PhaseReason {
 }
 
 /** Why a pod may not be alive; undefined if nothing suggests that. */
-function doubtText(pod: PodView, world: World): string | undefined {
+function disagreementText(pod: PodView, world: World): string | undefined {
   if (pod.object.takenOut !== true) return disagreement(pod, world);
   return 'it was taken out of its Services, because other pods considered it dead';
 }

@@ -24,7 +24,7 @@ export function shardEvents(shard: ShardView, after: ShardStatusWithoutVote): St
   const isRecorded = record !== undefined && record.epoch !== before?.lastMove?.epoch;
   return [
     ...(isRecorded ? recordEvents(about, shard, record) : []),
-    ...abroadEvents(about, before, after),
+    ...remoteEvents(about, before, after),
     ...finishEvents(about, before, after),
     ...pendingEvents(about, before, after, isRecorded),
   ];
@@ -64,7 +64,7 @@ function recordEvents(
   return steps;
 }
 
-function abroadEvents(
+function remoteEvents(
   about: EventSubject,
   before: DialogShardStatus | undefined,
   { epoch, owner, ownerSite }: ShardStatusWithoutVote,

@@ -7,7 +7,7 @@ import { lastMove } from './last-move.ts';
 import { isActing } from '../views/lease-gap.ts';
 import { countedDialogs, shardLoss } from './lost-calls.ts';
 import { isInTransit, pendingMove, unsettled, type Decisions } from '../shards/moves.ts';
-import { isServedAbroad, type ShardView } from '../views/shard-view.ts';
+import { isServedRemotely, type ShardView } from '../views/shard-view.ts';
 import { possibleStandbys } from '../shards/standbys.ts';
 import {
   conditionsOf,
@@ -52,11 +52,11 @@ export function shardStatus(world: Decisions, assignment: Assignment): ShardStat
 function ownership(
   shard: ShardView,
 ): Pick<ShardStatusWithoutVote, 'owner' | 'ownerUid' | 'ownerSite' | 'epoch' | 'dialogs'> {
-  const { abroad, owner, ownerMember, resource, epoch } = shard;
+  const { remote, owner, ownerMember, resource, epoch } = shard;
   return {
     owner: owner?.name ?? '',
     ownerUid: owner?.uid ?? '',
-    ...(abroad && { owner: podNameOf(ownerMember), ownerSite: abroad.site }),
+    ...(remote && { owner: podNameOf(ownerMember), ownerSite: remote.site }),
     epoch: Math.max(epoch, resource.status?.epoch ?? 0),
     dialogs: countedDialogs(shard),
   };
@@ -106,7 +106,7 @@ function phaseOf(
   shard: ShardView,
   pending: PendingMove | undefined,
 ): DialogShardStatus['phase'] {
-  if (isServedAbroad(shard)) return 'Active';
+  if (isServedRemotely(shard)) return 'Active';
   if (shard.owner === undefined)
     return (shard.resource.status?.epoch ?? 0) > 0 || shard.epoch > 0 ? 'Unowned' : 'Pending';
   if (shard.ownerReport !== undefined && !isActing(shard, world)) return 'Isolated';
@@ -116,8 +116,8 @@ function phaseOf(
 }
 
 function ownedFinding(shard: ShardView, world: World): Finding {
-  const { abroad, owner, ownerReport, ownerMember } = shard;
-  if (abroad !== undefined) return abroadFinding(podNameOf(ownerMember), abroad);
+  const { remote, owner, ownerReport, ownerMember } = shard;
+  if (remote !== undefined) return remoteFinding(podNameOf(ownerMember), remote);
   if (owner === undefined) {
     const message = ownerMember === '' ? 'no pod has claimed it' : `${podNameOf(ownerMember)} is dead`;
     return unmet('NoOwner', message);
@@ -129,14 +129,14 @@ function ownedFinding(shard: ShardView, world: World): Finding {
   return met(`${owner.name} is the owner`);
 }
 
-function abroadFinding(pod: string, { site, isHeard }: NonNullable<ShardView['abroad']>): Finding {
+function remoteFinding(pod: string, { site, isHeard }: NonNullable<ShardView['remote']>): Finding {
   const owner = `${pod} in site ${site}`;
   if (isHeard) return met(`${owner} is the owner`, 'OwnedAbroad');
   return undecided('SiteUnreachable', `${owner} is not heard`);
 }
 
-function protectedFinding({ abroad, localCopies, standbysInSync }: ShardView, desired: number): Finding {
-  if (abroad !== undefined) return undecided('OwnedAbroad', `site ${abroad.site} keeps its copies`);
+function protectedFinding({ remote, localCopies, standbysInSync }: ShardView, desired: number): Finding {
+  if (remote !== undefined) return undecided('OwnedAbroad', `site ${remote.site} keeps its copies`);
   if (desired === 0 && standbysInSync.length > localCopies)
     return met('a standby in another site is in sync');
   if (desired === 0) return unmet('NoStandbyPossible', 'there is no other pod for a copy');

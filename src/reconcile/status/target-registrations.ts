@@ -8,7 +8,7 @@ export function targetRegistrations(world: World): TargetRegistration[] {
   const reports = presentPods(world).flatMap(({ name, report }) =>
     (report?.status.targetRegistrations ?? []).map((each) => ({ pod: name, ...each })),
   );
-  const isAway = world.shards.some(({ abroad }) => abroad?.isHeard === true);
+  const isAway = world.shards.some(({ remote }) => remote?.isHeard === true);
   return world.spec.targets.flatMap(({ name: target, register }) => {
     const there = reports.filter((report) => report.target === target);
     // The shard of a registration may be in another site, whose pods this operator does not see.

@@ -24,7 +24,7 @@ export function isActing(shard: ShardView, world: World): boolean {
 
 /** Whether a shard is served: its owner acts for it, or it is between the two owners of a planned move, while its requests are held. */
 export function isServed(shard: ShardView, world: World): boolean {
-  if (shard.abroad !== undefined) return shard.abroad.isHeard;
+  if (shard.remote !== undefined) return shard.remote.isHeard;
   return isActing(shard, world) || isBeingHandedOver(shard, world);
 }
 

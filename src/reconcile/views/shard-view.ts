@@ -20,7 +20,7 @@ export interface ShardView {
   /** The owner, if it is a living pod. */
   owner: PodView | undefined;
   /** Set if the owner is a pod of another site. The pods bring the shard back; the operator leaves it alone. */
-  abroad: { site: string; isHeard: boolean } | undefined;
+  remote: { site: string; isHeard: boolean } | undefined;
   /** What the owner reports about the shard; undefined while it does not answer. */
   ownerReport: ShardStatus | undefined;
   /** Member ids. */
@@ -69,7 +69,7 @@ function viewShard(
   const takeover = living
     .flatMap((pod) => takeoversOf(pod, name))
     .find((each) => each.epoch === newest.epoch);
-  const abroad = abroadAt(foreign.get(newest.owner));
+  const remote = remoteAt(foreign.get(newest.owner));
   const { standbys = [], standbysInSync = [] } = ownerReport ?? {};
   return {
     name,
@@ -79,23 +79,23 @@ function viewShard(
     ownerMember: newest.owner,
     epoch: newest.epoch,
     owner,
-    abroad,
+    remote,
     ownerReport: owner?.reachable === true ? ownerReport : undefined,
     standbys: [...standbys],
     standbysInSync: [...standbysInSync],
     localCopies: standbysInSync.filter((member) => !foreign.has(member)).length,
-    dialogs: abroad === undefined ? dialogsOf(owner, name, takeover) : copiesOf(name, living),
+    dialogs: remote === undefined ? dialogsOf(owner, name, takeover) : copiesOf(name, living),
     takeover,
     arrival: arrivalOf(owner, takeover),
   };
 }
 
 /** Whether the owner of a shard is a pod of another site that is heard. */
-export function isServedAbroad({ abroad }: ShardView): boolean {
-  return abroad?.isHeard === true;
+export function isServedRemotely({ remote }: ShardView): boolean {
+  return remote?.isHeard === true;
 }
 
-function abroadAt(owner: MemberStatus | undefined): ShardView['abroad'] {
+function remoteAt(owner: MemberStatus | undefined): ShardView['remote'] {
   return owner && { site: owner.site ?? '', isHeard: owner.alive };
 }
 

@@ -39,6 +39,8 @@ export interface Layout extends Pick<
   /** Those of the listeners; by default UDP. */
   readonly transports?: readonly string[];
   readonly habits?: Habits;
+  /** Adds a feature to each process. */
+  readonly onStart?: (name: string, pod: SimProxy['pod']) => void;
 }
 
 /** Real pods on a simulated mesh, between phones and a PBX. Throws if two pods act for a call, or a pod logs an error. */
@@ -192,6 +194,7 @@ export class CallWorld {
       logError: (text) => this.#errors.push(`${node.name} has logged: ${text}`),
     });
     this.#proxies.set(node.name, proxy);
+    this.#layout.onStart?.(node.name, proxy.pod);
     return proxy;
   }
 

@@ -116,5 +116,5 @@ export class SiteJudge {
 function judgeCopies(pod: string, { inSync, previous, reason, records, shard }: TakenOver): void {
   if (previous === undefined || siteOf(previous.pod) === siteOf(pod) || reason === 'handover') return;
   if (inSync) throw new Error(`${pod} took ${shard} from another site without a jump of the CSeq`);
-  if (records.some(({ doubtful }) => doubtful)) throw new Error(`${pod} doubts records of ${shard}`);
+  if (records.some(({ isStale }) => isStale)) throw new Error(`${pod} doubts records of ${shard}`);
 }

@@ -71,7 +71,7 @@ describe('Trace 54: a site is lost, and another one takes over after takeoverAft
       expect(world.effects(world.actor() ?? '', 'takenOver').at(-1)).toMatchObject({
         reason: 'dead',
         inSync: false,
-        records: [{ key: 'call', doubtful: false }],
+        records: [{ key: 'call', isStale: false }],
       });
     },
   );

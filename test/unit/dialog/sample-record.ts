@@ -121,6 +121,7 @@ export function sampleRecord(): DialogRecord {
     transfer: undefined,
     beforeTransfer: undefined,
     mediaName: undefined,
+    operation: undefined,
     clock: undefined,
   });
 }

@@ -292,7 +292,7 @@ export function takenOver(copies: readonly RecordCopy[], changes: Partial<TakenO
     reason: 'handover',
     previous: { pod: 'b', epoch: EPOCH - 1, boot: 'x' },
     inSync: true,
-    records: copies.map(({ id: key, ...copy }) => ({ ...copy, key, doubtful: false })),
+    records: copies.map(({ id: key, ...copy }) => ({ ...copy, key, isStale: false })),
     why: '',
     unattendedMs: 0,
     ...changes,

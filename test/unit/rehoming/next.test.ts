@@ -92,14 +92,14 @@ describe('re-homing a call', () => {
     expect(call.of('done')).toHaveLength(1);
   });
 
-  test('skips legs that are home, unless the copy is doubtful', () => {
+  test('skips legs that are home, unless the copy is stale', () => {
     const record = sampleRecord();
     record.legs[0].home = { pod: 'edge-1', epoch: 4 };
     const call = new RehomedCall(structuredClone(record)).begin();
     expect(call.requests(0, 'INVITE')).toEqual([]);
     expect(call.requests(1, 'INVITE')).toHaveLength(1);
-    const doubtful = new RehomedCall(record, { doubtful: true }).begin();
-    expect(doubtful.requests(0, 'INVITE')).toHaveLength(1);
+    const isStale = new RehomedCall(record, { isStale: true }).begin();
+    expect(isStale.requests(0, 'INVITE')).toHaveLength(1);
   });
 
   test('trusts a home only if no other pod has owned the shard since', () => {

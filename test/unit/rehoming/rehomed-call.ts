@@ -14,7 +14,7 @@ export const NEW_OWNER: NewOwner = {
   epoch: 4,
   homeSince: 4,
   inSync: true,
-  doubtful: false,
+  isStale: false,
   hops: [
     { transport: 'UDP', sentBy: '203.0.113.2:5060', contact: '203.0.113.2:5060' },
     { transport: 'TCP', sentBy: '10.0.0.2:5070', contact: '10.0.0.2:5070' },

@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { SECOND_MS } from '../../../common/time-units.ts';
 import { readTextFileSync } from '../../../runtime/text-file.ts';
 import { loginRulesOf, type LoginRules } from './login-rules.ts';
-import { passwordIn } from './password-file.ts';
 import { UriOptions } from './uri-options.ts';
 import { tlsOf, type ReadFile, type UriTls } from './uri-tls.ts';
 
 const DEFAULT_PORT = '5432';
 const MAX_PORT = 65_535;
+const FIELD = String.raw`((?:\\.|[^:\\])*)`;
+const ENTRY = new RegExp(`^${Array(5).fill(FIELD).join(':')}`);
 
 /** One of the hosts in a URI. */
 export interface DatabaseHost {
@@ -136,4 +137,18 @@ function withNeededTls(
   if (!attempts.includes(false) && hosts.some(({ address }) => isSocket(address)))
     throw uri.error('a Unix socket has no TLS');
   return { ...tls, attempts };
+}
+
+/** The password in a file like `.pgpass`, from the first line that matches. */
+function passwordIn(
+  text: string,
+  login: readonly [host: string, port: string, database: string, user: string],
+): string | undefined {
+  for (const line of text.split(/\r?\n/)) {
+    const [, ...fields] = ENTRY.exec(line) ?? [];
+    const values = fields.map((field) => field.replace(/\\(.)/g, '$1'));
+    if (login.every((wanted, index) => fields[index] === '*' || values[index] === wanted))
+      return values.at(-1);
+  }
+  return undefined;
 }

@@ -52,33 +52,37 @@ export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
 
 function* sourceIn(networks: readonly string[]): Steps<Condition> {
   const list = new NetworkList();
-  const ways: Clue[][] = [];
+  const reachability: Clue[][] = [];
   for (const network of networks) {
     list.add(network);
-    ways.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
+    reachability.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
     yield;
   }
-  return { ways, holds: ({ source }) => list.has(source) };
+  return { reachability, holds: ({ source }) => list.has(source) };
 }
 
 function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => Condition): Steps<Condition> {
   const all: Condition[] = [];
-  const ways: (readonly Clue[])[] = [];
+  const reachability: (readonly Clue[])[] = [];
   for (const pattern of patterns) {
     const condition = conditionOf(pattern);
     all.push(condition);
-    ways.push(...condition.ways);
+    reachability.push(...condition.reachability);
     yield;
   }
-  if (all.length <= MAX_SCANNED) return { ways, holds: (request) => all.some((each) => each.holds(request)) };
+  if (all.length <= MAX_SCANNED)
+    return { reachability, holds: (request) => all.some((each) => each.holds(request)) };
   const index = yield* ClueIndex.of(all.map((each) => [each]));
-  return { ways, holds: (request) => index.candidatesFor(request).some((at) => all[at]?.holds(request)) };
+  return {
+    reachability,
+    holds: (request) => index.candidatesFor(request).some((at) => all[at]?.holds(request)),
+  };
 }
 
 function uriLike(party: Party, pattern: string): Condition {
   const match = new RequestUriMatch(pattern);
   return {
-    ways: match.waysIn(URI_FIELDS[party]),
+    reachability: match.waysIn(URI_FIELDS[party]),
     holds: (request) => request.uris(party).some((uri) => match.matches(uri)),
   };
 }
@@ -88,7 +92,7 @@ function headerLike(name: string, pattern: string): Condition {
   // Messages are read as Latin-1, one character for each byte.
   const glob = new Glob(Buffer.from(pattern.trim()).toString('latin1').toLowerCase().split('*'));
   return {
-    ways: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.cluesIn(field)]],
+    reachability: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.cluesIn(field)]],
     holds: (request) => request.header(name).some((value) => glob.matches(value)),
   };
 }

@@ -14,7 +14,7 @@ export interface PlantedFault {
 
 export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a replacement keeps its slot': {
-    edits: [['proxy/replacement/call-replacement.ts', 'this.#call.slot.end(this);', '']],
+    edits: [['proxy/replacement/call-replacement.ts', 'this.#run.end();', '']],
     needs: ['replacement', 'sameMedia'],
     shows: 'a call works after the healing',
   },
@@ -40,7 +40,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     edits: [
       [
         'proxy/calls/call-writer.ts',
-        'mesh.put(record.shard, record.id, record.version, prompt)',
+        'mesh[EDIT].put({ shard: record.shard, key: record.id, version: record.version, prompt })',
         'undefined',
       ],
     ],
@@ -125,7 +125,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a call has one CDR',
   },
   'a request that was overtaken is not repeated': {
-    edits: [['proxy/proxying/overtaken-requests.ts', 'MAX_SENDINGS = 4', 'MAX_SENDINGS = 0']],
+    edits: [['proxy/proxying/in-dialog-exchange.ts', 'MAX_SENDINGS = 4', 'MAX_SENDINGS = 0']],
     shows: 'got 500',
   },
   'a new owner re-homes nobody': {
@@ -144,7 +144,11 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'a call that has changed pods gets no CDR': {
     edits: [
-      ['proxy/cdr/cdr-writer.ts', 'else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));', ''],
+      [
+        'proxy/cdr/cdr-writer.ts',
+        'else this.#wait(cdr, this.#parts.reachability.mayBeTakenOver(record));',
+        '',
+      ],
     ],
     needs: ['crash', 'no-receiver'],
     shows: 'has 0 CDRs',
@@ -169,7 +173,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'nobody is called again without consent',
   },
   'a replaced server gets no BYE': {
-    edits: [['proxy/replacement/former-legs.ts', 'options: ByeOptions): void {', '$& return;']],
+    edits: [['proxy/switching/former-legs.ts', 'options: ByeOptions): void {', '$& return;']],
     needs: ['replacement', 'serverDrain'],
     shows: 'a call is up at both ends or at none',
   },
@@ -194,7 +198,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a transfer leaves exactly one other party',
   },
   'a new owner forgets a transfer': {
-    edits: [['proxy/takeover/call-takeover.ts', 'this.#parts.referrals.resume(call, doubtful);', '']],
+    edits: [['proxy/transfers/services.ts', 'operations.register(referrals);', '']],
     needs: ['transfers', 'crash'],
     shows: 'a referrer gets a final NOTIFY',
   },

@@ -7,7 +7,7 @@ const item = (key: string, epoch: number, version: number, text = `${key} ${Stri
   version,
   ended: false,
   keepMs: 0,
-  doubtful: false,
+  isStale: false,
   bytes: new TextEncoder().encode(text),
 });
 
@@ -82,7 +82,7 @@ describe('CopyStore', () => {
     expect(store.isCurrent(10_001 + STALE_AFTER_MS)).toBe(false);
     store.keepOwnChanges();
     expect(store.keys()).toEqual(['after']);
-    expect(store.doubtful('after')).toBe(true);
+    expect(store.isStale('after')).toBe(true);
   });
 
   it('loads the bytes that only the program had, and drops records that are gone', () => {

@@ -6,7 +6,7 @@ import type { Message } from '../../../../src/mesh/protocol/message.ts';
 const owner = { epoch: 7, pod: 'edge-1', boot: 'b00t' };
 const bytes = Uint8Array.of(1, 2, 3);
 const position = { shard: 'T', epoch: 2, sequence: 12, synced: true };
-const item = { key: 'k', epoch: 3, version: 4, ended: false, keepMs: 0, doubtful: true, bytes };
+const item = { key: 'k', epoch: 3, version: 4, ended: false, keepMs: 0, isStale: true, bytes };
 const base = { shard: 'T', epoch: 2 };
 const named = { boot: 'b', voterId: 'v', roster: 3 };
 const digests = { rosterDigest: 2 ** 40, resets: 2, tableDigest: 5 };

@@ -3,14 +3,14 @@ import type { MemberReport, MeshReport, ShardReport } from '../../../../src/mesh
 import { Readiness } from '../../../../src/proxy/admin/readiness.ts';
 import { meshReport, POD, shardReport } from '../fakes.ts';
 
-const isAbroad = (name: string): boolean => name.includes('ams') || name.includes('par');
+const isRemote = (name: string): boolean => name.includes('ams') || name.includes('par');
 const PARTS = {
   assignment: { missing: [] },
   sites: {
     exist: true,
     own: 'fra',
-    isLocal: (pod: string) => !isAbroad(pod),
-    homeOf: (shard: string) => (isAbroad(shard) ? 'ams' : 'fra'),
+    isLocal: (pod: string) => !isRemote(pod),
+    homeOf: (shard: string) => (isRemote(shard) ? 'ams' : 'fra'),
   },
   tables: { missing: [] },
   transports: { uncertified: [] },

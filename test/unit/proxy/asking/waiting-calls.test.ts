@@ -15,7 +15,7 @@ beforeEach(() => {
   next = new AskingPod({ hook: HOOK });
 });
 
-function takeOver(changes = {}, doubtful = false): void {
+function takeOver(changes = {}, isStale = false): void {
   const [id] = first.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []);
   const call = decodeRingingCall(first.pod.records.read(SHARD, id));
   // Both pods of the test have one name.
@@ -24,7 +24,7 @@ function takeOver(changes = {}, doubtful = false): void {
     reason: 'dead',
     ...changes,
   });
-  next.events.dispatch({ ...event, records: event.records.map((record) => ({ ...record, doubtful })) });
+  next.events.dispatch({ ...event, records: event.records.map((record) => ({ ...record, isStale })) });
   next.clock.advance(20);
 }
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { shardHash } from '../../../../src/dialog/token.ts';
 import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
-import { Ways } from '../../../../src/proxy/cluster/ways.ts';
+import { Reachability } from '../../../../src/proxy/cluster/reachability.ts';
 import { FakeMesh } from '../fakes.ts';
 
 const NO_SITES = { exist: false, own: '', homeOf: () => '', siteOf: () => '' };
@@ -26,7 +26,7 @@ beforeEach(() => {
       mesh: mesh.view,
       missingTables: { at: () => false },
       shards,
-      ways: new Ways({ sites: NO_SITES }, mesh.view),
+      reachability: new Reachability({ sites: NO_SITES }, mesh.view),
     },
     () => nowMs,
   );
@@ -146,7 +146,7 @@ describe('a new call in a cluster with sites', () => {
         mesh: mesh.view,
         missingTables: { at: () => false },
         shards,
-        ways: new Ways({ live: { follow: () => undefined }, sites }, mesh.view),
+        reachability: new Reachability({ live: { follow: () => undefined }, sites }, mesh.view),
       },
       () => nowMs,
     );

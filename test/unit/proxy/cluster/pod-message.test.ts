@@ -48,7 +48,7 @@ const message: fc.Arbitrary<PodMessage> = fc.oneof(
   fc.record({ kind: fc.constant('adopt' as const), record }),
   fc.record({ kind: fc.constant('ended' as const), shard: fc.string(), id: fc.string(), line: text }),
   fc.record({
-    kind: fc.constant('standing' as const),
+    kind: fc.constant('status' as const),
     orders: text,
     mayRebalance: fc.boolean(),
     doneMove: text,

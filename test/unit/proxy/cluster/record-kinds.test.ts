@@ -3,7 +3,7 @@ import { SHARD, takenOver } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 
 const BYTES = Uint8Array.of(1, 2, 3);
-const COPY = { key: 'note:1', epoch: 1, version: 1, bytes: BYTES, doubtful: false };
+const COPY = { key: 'note:1', epoch: 1, version: 1, bytes: BYTES, isStale: false };
 
 let pod: TestPod;
 let events: string[];

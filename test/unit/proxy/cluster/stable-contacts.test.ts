@@ -91,7 +91,7 @@ test('an endpoint that leaves its re-INVITE unanswered is home when it sends to 
   call.record.legs[0].stableContact = STABLE;
   const ignore = (): void => undefined;
   const observer = { requestSent: ignore, leg: ignore, ended: ignore, settled: ignore };
-  const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false };
+  const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, isStale: false };
   pod.pod.rehoming.begin(call, owner, observer);
   pod.clock.advance(100);
   expect(contactAt(ALICE)).toBe(`sip:bob@${STABLE}`);

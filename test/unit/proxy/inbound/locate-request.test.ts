@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { buildLocator } from '../../../../src/proxy/inbound/services.ts';
 import { ENTER } from '../../../../src/proxy/base/edit-key.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { RequestLocator } from '../../../../src/proxy/inbound/locate-request.ts';
+import type { RequestLocator } from '../../../../src/proxy/inbound/locate-request.ts';
 import type { RequestLocation } from '../../../../src/proxy/inbound/request-location.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { proxyConfig, SHARD } from '../fakes.ts';
@@ -23,7 +24,7 @@ beforeEach(() => {
 });
 
 function newLocator(): RequestLocator {
-  return new RequestLocator({ ...pod.pod, config: pod.config }, pod.runtime.monotonicMs);
+  return buildLocator({ ...pod.pod, config: pod.config }, pod.pod);
 }
 
 function locate(text: string, flow = CALLER): RequestLocation {

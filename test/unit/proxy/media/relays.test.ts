@@ -26,7 +26,7 @@ test('a relay that does not answer is reported until it is removed, and each cha
     close: () => Promise.resolve(),
   };
   const relays = new MediaRelays(runtime, {
-    abroad: { changes: 0 },
+    remoteRelays: { changes: 0 },
     client,
     sites: sitesOf(),
     touchReport: () => reports++,

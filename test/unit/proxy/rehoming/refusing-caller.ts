@@ -7,7 +7,7 @@ const nothing = (): void => undefined;
 /** The pod begins to re-home the caller of a call, whose phone refuses that for now. */
 export function refuseToMove(pod: TestPod, call: Call): void {
   call.record.legs[0].home = { pod: 'c', epoch: EPOCH - 1 };
-  const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false };
+  const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, isStale: false };
   const observer = { requestSent: nothing, leg: nothing, ended: nothing, settled: nothing };
   const before = pod.sentTo(ALICE, 'INVITE').length;
   pod.pod.rehoming.begin(call, owner, observer);

@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 
 function begin(epoch: number): void {
-  const owner = { pod: POD, epoch, homeSince: epoch, inSync: true, doubtful: false };
+  const owner = { pod: POD, epoch, homeSince: epoch, inSync: true, isStale: false };
   expect(pod.pod.rehoming.begin(call, owner, observer)).toBe(true);
   pod.clock.advance(100);
 }
@@ -131,7 +131,7 @@ test('sockets and timers are served while many requests are sent', () => {
     pod.clock.sleep(2);
     open(...request);
   });
-  const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false };
+  const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, isStale: false };
   for (let count = 0; count < 20; count++) rehoming.begin(pod.addCall(), owner, observer);
   const sent: number[] = [];
   const look = (): void => {

@@ -116,7 +116,7 @@ describe('the consent of a server', () => {
     pod.talk();
     const event = takenOver([copyOfRecord(pod.call.record)], { reason: 'dead' });
     pod = new ReplacingPod();
-    pod.events.dispatch({ ...event, records: event.records.map((copy) => ({ ...copy, doubtful: true })) });
+    pod.events.dispatch({ ...event, records: event.records.map((copy) => ({ ...copy, isStale: true })) });
     pod.kill(ONE);
     expect(pod.reasons).toEqual([NO_CONSENT]);
   });

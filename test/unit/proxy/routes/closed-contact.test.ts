@@ -7,7 +7,7 @@ import { callersRequest, message, TestPod } from '../test-pod.ts';
 const GATEWAY = '192.0.2.50';
 const [LISTED, CLOSED] = [5062, 41_234];
 const SERVER = { address: GATEWAY, port: LISTED };
-const OWNER = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false };
+const OWNER = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, isStale: false };
 
 let pod: TestPod;
 

@@ -35,7 +35,7 @@ class AskedFarm extends ServerFarm {
       this.run(100);
       for (const { message } of this.mesh.sent.splice(0)) {
         if (message.kind !== 'drainQuestion' || !this.answerOfB) continue;
-        const answer = { busy: [], shards: [], isInDoubt: false, ...this.answerOfB };
+        const answer = { busy: [], shards: [], isUnconfirmed: false, ...this.answerOfB };
         this.pod.inbox.deliver('b', { kind: 'drainAnswer', question: message.question, answer });
       }
       await Promise.resolve();
@@ -114,7 +114,7 @@ describe('a drain request', () => {
   test.each<[string, (farm: AskedFarm) => unknown]>([
     ['another pod has calls', (farm) => (farm.answerOfB = { busy: [0] })],
     ['a living pod gives no answer', (farm) => (farm.answerOfB = undefined)],
-    ['a silent pod may have ringing calls', (farm) => (farm.answerOfB = { isInDoubt: true })],
+    ['a silent pod may have ringing calls', (farm) => (farm.answerOfB = { isUnconfirmed: true })],
     ['this pod has no lease', (farm) => (farm.mesh.hasLease = false)],
     ['nobody acts for a shard', (farm) => farm.mesh.owners.set(SHARD, 'c')],
   ])('does not return while %s', async (_, disturb) => {

@@ -150,7 +150,7 @@ test('a newer record replaces the older one, and messages that wait in the call 
     shard: SHARD,
     key,
     ended: false,
-    record: { ...record, key, doubtful: false },
+    record: { ...record, key, isStale: false },
   });
   expect([theCall(), call.outbox.isWaiting]).toEqual([call, true]);
   expect(call.record.version).toBeGreaterThanOrEqual(50);

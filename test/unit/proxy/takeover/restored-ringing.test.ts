@@ -5,7 +5,7 @@ import { CALLER, requestText, TestPod } from '../test-pod.ts';
 const PBX = '10.0.0.9';
 const COPIED_MS = 550;
 
-/** A call rings at a pod, and another one gets its copy as a doubtful record. */
+/** A call rings at a pod, and another one gets its copy as a stale record. */
 function takeOver(restored: boolean): { dead: TestPod; next: TestPod } {
   const [dead, next] = [new TestPod(), new TestPod()];
   dead.receive(requestText('INVITE', 'sip:c@203.0.113.1'), CALLER);
@@ -14,7 +14,7 @@ function takeOver(restored: boolean): { dead: TestPod; next: TestPod } {
   const records = [...new Set(dead.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []))].map(
     (key) => {
       const bytes = dead.pod.records.read(SHARD, key) ?? new Uint8Array();
-      return { key, epoch: 1, version: 1, bytes, doubtful: true };
+      return { key, epoch: 1, version: 1, bytes, isStale: true };
     },
   );
   next.events.dispatch(takenOver([], { reason: 'vacant', previous: undefined, records, restored }));
@@ -33,7 +33,7 @@ test('a call that rang when all pods died is ended on both sides, and has a CDR'
   expect(await next.metric('rehome_calls_lost_total{reason="ringing"}')).toBe(1);
 });
 
-test('a doubtful copy of a ringing call that does not come from disk is ignored', () => {
+test('a stale copy of a ringing call that does not come from disk is ignored', () => {
   const { next } = takeOver(false);
   expect([next.sent, next.cdrs]).toEqual([[], []]);
 });

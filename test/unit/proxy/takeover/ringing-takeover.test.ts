@@ -372,7 +372,7 @@ test('a copy that arrives after the takeover is ignored, since its call is long 
   const key = dead.mesh.records.find((entry) => entry.startsWith('put ringing:'))?.slice(4) ?? '';
   const bytes = dead.pod.records.read(SHARD, key) ?? new Uint8Array();
   next.events.dispatch(takenOver([], { reason: 'dead' }));
-  const record = { key, epoch: 1, version: 1, bytes, doubtful: false };
+  const record = { key, epoch: 1, version: 1, bytes, isStale: false };
   next.events.dispatch({ kind: 'merged', shard: SHARD, key, ended: false, record });
   next.clock.advance(1_000);
   expect([next.sent, next.mesh.records]).toEqual([[], [`end ${key}`]]);

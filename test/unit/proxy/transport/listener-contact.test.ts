@@ -49,7 +49,7 @@ function refusedRehome(call: Call): string {
   pod.pod.addresses.redirect(call.record);
   pod.pod.rehoming.begin(
     call,
-    { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false },
+    { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, isStale: false },
     {},
   );
   pod.clock.advance(100);

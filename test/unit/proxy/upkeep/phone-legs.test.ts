@@ -186,7 +186,7 @@ test('a call whose connection has ended with its pod goes on over the one by whi
 
 test('a re-INVITE that a phone has not answered is followed by another as soon as it registers', () => {
   phoneCalls(`sip:alice@${PHONE.address}:${String(PHONE.port)}`);
-  const owner = { pod: 'a', epoch: call.record.epoch, homeSince: 0, inSync: true, doubtful: false };
+  const owner = { pod: 'a', epoch: call.record.epoch, homeSince: 0, inSync: true, isStale: false };
   const ignore = (): void => undefined;
   const observer = { requestSent: ignore, leg: ignore, ended: ignore, settled: ignore };
   pod.pod.rehoming.begin(call, { ...owner, refresh: 0 }, observer);

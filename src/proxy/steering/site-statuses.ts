@@ -1,5 +1,5 @@
 import { sortedBy } from '../../common/order.ts';
-import type { SiteStanding } from '../../sites/standing.ts';
+import type { AnnouncedSiteStatus } from '../../sites/site-status.ts';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
@@ -19,7 +19,7 @@ interface Taker {
   readonly isAfterFailure: boolean;
 }
 
-export interface SiteStandingsParts {
+export interface SiteStatusesParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly peers: Peers;
@@ -30,24 +30,24 @@ export interface SiteStandingsParts {
  * What the living pods of a cluster with sites have last announced about themselves, this one included, and which of them have been ready
  * for long enough to get shards from another site (protocol §11).
  */
-export class SiteStandings {
-  readonly #parts: SiteStandingsParts;
-  readonly #heard = new Map<string, { standing: SiteStanding; deaths: number }>();
+export class SiteStatuses {
+  readonly #parts: SiteStatusesParts;
+  readonly #heard = new Map<string, { status: AnnouncedSiteStatus; deaths: number }>();
   readonly #takers = new Map<string, Taker>();
   /** When each process was first heard. A process that is unreachable stays. */
   readonly #processes = new Map<string, { boot: string; sinceMs: number }>();
   readonly #failures: RecentFailures;
 
-  constructor(parts: SiteStandingsParts) {
+  constructor(parts: SiteStatusesParts) {
     this.#parts = parts;
     this.#failures = new RecentFailures(parts.monotonicMs);
   }
 
   /** Undefined if the pod has announced nothing since it was last dead. */
-  of(pod: string): SiteStanding | undefined {
+  of(pod: string): AnnouncedSiteStatus | undefined {
     const { mesh } = this.#parts;
     const heard = this.#heard.get(pod);
-    return mesh.isUp(pod) && heard?.deaths === mesh.deathsOf(pod) ? heard.standing : undefined;
+    return mesh.isUp(pod) && heard?.deaths === mesh.deathsOf(pod) ? heard.status : undefined;
   }
 
   /** The pods that take shards, in order; those of one site if it is given. */
@@ -61,24 +61,24 @@ export class SiteStandings {
   /** Whether a site is asked to drain, and none of its pods is in service. */
   isDrained(site: string): boolean {
     const { sites } = this.#parts;
-    const standings = [...this.#heard.keys()].flatMap((pod) =>
+    const statuses = [...this.#heard.keys()].flatMap((pod) =>
       sites.siteOf(pod) === site ? (this.of(pod) ?? []) : [],
     );
     return (
-      standings.length > 0 &&
-      standings.every(({ isAskedToDrain, takesShards }) => isAskedToDrain && !takesShards)
+      statuses.length > 0 &&
+      statuses.every(({ isAskedToDrain, takesShards }) => isAskedToDrain && !takesShards)
     );
   }
 
-  announce(standing: SiteStanding): void {
+  announce(status: AnnouncedSiteStatus): void {
     const { mesh, peers } = this.#parts;
     for (const pod of this.#heard.keys()) if (!mesh.isUp(pod)) this.#heard.delete(pod);
-    this.learn(mesh.pod, standing);
-    peers.broadcast({ kind: 'siteStanding', ...standing });
+    this.learn(mesh.pod, status);
+    peers.broadcast({ kind: 'siteStatus', ...status });
   }
 
-  learn(pod: string, standing: SiteStanding): void {
-    this.#heard.set(pod, { standing, deaths: this.#parts.mesh.deathsOf(pod) });
+  learn(pod: string, status: AnnouncedSiteStatus): void {
+    this.#heard.set(pod, { status, deaths: this.#parts.mesh.deathsOf(pod) });
   }
 
   /** The steady pods of a site. None while another one is about to be, so that it gets its share. */

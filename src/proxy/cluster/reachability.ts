@@ -12,7 +12,7 @@ import type { MeshView } from './mesh-view.ts';
 
 export type { Place };
 
-export interface WaysParts {
+export interface ReachabilityParts {
   readonly config: ProxyConfig;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
@@ -22,10 +22,10 @@ export interface WaysParts {
 
 /**
  * Keeps this pod's view of the sites, and answers by the rules of `src/sites` how it reaches a leg, server or relay, and what their
- * silence means (protocol §11). Without sites, everything is near and nothing is cut off.
+ * silence means (protocol §11). Without sites, everything is near and nothing is partitioned.
  */
-export class Ways {
-  readonly #parts: WaysParts;
+export class Reachability {
+  readonly #parts: ReachabilityParts;
   readonly #mesh: MeshView;
   readonly #view: SiteView;
   /** By site. */
@@ -33,7 +33,7 @@ export class Ways {
   readonly #everHeard = new Set<string>();
   #isDrained: (site: string) => boolean = () => false;
 
-  constructor(parts: WaysParts, mesh: MeshView) {
+  constructor(parts: ReachabilityParts, mesh: MeshView) {
     const { live, sites } = parts;
     this.#parts = parts;
     this.#mesh = mesh;
@@ -121,13 +121,13 @@ export class Ways {
   }
 
   /** Whether no pod is heard at a place, so that the silence of anything there proves nothing. */
-  isCutOff(place: Place): boolean {
+  isPartitioned(place: Place): boolean {
     return rules.isSilent(this.#view, place);
   }
 
-  /** Whether a place has been cut off for `takeoverAfter`, so that its calls go on without it. */
+  /** Whether a place has been partitioned for `takeoverAfter`, so that its calls go on without it. */
   isGone(place: Place): boolean {
-    return this.isCutOff(place) && this.#contactWith(place.site) !== 'silent';
+    return this.isPartitioned(place) && this.#contactWith(place.site) !== 'silent';
   }
 
   get isAnyGone(): boolean {
@@ -155,17 +155,17 @@ export class Ways {
     return !this.hasOutage || rules.silenceCounts(this.#view, record);
   }
 
-  /** Whether an endpoint is cut off, and has not responded to this pod. */
+  /** Whether an endpoint is partitioned, and has not responded to this pod. */
   isAway(leg: Leg): boolean {
     return rules.isAway(this.#view, leg);
   }
 
-  /** Whether an endpoint gets no request of this pod, because one that is cut off may still carry its call. */
+  /** Whether an endpoint gets no request of this pod, because one that is partitioned may still carry its call. */
   isLeftAlone(record: DialogRecord, leg: LegIndex): boolean {
     return this.hasOutage && rules.isLeftAlone(this.#view, record, leg);
   }
 
-  /** Whether an endpoint has been cut off for so long that its call is over. */
+  /** Whether an endpoint has been partitioned for so long that its call is over. */
   isGivenUp({ legs }: DialogRecord): boolean {
     return this.hasOutage && legs.some((leg) => rules.isGivenUp(this.#view, leg));
   }
@@ -182,14 +182,14 @@ export class Ways {
     // Another site may give a leg a new server.
     const isExclusive =
       (!callerReplacement && this.#isOnlyHere(legs[0])) || (!replacement && this.#isOnlyHere(legs[1]));
-    return isExclusive && this.#isWholeSiteCutOff(shard);
+    return isExclusive && this.#isWholeSitePartitioned(shard);
   }
 
   /** Whether no other pod can have sent a request to the endpoint of a leg, so that its 500 says nothing about the owner. */
   isOnlySender(record: DialogRecord, leg: LegIndex): boolean {
     if (this.mayRefresh(record)) return true;
     const isNew = this.hasOutage && !this.mayBeTakenOver(record);
-    return (isNew || this.#isOnlyHere(record.legs[leg])) && this.#isWholeSiteCutOff(record.shard);
+    return (isNew || this.#isOnlyHere(record.legs[leg])) && this.#isWholeSitePartitioned(record.shard);
   }
 
   /** Whether another site may have a call by now, without this one hearing of it. */
@@ -221,7 +221,7 @@ export class Ways {
       : 0;
   }
 
-  /** Whether any place is cut off, or was until a moment ago. */
+  /** Whether any place is partitioned, or was until a moment ago. */
   get hasOutage(): boolean {
     if (this.#outages.size === 0) return false;
     for (const site of this.#outages.keys())
@@ -241,7 +241,7 @@ export class Ways {
   }
 
   /** A pod of this site that is heard would tell of a new owner, and only through one of them can another site reach a confined endpoint. */
-  #isWholeSiteCutOff(shard: string): boolean {
+  #isWholeSitePartitioned(shard: string): boolean {
     const mesh = this.#mesh;
     if (!mesh.isReady(shard) || mesh.hasJustWoken()) return false;
     const isNear = (pod: string): boolean => this.isNear(pod);

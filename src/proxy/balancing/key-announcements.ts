@@ -5,7 +5,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { KeyPlace } from '../cluster/server-messages.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { isShared } from '../routes/balance-key.ts';
 import type { KeyPlaces } from '../routes/key-places.ts';
 
@@ -19,25 +19,25 @@ const KEYS_PER_MESSAGE = 256;
 /** Beyond this number of keys from other pods, new ones are ignored. */
 const MAX_HEARD = 100_000;
 
-export interface KeyNewsParts {
+export interface KeyAnnouncementsParts {
   readonly inbox: PodInbox;
   readonly keyPlaces: KeyPlaces;
   readonly mesh: MeshView;
   readonly peers: Peers;
-  readonly ways: Ways;
+  readonly reachability: Reachability;
 }
 
 /** Tells the remote pods where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
-export class KeyNews {
+export class KeyAnnouncements {
   readonly #runtime: Runtime;
-  readonly #parts: KeyNewsParts;
+  readonly #parts: KeyAnnouncementsParts;
   readonly #changed = new Set<string>();
   /** By key, and then by the pod that has told of it. */
   readonly #heard = new Map<string, Map<string, { places: readonly KeyPlace[]; atMs: number }>>();
   readonly #sends: RepeatedTask;
   readonly #repeats: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: KeyNewsParts) {
+  constructor(runtime: Runtime, parts: KeyAnnouncementsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#sends = new RepeatedTask(runtime.wheel, SEND_MS, () => this.#send());
@@ -68,7 +68,7 @@ export class KeyNews {
   }
 
   #note(key: string): void {
-    if (!isShared(key) || this.#parts.ways.remotePods().length === 0) return;
+    if (!isShared(key) || this.#parts.reachability.remotePods().length === 0) return;
     this.#changed.add(key);
     this.#sends.wake();
     this.#repeats.wake();
@@ -76,15 +76,15 @@ export class KeyNews {
 
   /** Returns whether more keys have changed. */
   #send(): boolean {
-    const { keyPlaces, peers, ways } = this.#parts;
+    const { keyPlaces, peers, reachability } = this.#parts;
     const keys: string[] = [];
     for (const key of this.#changed) {
       this.#changed.delete(key);
       if (keys.push(key) === KEYS_PER_MESSAGE) break;
     }
     const own = keys.flatMap((key) => keyPlaces.own(key)).filter(({ calls }) => calls > 0);
-    for (const pod of ways.remotePods()) {
-      const places = own.filter((place) => ways.isAt(place, pod) || !ways.isConfined(place));
+    for (const pod of reachability.remotePods()) {
+      const places = own.filter((place) => reachability.isAt(place, pod) || !reachability.isConfined(place));
       peers.send(pod, { kind: 'keyPlaces', keys, places });
     }
     return this.#changed.size > 0;

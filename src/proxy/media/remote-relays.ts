@@ -3,7 +3,7 @@ import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */
@@ -11,16 +11,16 @@ const REPEAT_ROUNDS = 4;
 /** Commands that wait for a silent site: how many are kept, and how many its pods get in one round. */
 const POSTPONED = { most: 20_000, perRound: 100 };
 
-export interface RelaysAbroadParts {
+export interface RemoteRelaysParts {
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly sites: Sites;
-  readonly ways: Ways;
 }
 
 /** Which media relays of other sites work. Only the pods there can tell that from a fault of the WAN, so each site tells the others. */
-export class RelaysAbroad {
-  readonly #parts: RelaysAbroadParts;
+export class RemoteRelays {
+  readonly #parts: RemoteRelaysParts;
   /** By pod. */
   readonly #heard = new Map<string, readonly RelayNote[]>();
   /** By site. */
@@ -31,7 +31,7 @@ export class RelaysAbroad {
   /** Which sites were gone or drained in the last round. */
   #states = '';
 
-  constructor(parts: RelaysAbroadParts) {
+  constructor(parts: RemoteRelaysParts) {
     this.#parts = parts;
   }
 
@@ -54,22 +54,24 @@ export class RelaysAbroad {
 
   /** To be called after each round of pings, with the working relays of this site. */
   round(notes: RelayNote[]): void {
-    const { mesh, peers, sites, ways } = this.#parts;
-    const states = sites.all.map((site) => [ways.isGone({ site }), ways.isDrained({ site })]).join();
+    const { mesh, peers, sites, reachability } = this.#parts;
+    const states = sites.all
+      .map((site) => [reachability.isGone({ site }), reachability.isDrained({ site })])
+      .join();
     if (states !== this.#states) this.#changes++;
     this.#states = states;
     for (const pod of this.#heard.keys()) if (!mesh.isAlive(pod)) this.#heard.delete(pod);
     this.#catchUp();
     if (this.#rounds++ % REPEAT_ROUNDS !== 0 && isDeepStrictEqual(notes, this.#sent)) return;
     this.#sent = notes;
-    for (const pod of ways.remotePods()) peers.send(pod, { kind: 'relays', notes });
+    for (const pod of reachability.remotePods()) peers.send(pod, { kind: 'relays', notes });
   }
 
   /** Whether a relay of another site works. A short silence of the site changes nothing; undefined if no pod there can say it. */
   works(target: string, relay: RelayAddress): boolean | undefined {
-    const { ways } = this.#parts;
-    if (ways.isCutOff(relay)) return ways.isGone(relay) ? undefined : true;
-    const pods = ways.podsAt(relay);
+    const { reachability } = this.#parts;
+    if (reachability.isPartitioned(relay)) return reachability.isGone(relay) ? undefined : true;
+    const pods = reachability.podsAt(relay);
     if (pods.length === 0) return undefined;
     return !pods.some((pod) => this.#heard.has(pod)) || this.find(target, relay) !== undefined;
   }
@@ -87,14 +89,14 @@ export class RelaysAbroad {
   /** The notes of a pod show that its stream is open again. */
   #catchUp(): void {
     for (const [site, commands] of this.#postponed) {
-      if (!this.#parts.ways.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;
+      if (!this.#parts.reachability.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;
       for (const command of commands.splice(0, POSTPONED.perRound)) command();
       if (commands.length === 0) this.#postponed.delete(site);
     }
   }
 
   #notesOf(site: string, target: string): RelayNote[] {
-    const notes = this.#parts.ways.podsAt({ site }).flatMap((pod) => this.#heard.get(pod) ?? []);
+    const notes = this.#parts.reachability.podsAt({ site }).flatMap((pod) => this.#heard.get(pod) ?? []);
     return notes.filter((note) => note.target === target);
   }
 }

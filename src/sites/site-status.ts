@@ -1,7 +1,7 @@
 import { flag, list, struct, text, uint, type Fields } from '../common/codec.ts';
 
 /** What a pod in a cluster with sites announces about itself (protocol §11). */
-export interface SiteStanding {
+export interface AnnouncedSiteStatus {
   isReady: boolean;
   /** False if it is cordoned or stops, or its site is drained. */
   takesShards: boolean;
@@ -20,7 +20,7 @@ export interface SiteNeed {
   callsThroughPods: number;
 }
 
-export const siteStandingFields: Fields<SiteStanding> = {
+export const siteStatusFields: Fields<AnnouncedSiteStatus> = {
   isReady: [1, flag],
   takesShards: [2, flag],
   isAskedToDrain: [3, flag],

@@ -8,7 +8,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { ServerNote } from '../cluster/server-messages.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 
@@ -29,20 +29,20 @@ interface Heard {
   readonly notes: ReadonlyMap<Server, ServerNote>;
 }
 
-export interface ServerNewsParts {
+export interface ServerAnnouncementsParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly reachability: Reachability;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
   readonly sites: Sites;
-  readonly ways: Ways;
 }
 
 /** Tells the other pods how many calls this one has at each server and which servers do not answer it, and sums up what they tell. */
-export class ServerNews {
+export class ServerAnnouncements {
   readonly #runtime: Runtime;
-  readonly #parts: ServerNewsParts;
+  readonly #parts: ServerAnnouncementsParts;
   readonly #rounds: RepeatedTask;
   readonly #heard = new Map<string, Heard>();
   /** The servers with calls on other pods. */
@@ -52,7 +52,7 @@ export class ServerNews {
   #hasChanged = false;
   #sent = { atMs: -Infinity, wasEmpty: true };
 
-  constructor(runtime: Runtime, parts: ServerNewsParts) {
+  constructor(runtime: Runtime, parts: ServerAnnouncementsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
@@ -62,7 +62,7 @@ export class ServerNews {
     };
     parts.inbox.on('servers', this.#learn.bind(this));
     parts.serverCalls.onChange(changed);
-    parts.servers.onNews(changed);
+    parts.servers.onAnnouncement(changed);
     parts.mesh.onAlive(changed);
     if (parts.sites.exist) parts.servers.onChange(changed);
   }
@@ -95,10 +95,10 @@ export class ServerNews {
 
   /** Sends the current notes to one pod. */
   tell(pod: string): void {
-    const news = this.#news();
+    const announcements = this.#announcements();
     // Those notes must be withdrawn even if the calls end before the next round.
-    if (news.notes.length > 0) this.#sent.wasEmpty = false;
-    this.#parts.peers.send(pod, news);
+    if (announcements.notes.length > 0) this.#sent.wasEmpty = false;
+    this.#parts.peers.send(pod, announcements);
   }
 
   /** Returns whether another round is needed. */
@@ -114,14 +114,14 @@ export class ServerNews {
     const nowMs = this.#runtime.monotonicMs();
     if (!this.#hasChanged && nowMs - this.#sent.atMs < REPEAT_MS) return;
     this.#hasChanged = false;
-    const news = this.#news();
-    const isEmpty = news.notes.length === 0;
+    const announcements = this.#announcements();
+    const isEmpty = announcements.notes.length === 0;
     if (isEmpty && this.#sent.wasEmpty) return;
-    this.#parts.peers.broadcastToCurrent(news);
+    this.#parts.peers.broadcastToCurrent(announcements);
     this.#sent = { atMs: nowMs, wasEmpty: isEmpty };
   }
 
-  #news(): PodMessage & { kind: 'servers' } {
+  #announcements(): PodMessage & { kind: 'servers' } {
     const { mesh, serverCalls, servers, sites } = this.#parts;
     // Other sites cannot find out the state of these by themselves.
     const troubled = sites.exist ? [...servers.troubled].filter(({ site }) => site === sites.own) : [];
@@ -135,7 +135,7 @@ export class ServerNews {
   }
 
   #sumUp(): void {
-    const { servers, ways } = this.#parts;
+    const { servers, reachability } = this.#parts;
     const counted = new Set<Server>();
     for (const server of this.#counted) server.otherCalls = 0;
     for (const [pod, heard] of this.#heard) if (!this.#isValid(pod, heard)) this.#heard.delete(pod);
@@ -145,18 +145,18 @@ export class ServerNews {
         counted.add(server);
       }
     for (const server of new Set([...this.#counted, ...counted]))
-      if (server.isAbroad) this.#takeState(server);
+      if (server.isRemote) this.#takeState(server);
     this.#counted = counted;
     for (const server of servers.probes.unanswering) {
-      const isTelling = servers.probes.isSilent(server) && !ways.isCutOff(server);
+      const isTelling = servers.probes.isSilent(server) && !reachability.isPartitioned(server);
       servers.setLost(server, isTelling && !this.#answersOthers(server));
     }
   }
 
-  /** Only the living pods of its own site say whether a server abroad drains or is lost. */
+  /** Only the living pods of its own site say whether a remote server drains or is lost. */
   #takeState(server: Server): void {
-    const { servers, ways } = this.#parts;
-    const notes = ways.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
+    const { servers, reachability } = this.#parts;
+    const notes = reachability.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
     servers.setTold(server, {
       drainCause: notes.map(({ drainCause }) => drainCause).find(isDrainCause),
       isLost: notes.some(({ isLost }) => isLost),
@@ -172,10 +172,10 @@ export class ServerNews {
 
   /** A server that another pod still hears is not lost: the fault is on the way from this one. */
   #answersOthers(server: Server): boolean {
-    const { mesh, peers, ways } = this.#parts;
+    const { mesh, peers, reachability } = this.#parts;
     return mesh.alivePods().some((pod) => {
       const note = this.#heard.get(pod)?.notes.get(server);
-      if (ways.isNear(pod) || ways.isAt(server, pod))
+      if (reachability.isNear(pod) || reachability.isAt(server, pod))
         return !peers.isOutdated(pod) && note?.isUnanswered !== true;
       // Another site has its own config, and may not probe the server at all.
       return server.site === NO_SITE && note?.isAnswering === true;
@@ -201,7 +201,7 @@ function noteOf(server: Server, servers: Servers): ServerNote {
   const { hasAnswered, identity, ownCalls: calls, paths, site } = server;
   const { via = '', address: reached } = paths[0] ?? {};
   const { serverName = '', transport = 'UDP' } = reached ?? {};
-  const isAtHome = site !== NO_SITE && !server.isAbroad;
+  const isAtHome = site !== NO_SITE && !server.isRemote;
   return {
     ...identity,
     via,

@@ -1,0 +1,54 @@
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodMessage, AnnouncedStatus } from '../cluster/pod-message.ts';
+import type { Orders } from './orders.ts';
+
+/** How long the status of a pod is valid, in ms; the pod repeats it more often. */
+const VALID_MS = 2_500;
+
+export interface PodStatusesParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly orders: Orders;
+  readonly peers: Peers;
+}
+
+/** What each pod has announced about itself. Pods whose orders differ exchange them. */
+export class PodStatuses {
+  readonly #parts: PodStatusesParts;
+  readonly #heard = new Map<string, { status: AnnouncedStatus; atMs: number }>();
+
+  constructor(parts: PodStatusesParts) {
+    this.#parts = parts;
+  }
+
+  /** Undefined if the pod has announced none lately, or has other orders than this one. */
+  of(pod: string): AnnouncedStatus | undefined {
+    const { status, atMs = -Infinity } = this.#heard.get(pod) ?? {};
+    const isValid =
+      this.#parts.monotonicMs() - atMs < VALID_MS && status?.orders === this.#parts.orders.digest;
+    return isValid ? status : undefined;
+  }
+
+  announce(status: AnnouncedStatus): void {
+    this.#heard.set(this.#parts.mesh.pod, { status, atMs: this.#parts.monotonicMs() });
+    this.#broadcast({ kind: 'status', ...status });
+  }
+
+  learn(pod: string, status: AnnouncedStatus): void {
+    const { orders, peers } = this.#parts;
+    this.#heard.set(pod, { status, atMs: this.#parts.monotonicMs() });
+    if (status.orders !== orders.digest) peers.send(pod, { kind: 'orders', orders: orders.all });
+  }
+
+  /** Gives the other pods the orders now, rather than after their next announcement. */
+  spreadOrders(): void {
+    this.#broadcast({ kind: 'orders', orders: this.#parts.orders.all });
+  }
+
+  /** Pods of earlier releases would count these messages as malformed. */
+  #broadcast(message: PodMessage): void {
+    const { mesh, peers } = this.#parts;
+    for (const pod of mesh.alivePods()) if (!peers.isOutdated(pod)) peers.send(pod, message);
+  }
+}
