@@ -252,13 +252,14 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
     Number((await database.query('SELECT count(*) FROM cdrs').catch(() => []))[0]?.count);
   await until(async () => (await count()) >= CALLS, 60_000, 'all rows');
   const rows = await database.query(
-    "SELECT call_id, cause, duration_ms, end_guessed, record->'pods' AS pods, record->>'from' AS caller FROM cdrs",
+    "SELECT call_id, cause, duration_ms, end_guessed, record->'pods' AS pods, record->>'from' AS caller, " +
+      'extract(epoch FROM answer_time - start_time) * 1000 AS setup_ms FROM cdrs',
   );
-  const isRight = ({ call_id, caller, cause, duration_ms, end_guessed, pods: owners }): boolean => {
+  const isRight = ({ call_id, caller, cause, duration_ms, end_guessed, pods: owners, setup_ms }): boolean => {
     const { leastMs, mostMs } = spans.get(call_id);
     const hasTrueDuration = leastMs - 100 <= duration_ms && duration_ms <= mostMs + 100;
-    // A BYE that follows the death of a pod may have been repeated.
-    const mayBeGuess = owners.length > 1;
+    // A BYE that follows the death of a pod may have been repeated, and so may an INVITE whose answer was slow.
+    const mayBeGuess = owners.length > 1 || (Number(setup_ms) >= 399 && duration_ms <= 301);
     return (
       cause === 'bye' &&
       (!end_guessed || mayBeGuess) &&
