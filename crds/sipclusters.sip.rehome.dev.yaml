@@ -760,12 +760,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -830,12 +830,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -900,12 +900,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -970,12 +970,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1040,12 +1040,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1110,12 +1110,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1180,12 +1180,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1691,12 +1691,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1761,12 +1761,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1831,12 +1831,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1901,12 +1901,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -1971,12 +1971,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -2041,12 +2041,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string
@@ -2111,12 +2111,12 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
-                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
-                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION', 'FIRSTCALLED']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
                                 type: string

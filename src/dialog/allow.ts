@@ -17,3 +17,25 @@ export function withTransfersAllowed(text: string): string {
   add(H.Supported, 'replaces', 'norefersub');
   return edit.toString();
 }
+
+/**
+ * Option tags that the pod supports; others get 420 (RFC 3261 §8.2.2.3, §16.3 item 5). Those in the Require of a relayed
+ * request are for the far end to judge.
+ */
+export const EXTENSIONS: readonly string[] = [
+  '100rel',
+  'timer',
+  'replaces',
+  'norefersub',
+  'precondition',
+  'early-session',
+  'from-change',
+  'histinfo',
+  'join',
+  'tdialog',
+  'answermode',
+  'privacy',
+  'uui',
+  'record-aware',
+  'resource-priority',
+];

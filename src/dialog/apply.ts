@@ -7,6 +7,7 @@ import type { Exchange } from './forward-response.ts';
 import { legOfRequest } from './in-dialog-check.ts';
 import { acknowledge, closeRequest, findOpen, openRequest, type ForwardingDetails } from './open-request.ts';
 import { noteInCall, provesAlive } from './last-alive.ts';
+import { noteFormats } from './offered-formats.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 import {
   otherLeg,
@@ -281,6 +282,9 @@ function commit(record: EditableRecord, offerer: LegIndex, offer: string, answer
   near.sdpSent = answer;
   far.sdpSent = offer;
   far.sdpReceived = answer;
+  if (!record.replacement && !record.callerReplacement) return;
+  noteFormats(record, 0);
+  noteFormats(record, 1);
 }
 
 /** RFC 3261 §12.2: a 2xx to a target refresh request updates the targets of both endpoints. */

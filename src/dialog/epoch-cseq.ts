@@ -85,20 +85,24 @@ export function takeOverRecord(record: EditableRecord, epoch: number, inSync: bo
  */
 export function changeShard(record: EditableRecord, shard: string, epoch: number): EditableRecord {
   const former = epoch - 1;
-  const moved = (leg: Leg): EditableLeg => ({
-    ...leg,
-    localCSeq: leg.localCSeq + CSEQ_PER_SHARD,
-    localCSeqEpoch: former,
-    // An epoch of the former shard proves nothing in this one.
-    home: { ...leg.home, epoch: 0 },
-  });
   return {
     ...record,
     shard,
     epoch: former,
     version: record.version + 1,
-    legs: [moved(record.legs[0]), moved(record.legs[1])],
+    legs: [legInOtherShard(record.legs[0], former), legInOtherShard(record.legs[1], former)],
     formerShards: [...record.formerShards, record.shard],
+  };
+}
+
+/** A leg as if it had last been used in this epoch of another shard. Its endpoint then rejects what the former one sends. */
+export function legInOtherShard(leg: Leg, epoch: number): EditableLeg {
+  return {
+    ...leg,
+    localCSeq: leg.localCSeq + CSEQ_PER_SHARD,
+    localCSeqEpoch: epoch,
+    // An epoch of the former shard proves nothing in this one.
+    home: { ...leg.home, epoch: 0 },
   };
 }
 

@@ -1,7 +1,7 @@
 import type { EarlyDialog } from './early-dialogs.ts';
 import type { DialogRecord, Leg, OpenRequest, Replacement } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
-import type { Transfer } from './transfer-record.ts';
+import type { KeptHeader, Transfer } from './transfer-record.ts';
 
 /** Memory of a record besides the strings that are counted. */
 const RECORD_BYTES = 1_400;
@@ -69,7 +69,8 @@ function legBytes(leg: Leg): number {
 function replacementBytes(replacement: Replacement): number {
   const { calling, consent, firstCallId, formerServers, keptHeaders, leaving, switched } = replacement;
   let bytes = listBytes([consent?.key ?? '', firstCallId, calling?.cancel ?? '', ...formerServers]);
-  for (const { name, value } of keptHeaders) bytes += listBytes([name, value]);
+  const { original = '', received = '' } = replacement.otherFormats ?? {};
+  bytes += headerBytes(keptHeaders) + headerBytes(replacement.userToUser) + original.length + received.length;
   for (const leg of switched?.former ? [switched.former.leg, ...leaving] : leaving) bytes += legBytes(leg);
   bytes += billedBytes(replacement);
   return switched ? bytes + switched.ack.length + switched.callerSdp.length : bytes;
@@ -79,8 +80,15 @@ function billedBytes({ dialled, first }: Replacement): number {
   return (first ? legBytes(first) : 0) + (dialled?.call.length ?? 0);
 }
 
-function transferBytes({ acceptance, dialling, referredBy, referTo }: Transfer): number {
-  return listBytes([acceptance, referredBy, referTo, dialling?.cancel ?? '']) + (dialling?.call.length ?? 0);
+function transferBytes({ acceptance, dialling, headers, referredBy, referTo }: Transfer): number {
+  let bytes = listBytes([acceptance, referredBy, referTo, dialling?.cancel ?? '']) + headerBytes(headers);
+  for (const { remoteTag, remoteTarget, routeSet } of dialling?.branches ?? [])
+    bytes += listBytes([remoteTag, remoteTarget, ...routeSet]);
+  return bytes + (dialling?.call.length ?? 0);
+}
+
+function headerBytes(headers: readonly KeptHeader[] = []): number {
+  return listBytes(headers.flatMap(({ name, value }) => [name, value]));
 }
 
 function openBytes({ answer, offer, recordRoutes, vias }: OpenRequest): number {

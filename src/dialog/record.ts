@@ -1,7 +1,7 @@
 import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
 import type { Rewrite } from './rewrite.ts';
-import type { DialledLeg, MediaName, Transfer } from './transfer-record.ts';
+import type { DialledLeg, KeptHeader, MediaName, Transfer } from './transfer-record.ts';
 import type { Editable, RecordPart } from './editable.ts';
 
 /** 0 is the caller's leg, 1 the callee's. */
@@ -45,6 +45,12 @@ export interface RehomeResult {
 export interface AcceptedInvite {
   readonly cseq: number;
   readonly atMs: number;
+}
+
+/** All audio formats that an endpoint has named, as in `sdpReceived` and in `sdpOriginal`. */
+export interface Formats {
+  readonly received: string;
+  readonly original: string;
 }
 
 /** One side of a call from the pod's point of view: `local*` is what the pod uses towards that endpoint. */
@@ -103,6 +109,7 @@ export interface Leg extends RecordPart {
   readonly sdpReceived: string;
   /** What the endpoint itself sent where a media relay has changed it to `sdpReceived`; '' otherwise. */
   readonly sdpOriginal: string;
+
   /** Allow, Supported and User-Agent of the endpoint, '' when unknown. */
   readonly allow: string;
   readonly supported: string;
@@ -235,12 +242,6 @@ export interface Consent {
   readonly cseq: number;
 }
 
-/** A header of the caller's INVITE that a new server gets again. */
-export interface KeptHeader {
-  readonly name: string;
-  readonly value: string;
-}
-
 /** A new server that is being called. */
 export interface Calling {
   readonly cause: ReplacementCause;
@@ -297,6 +298,10 @@ export interface Replacement extends RecordPart {
   readonly lastRefer?: string | undefined;
   /** The other endpoint has withheld its identity at the start, which its later messages need not repeat. */
   readonly isOtherWithheld?: boolean | undefined;
+  /** Those of the other endpoint. */
+  readonly otherFormats?: Formats | undefined;
+  /** Those of the caller's INVITE, for the party of a transfer. */
+  readonly userToUser?: readonly KeptHeader[] | undefined;
 }
 
 /** What a transfer exchanges besides the leg. */

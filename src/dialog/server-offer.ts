@@ -1,4 +1,5 @@
-import { asOffer, audioStreamOf, directionOf, withoutHold } from '../sip/index.ts';
+import { asOffer, audioStreamOf, directionOf, withAudioFormats, withoutHold } from '../sip/index.ts';
+import { replacementAt } from './either-leg.ts';
 import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from './record.ts';
 
 /** SRTP, DTLS and ICE: a new server has neither the packet counters nor the handshakes of the old one. */
@@ -6,16 +7,22 @@ const BOUND_TO_SERVER = /^a=(?:crypto|fingerprint|ice-ufrag):/m;
 
 const HOLDS = ['callerHolds', 'calleeHolds'] as const;
 
-/** The offer for the next endpoint of a leg: what the present one has got last. Undefined if the media cannot move. */
+/** The offer for the next endpoint of a leg: what the present one has got last, with all codecs. Undefined if the media cannot move. */
 export function offerForNewServer(record: DialogRecord, leg: LegIndex): string | undefined {
   const { sdpReceived, sdpSent } = record.legs[leg];
   if (sdpSent === '' || !isUsableAnswer(record, sdpReceived)) return undefined;
-  return asOffer(asWantedBy(record, otherLeg(leg), sdpSent));
+  const formats = replacementAt(record, leg)?.otherFormats?.received ?? '';
+  return asOffer(withAudioFormats(asWantedBy(record, otherLeg(leg), sdpSent), formats));
 }
 
 /** Whether an endpoint can be connected to a server that has this description. */
 export function isUsableAnswer({ media }: DialogRecord, sdp: string): boolean {
   return audioStreamOf(sdp).codecs.length > 0 && (media !== undefined || !BOUND_TO_SERVER.test(sdp));
+}
+
+/** Whether the endpoint of a leg has put the call on hold. */
+export function isHeldBy(record: DialogRecord, leg: LegIndex): boolean {
+  return record[HOLDS[leg]];
 }
 
 /** A description of an endpoint without the hold that it has only agreed to: that was the old server's. */

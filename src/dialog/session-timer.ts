@@ -40,7 +40,7 @@ export function noteSessionTimer(
 export function hasSeparateTimers(record: DialogRecord): boolean {
   return (
     (record.replacement ?? record.callerReplacement) !== undefined &&
-    changesOf(record, 0) + changesOf(record, 1) > 0
+    (changesOf(record, 0) + changesOf(record, 1) > 0 || record.transfer?.hasLeft === true)
   );
 }
 

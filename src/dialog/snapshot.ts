@@ -38,10 +38,10 @@ import type {
   DialogRecord,
   EditableLeg,
   EditableRecord,
+  Formats,
   FormerServer,
   HangUp,
   Home,
-  KeptHeader,
   Leg,
   MediaSession,
   OpenRequest,
@@ -57,7 +57,15 @@ import type {
 } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
 import type { AddressRewrite } from './address-rewrite.ts';
-import type { DialledLeg, Dialling, MediaName, Transfer } from './transfer-record.ts';
+import type {
+  KeptHeader,
+  Branch,
+  DialledLeg,
+  Dialling,
+  JoinedLeg,
+  MediaName,
+  Transfer,
+} from './transfer-record.ts';
 
 /** The members of a part, without the one that exists only for the compiler. */
 type Stored<Part> = Omit<Part, symbol>;
@@ -280,6 +288,22 @@ const attachments: FieldType<Attachments> = struct<Attachments>({
   received: [5, text],
 });
 
+const keptHeaders = readonlyList(struct<KeptHeader>({ name: [1, text], value: [2, text] }));
+
+const branch = struct<Branch>({
+  remoteTag: [1, text],
+  remoteTarget: [2, text],
+  routeSet: [3, readonlyList(text)],
+});
+
+export const diallingType: FieldType<Dialling> = struct<Dialling>({
+  call: [1, binary],
+  cancel: [2, text],
+  pod: [3, optional(text)],
+  branches: [4, optional(readonlyList(branch))],
+  joined: [5, optional(struct<JoinedLeg>({ id: [1, text], leg: [2, oneOf(0, 1)] }))],
+});
+
 const transfer: FieldType<Transfer> = struct<Stored<Transfer>>({
   leg: [1, oneOf(0, 1)],
   callId: [2, text],
@@ -289,13 +313,14 @@ const transfer: FieldType<Transfer> = struct<Stored<Transfer>>({
   acceptance: [6, text],
   isUnreported: [7, flag],
   hasLeft: [8, flag],
-  dialling: [9, optional(struct<Dialling>({ call: [1, binary], cancel: [2, text] }))],
+  dialling: [9, optional(diallingType)],
   status: [10, uint],
+  headers: [11, optional(keptHeaders)],
 });
 
 const replacement: FieldType<Replacement> = struct<Stored<Replacement>>({
   consent: [1, consent],
-  keptHeaders: [2, list(struct<KeptHeader>({ name: [1, text], value: [2, text] }))],
+  keptHeaders: [2, keptHeaders],
   firstCallId: [3, text],
   attempts: [4, uint],
   serversUsed: [5, uint],
@@ -308,6 +333,8 @@ const replacement: FieldType<Replacement> = struct<Stored<Replacement>>({
   dialled: [12, dialled],
   lastRefer: [13, optional(text)],
   isOtherWithheld: [14, optional(flag)],
+  userToUser: [15, optional(keptHeaders)],
+  otherFormats: [16, optional(struct<Formats>({ received: [1, text], original: [2, text] }))],
 });
 
 const recordFields: Fields<Stored<DialogRecord>> = {

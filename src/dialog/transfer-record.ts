@@ -18,11 +18,36 @@ export interface DialledLeg {
   readonly call: Uint8Array;
 }
 
+/** An early dialog of a party that forks. */
+export interface Branch {
+  readonly remoteTag: string;
+  readonly remoteTarget: string;
+  readonly routeSet: readonly string[];
+}
+
+/** A header of an INVITE or REFER that a new endpoint gets. */
+export interface KeptHeader {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** A leg of another call, by the id of its record. */
+export interface JoinedLeg {
+  readonly id: string;
+  readonly leg: 0 | 1;
+}
+
 /** The call to the new party, as a successor needs it. */
 export interface Dialling {
   /** Its encoded record, with the last dialog that the party has named. */
   readonly call: Uint8Array;
   readonly cancel: string;
+  /** The pod that gets the responses. */
+  readonly pod?: string | undefined;
+  /** The other early dialogs. */
+  readonly branches?: readonly Branch[] | undefined;
+  /** Set if the party has no INVITE to cancel, since it keeps the dialog that it has in another call. */
+  readonly joined?: JoinedLeg | undefined;
 }
 
 /** A REFER that the pod carries out, until its last NOTIFY is answered (protocol §10). */
@@ -33,6 +58,8 @@ export interface Transfer extends RecordPart {
   readonly cseq: number;
   readonly referTo: string;
   readonly referredBy: string;
+  /** Those of the REFER that are for the new party. */
+  readonly headers?: readonly KeptHeader[] | undefined;
   /** The response to the REFER, which a successor repeats. */
   readonly acceptance: string;
   /** The referrer wants no NOTIFY (RFC 4488). */

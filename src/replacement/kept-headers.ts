@@ -1,5 +1,6 @@
 import { withoutOwnHeaders } from '../dialog/own-headers.ts';
-import type { KeptHeader } from '../dialog/record.ts';
+
+import type { KeptHeader } from '../dialog/transfer-record.ts';
 import { flat, HeaderFilter, type SipMessage } from '../sip/index.ts';
 
 /** Maximum size of the kept headers of a call, in bytes. Every copy of its record has them. */

@@ -5,7 +5,6 @@ import type { Editable } from '../dialog/editable.ts';
 import { firstCallerOf, replacementAt, rewritesTo } from '../dialog/either-leg.ts';
 import { WITHHELD_USER } from '../dialog/hop.ts';
 import { removes, valueSetBy } from '../dialog/lasting-privacy.ts';
-import { isOwnHeader } from '../dialog/own-headers.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../dialog/record.ts';
 import { rewriteAddress } from '../dialog/rewrite.ts';
 import type { Transfer } from '../dialog/transfer-record.ts';
@@ -17,6 +16,7 @@ import {
   H,
   MAGIC_COOKIE,
   MessageEdit,
+  parseDeltaSeconds,
   parseMessage,
   parseUri,
   SipMessage,
@@ -26,15 +26,16 @@ import {
   uriOf,
   uriParam,
   validateRequest,
+  withoutParam,
   withTag,
   type HeaderId,
   type HeaderLine,
 } from '../sip/index.ts';
+import { contextIn, contextOf, noteFirstCalled } from './referred-headers.ts';
 
 /** Longest Refer-To and Referred-By together, in bytes. */
 const MAX_BYTES = 2_048;
-/** The header fields of a Refer-To that the new party gets. Others could forge an identity or a route (RFC 3261 §19.1.5). */
-const PASSED = /^(?:replaces|subject|user-to-user|x-[\w-]+)$/i;
+
 const PRINTABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 /** The transfer that a REFER asks for, or the status that refuses it (RFC 3515 §2.4.2). */
@@ -50,7 +51,9 @@ export function transferIn(refer: SipMessage, leg: LegIndex): Editable<Transfer>
       callId: flat(refer.callId),
       cseq: refer.cseq,
       referTo: flat(referTo),
-      referredBy: flat(referredBy),
+      // The body that `cid` names is not passed on (RFC 3892 §2.2).
+      referredBy: flat(withoutParam(referredBy, 'cid')),
+      headers: contextIn(refer),
       acceptance: flat(buildResponse(refer, 202, { headers: isUnreported ? [['Refer-Sub', 'false']] : [] })),
       isUnreported,
       hasLeft: false,
@@ -63,15 +66,23 @@ export function transferIn(refer: SipMessage, leg: LegIndex): Editable<Transfer>
 function refusalOfUri(uri: string): number | undefined {
   if (!/^(?:sips?|tel):/i.test(uri)) return 416;
   if (!parseUri(asRequestUri(uri)) || !uriFields(uri).every(([, value]) => PRINTABLE.test(value))) return 400;
+  if (uriHeader(uri, 'expires') !== undefined && ringLimitIn(uri) === undefined) return 400;
   return (uriParam(uri, 'method') ?? 'INVITE') === 'INVITE' ? undefined : 501;
+}
+
+/** For how long the referrer lets the new party ring, in ms (RFC 3261 §13.2.1); undefined if the URI of its Refer-To does not say. */
+export function ringLimitIn(referTo: string): number | undefined {
+  const seconds = parseDeltaSeconds(uriHeader(referTo, 'expires') ?? '') ?? 0;
+  return seconds > 0 ? seconds * 1_000 : undefined;
 }
 
 /** The INVITE that the routes judge: as if the referrer placed a call in the name of the remaining party, whom it shows as it knows it. */
 export function referredInvite(
   record: DialogRecord,
-  { leg, referredBy, referTo }: Transfer,
+  transfer: Transfer,
   { offer, tag }: { offer: string; tag: string },
 ): SipMessage | undefined {
+  const { leg, referredBy, referTo } = transfer;
   const { local, peer, transport } = record.legs[leg];
   const { allow } = record.legs[otherLeg(leg)];
   const uri = asRequestUri(referTo);
@@ -82,7 +93,7 @@ export function referredInvite(
     // A party that ignored Replaces would ring a second time.
     [H.Require, uriHeader(referTo, 'replaces') === undefined ? '' : 'replaces'],
     ...identityOf(record, leg),
-    ...uriFields(referTo).filter(([name]) => PASSED.test(name) && !isOwnHeader(name)),
+    ...contextOf(record, transfer),
   ];
   const headers: HeaderLine[] = [
     [H.Via, `SIP/2.0/${transport} ${source};branch=${MAGIC_COOKIE}${tag}`],
@@ -96,9 +107,10 @@ export function referredInvite(
   const invite = parseMessage(
     buildRequest({ method: 'INVITE', uri, headers, body: { type: 'application/sdp', text: offer } }),
   );
-  return invite instanceof SipMessage && validateRequest(invite, { extensions: ['replaces'] }).ok
-    ? invite
-    : undefined;
+  if (!(invite instanceof SipMessage) || !validateRequest(invite, { extensions: ['replaces'] }).ok)
+    return undefined;
+  noteFirstCalled(invite, record, leg);
+  return invite;
 }
 
 /** A request as the INVITE to this URI, as which the routes can judge it. */

@@ -82,6 +82,7 @@ export function switchServer(
   replacement.formerServers = withServer(replacement.formerServers, old);
   if (cause === 'lost' && server.isLossUnconfirmed !== true) releaseFormer(replacement);
   record.legs[leg] = server.leg;
+  forgetEndpoint(replacementAt(record, otherLeg(leg)));
   // What is left of earlier exchanges has the CSeq numbers of the old dialog.
   record.open = [];
   record.refers = [];
@@ -90,6 +91,13 @@ export function switchServer(
   if (!server.media) return;
   record.media = server.media;
   other.sdpReceived = server.leg.sdpSent;
+}
+
+/** What the next endpoint of the other leg would have been told of the one that is replaced. */
+function forgetEndpoint(ofOther: Editable<Replacement> | undefined): void {
+  if (!ofOther) return;
+  ofOther.otherFormats = undefined;
+  ofOther.userToUser = undefined;
 }
 
 function withServer(servers: readonly string[], { peer, server = peer }: Leg): string[] {

@@ -39,7 +39,7 @@ export { headerParam, withoutParam, withParam } from './parameters.ts';
 export { parseDeltaSeconds } from './number.ts';
 export { isOutsideDialog } from './outside-dialog.ts';
 export { ParseFailure, type ParseFailureCode } from './parse-failure.ts';
-export { dynamicTypesOf, withoutTypes } from './payload-types.ts';
+export { audioFormatsOf, dynamicTypesOf, withAudioFormats, withoutTypes } from './payload-types.ts';
 export { formatRAck, parseRAck, type RAck } from './rack.ts';
 export { reasonPhrase } from './reason-phrase.ts';
 export { formatReason, type Reason } from './reason.ts';
@@ -53,9 +53,10 @@ export {
   isSentAlike,
   nextDescription,
   versionOf,
+  withNextVersion,
 } from './session-description.ts';
 export { formatSessionExpires, parseSessionExpires, type SessionExpires } from './session-expires.ts';
-export { directionOf, withoutHold } from './stream-direction.ts';
+export { answeringDirection, directionOf, withoutHold } from './stream-direction.ts';
 export { inOrderOf } from './stream-order.ts';
 export {
   asRequestUri,

@@ -1,3 +1,5 @@
+import { parseStreams } from './media-streams.ts';
+
 /** Numbers from this one on have no fixed meaning (RFC 3551 §6); browsers use those below 96, too. */
 const FIRST_UNASSIGNED = 35;
 const RTPMAP = /^a=rtpmap:(\d{1,3}) +([\w.+-]{1,40}\/\d{1,6})/gm;
@@ -23,4 +25,36 @@ export function withoutTypes(stream: string, types: ReadonlySet<string>): string
   return stream
     .replace(MEDIA_LINE, (_line, start: string) => [start, ...formats].join(' '))
     .replace(FORMAT_ATTRIBUTE, (line, type: string) => (types.has(type) ? '' : line));
+}
+
+/** The formats of a description's audio with their attributes, as a stream that has nothing else; '' without audio. */
+export function audioFormatsOf(sdp: string): string {
+  const stream = audioIn(sdp);
+  if (stream === undefined) return '';
+  return [`m=audio 9 RTP/AVP ${formatsOf(stream).join(' ')}\r\n`, ...attributesIn(stream)].join('');
+}
+
+/** A description whose audio also has these {@link audioFormatsOf}, after its own. A number that is in use keeps its meaning. */
+export function withAudioFormats(sdp: string, formats: string): string {
+  const stream = audioIn(sdp);
+  if (stream === undefined) return sdp;
+  const [own, encodings] = [formatsOf(stream), new Set(dynamicTypesOf(stream).values())];
+  const named = dynamicTypesOf(formats);
+  const known = formatsOf(formats).filter(
+    (type) => own.includes(type) || encodings.has(named.get(type) ?? ''),
+  );
+  const added = withoutTypes(formats, new Set(known));
+  if (formatsOf(added).length === 0) return sdp;
+  const lines = stream.replace(MEDIA_LINE, (_line, start: string) =>
+    [start, ...own, ...formatsOf(added)].join(' '),
+  );
+  return sdp.replace(stream, () => [`${lines.trimEnd()}\r\n`, ...attributesIn(added)].join(''));
+}
+
+function audioIn(sdp: string): string | undefined {
+  return parseStreams(sdp).streams.find(({ port, text }) => port !== 0 && text.startsWith('m=audio '))?.text;
+}
+
+function attributesIn(stream: string): string[] {
+  return (stream.match(FORMAT_ATTRIBUTE) ?? []).map((line) => `${line.trimEnd()}\r\n`);
 }

@@ -29,6 +29,14 @@ export function followingDescription(sdp: string, last: string, usedVersion: str
   return sdp.replace(ORIGIN, () => `\n${start}${String(BigInt(highest) + 1n)}${rest}`);
 }
 
+/** The same description with the next version, which makes its receiver answer anew. */
+export function withNextVersion(sdp: string): string {
+  return sdp.replace(
+    ORIGIN_PARTS,
+    (_line, start: string, version: string, rest: string) => start + String(BigInt(version) + 1n) + rest,
+  );
+}
+
 /** The version in the origin of a description; '' without one. */
 export function versionOf(sdp: string): string {
   return ORIGIN_PARTS.exec(sdp)?.[2] ?? '';

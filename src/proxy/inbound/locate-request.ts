@@ -1,3 +1,4 @@
+import { EXTENSIONS } from '../../dialog/allow.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
 import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
@@ -75,27 +76,6 @@ type Routed = Addressee | RouteAnswered | undefined;
 const MAX_URI_BYTES = 2_048;
 /** No subscription begins when this share of the room for calls is taken. */
 const SUBSCRIPTIONS_SHARE = 0.9;
-/**
- * Option tags that the pod supports; others get 420 (RFC 3261 §8.2.2.3, §16.3 item 5). Those in the Require of a relayed
- * request are for the far end to judge.
- */
-const EXTENSIONS: readonly string[] = [
-  '100rel',
-  'timer',
-  'replaces',
-  'norefersub',
-  'precondition',
-  'early-session',
-  'from-change',
-  'histinfo',
-  'join',
-  'tdialog',
-  'answermode',
-  'privacy',
-  'uui',
-  'record-aware',
-  'resource-priority',
-];
 
 /** Methods that are allowed only inside dialogs. */
 const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']);

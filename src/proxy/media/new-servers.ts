@@ -1,4 +1,5 @@
 import { descriptionFor, fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -7,7 +8,7 @@ import {
   type MediaSession,
 } from '../../dialog/record.ts';
 import { asWantedBy, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
-import { asOffer, flat, isSentAlike } from '../../sip/index.ts';
+import { asOffer, flat, isSentAlike, withAudioFormats } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { Place } from '../cluster/reachability.ts';
 import type { Description } from './engines/relay-engine.ts';
@@ -172,7 +173,10 @@ export class NewServers {
 /** What the other endpoint would itself offer to the next one of this leg. */
 export function originalFor(record: DialogRecord, leg: LegIndex): string {
   const { sdpOriginal, sdpReceived } = record.legs[otherLeg(leg)];
-  return asWantedBy(record, otherLeg(leg), record.media ? sdpOriginal : sdpReceived);
+  const formats = replacementAt(record, leg)?.otherFormats;
+  const last = asWantedBy(record, otherLeg(leg), record.media ? sdpOriginal : sdpReceived);
+  // The call may have had no relay when the endpoint named them.
+  return withAudioFormats(last, formats ? formats.original || formats.received : '');
 }
 
 /** What the endpoint of leg `to` has got last if that still fits; otherwise the next offer. */

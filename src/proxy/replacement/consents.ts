@@ -1,10 +1,12 @@
 import { replacementOf } from '../../dialog/either-leg.ts';
+import { noteFormats } from '../../dialog/offered-formats.ts';
 import { noteAliases } from '../../dialog/peer-capabilities.ts';
 import type { Consent, EditableRecord, LegIndex } from '../../dialog/record.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import { consentIn, hasLongKey, hasToWait, noteConsent, STATE_HEADER } from '../../replacement/consent.ts';
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
+import { userToUserIn } from '../../replacement/referred-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
@@ -35,11 +37,16 @@ export class Consents implements ConsentTaker {
       if (caller?.settings) this.#placedByServer(call, record, invite, success);
       const settings = callee?.settings;
       if (!settings) return;
-      if (settings.transfers === 'Handle')
-        replacementOf(record, 1).isOtherWithheld = withholdsIdentity(invite);
+      if (settings.transfers === 'Handle') {
+        const replacement = replacementOf(record, 1);
+        replacement.isOtherWithheld = withholdsIdentity(invite);
+        replacement.userToUser = userToUserIn(invite, record.rewrites);
+      }
       const consent = consentIn(success);
       if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
-      if (record.replacement) noteAliases(record.legs[0], invite);
+      if (!record.replacement) return;
+      noteAliases(record.legs[0], invite);
+      noteFormats(record, 0);
     });
   }
 
@@ -48,7 +55,9 @@ export class Consents implements ConsentTaker {
     // A transfer has to know the versions of all offers.
     if (handlesTransfers(call, 0)) replacementOf(record, 0);
     if (ofCaller) this.#keep(call, 0, invite, ofCaller);
-    if (record.callerReplacement) noteAliases(record.legs[1], success);
+    if (!record.callerReplacement) return;
+    noteAliases(record.legs[1], success);
+    noteFormats(record, 1);
   }
 
   #keep(call: Call, leg: LegIndex, invite: SipMessage, consent: Consent | undefined): void {

@@ -2,6 +2,7 @@ import type { AddressRewrite } from '../../dialog/address-rewrite.ts';
 import { ADDRESSES, rulesFor, withAddresses, type Rewrite } from '../../dialog/rewrite.ts';
 import { isWithheld, withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import { inFormat } from '../../numbers/dialing.ts';
+import { firstCalledOf } from '../../replacement/referred-headers.ts';
 import type { UserField } from '../../schema/config/proxy-config.ts';
 import { asRequestUri, flat, H, withUser, type SipMessage } from '../../sip/index.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
@@ -14,7 +15,8 @@ const MAX_COPIED = 256;
 /** Only these are kept from the callee if a caller withholds its identity (RFC 3325 §7). */
 const PROTECTED: readonly string[] = ['assertedIdentity', 'preferredIdentity'];
 
-type Configured = AddressRewrite & { readonly copyFrom?: UserField };
+type Source = UserField | 'FirstCalled';
+type Configured = AddressRewrite & { readonly copyFrom?: Source };
 type Bound = Rewrite & { readonly configured?: Rewrite };
 
 /** Whether a rewrite needs {@link boundRewrites}. */
@@ -69,15 +71,16 @@ export function hasRule(rewrites: readonly Bound[], rule: Bound): boolean {
 }
 
 function copiedBy({ copyFrom }: Configured, which: string, request: SipMessage): string | undefined {
-  const uri = copyFrom && uriIn(request, copyFrom);
-  if (!uri || /^(?:anonymous)?$/i.test(uri.user) || uri.text.length > MAX_COPIED) return undefined;
+  const uri = copyFrom && (copyFrom === 'FirstCalled' ? firstCalledOf(request) : uriIn(request, copyFrom));
+  if (!copyFrom || !uri || /^(?:anonymous)?$/i.test(uri.user) || uri.text.length > MAX_COPIED)
+    return undefined;
   const isHidden = !PROTECTED.includes(which) && wouldReveal(copyFrom, which, request);
   // This drops a password.
   return isHidden ? undefined : flat(withUser(asRequestUri(uri.text), uri.user));
 }
 
-function wouldReveal(source: UserField, which: string, request: SipMessage): boolean {
-  if (source === 'RequestUri' || source === 'To') return false;
+function wouldReveal(source: Source, which: string, request: SipMessage): boolean {
+  if (source === 'RequestUri' || source === 'To' || source === 'FirstCalled') return false;
   if (source === 'Diversion') return isWithheld(request.list(H.Diversion)[0] ?? '', '');
   // What hides From hides the other identities, too.
   return !(source === 'From' && which === 'identities') && withholdsIdentity(request);

@@ -28,8 +28,7 @@ const parameter = withoutRule(
 export const DIALLED = '^[+*0-9]*$';
 const digits = numberLike(matching('the beginning of a telephone number, such as +49', DIALLED, 32));
 
-/** A part of a request that has a user or number. */
-export const userField = choice(
+const USER_FIELDS = [
   'RequestUri',
   'From',
   'To',
@@ -37,13 +36,16 @@ export const userField = choice(
   'PreferredIdentity',
   'RemotePartyId',
   'Diversion',
-);
+] as const;
+
+/** A part of a request that has a user or number. */
+export const userField = choice(...USER_FIELDS);
 export type UserField = ValueOf<typeof userField>;
 
 const address = object({
   copyFrom: {
-    schema: userField,
-    doc: 'Field whose user, as it was received, replaces the given one. A missing header is created.',
+    schema: choice(...USER_FIELDS, 'FirstCalled'),
+    doc: 'Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`.',
     optional: true,
   },
   format: {

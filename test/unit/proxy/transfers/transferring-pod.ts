@@ -1,6 +1,7 @@
 import type { HookClient } from '../../../../src/proxy/asking/hook-client.ts';
 import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
-import { H } from '../../../../src/sip/index.ts';
+import { buildResponse, H } from '../../../../src/sip/index.ts';
+import { CALLER } from '../test-pod.ts';
 import {
   ONE,
   PLAIN,
@@ -28,6 +29,7 @@ interface Setup {
   /** The listener of the caller. */
   outside?: object;
   routes?: object[];
+  hasRelay?: boolean;
   answer?: (request) => object;
   resolve?: () => Promise<string[]>;
 }
@@ -38,6 +40,7 @@ export class TransferringPod extends ReplacingPod {
     agents,
     answer = () => ({}),
     carrier,
+    hasRelay = false,
     inbound,
     outbound,
     outside,
@@ -70,9 +73,10 @@ export class TransferringPod extends ReplacingPod {
         },
         { name: 'desk', addresses: [DESK], transfers: 'Handle' },
         { name: 'carrier', addresses: [CARRIER], ...carrier },
+        ...(hasRelay ? [{ name: 'relays', addresses: ['10.0.0.31:2223'], mediaRelays: {} }] : []),
       ],
       routes: [
-        { from: 'public', to: 'agents', via: 'trunk', ...inbound },
+        { from: 'public', to: 'agents', via: 'trunk', ...(hasRelay && { media: 'relays' }), ...inbound },
         ...(routes ?? [
           BLOCK,
           { from: 'trunk', match: { requestUri: '2*' }, to: 'desk', via: 'trunk' },
@@ -96,6 +100,28 @@ export class TransferringPod extends ReplacingPod {
     this.run(200);
     const responses = this.sentTo(content.source?.address ?? address, 'SIP/2.0');
     return responses.findLast(({ method }) => method === 'REFER')?.status;
+  }
+
+  /** The statuses in the NOTIFYs to the first agent, and its BYEs. */
+  get told(): string[] {
+    return this.sentTo(ONE)
+      .filter(({ isRequest, method }) => isRequest && ['NOTIFY', 'BYE'].includes(method))
+      .map(({ body, method }) => body.slice(8, 11) || method);
+  }
+
+  /** The desk answers the INVITE for which it rings. */
+  pickUp(sdp: string = sdpAt(DESK)): void {
+    const content = {
+      toTag: 'far',
+      headers: [[H.Contact, `<sip:${DESK}>`] as const],
+      body: { type: 'application/sdp', text: sdp },
+    };
+    this.receive(buildResponse(this.callsAt(DESK).at(-1), 200, content), {
+      ...CALLER,
+      listener: 'trunk',
+      address: DESK,
+    });
+    this.run(200);
   }
 
   /** Begins a call whose media cannot move, so that its REFERs are passed on. */
