@@ -35,6 +35,9 @@ export interface RelayedMedia {
   readonly quality: MediaQuality | undefined;
 }
 
+/** Gets that at the end of a session; undefined if the call had no relay. */
+export type Measured = (media: RelayedMedia | undefined) => void;
+
 /** An offer that is not answered yet. */
 interface Offer {
   from: LegIndex;
@@ -251,7 +254,7 @@ export class MediaSessions {
   }
 
   /** Ends the session of a call. `settled` gets what the relay has measured, at once if there is no relay. */
-  end(record: DialogRecord, settled: (measured: RelayedMedia | undefined) => void = () => undefined): void {
+  end(record: DialogRecord, settled: Measured = () => undefined): void {
     const relay = record.media && relayOf(record.media);
     if (!relay) {
       settled(undefined);
@@ -339,7 +342,7 @@ function fitted(record: DialogRecord, from: LegIndex, sdp: string): string {
 }
 
 /** Whether a relay has other ports for a stream than an endpoint knows: it has lost the session, and taken the offer for a new one. */
-function movesPorts(sdp: string | undefined, known: string): boolean {
+export function movesPorts(sdp: string | undefined, known: string): boolean {
   const { streams } = parseStreams(known);
   return parseStreams(sdp ?? '').streams.some(({ port }, index) => {
     const knownPort = streams[index]?.port ?? 0;

@@ -2,11 +2,12 @@ import { BoundedMap } from '../../common/bounded-map.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import type { MediaQuality } from './engines/media-quality.ts';
+import { turned, type MediaQuality } from './engines/media-quality.ts';
 import type {
   Description,
   RelayEngine,
@@ -20,12 +21,15 @@ import type { MediaRelays } from './relays.ts';
 
 /** Each failure of a relay adds about one, so these last for longer than calls do. */
 const MAX_SUSPECTS = 256;
+/** An endpoint that sends audio sends a packet within this time, in ms. */
+const LISTEN_MS = 100;
 
 export interface SessionCommandsParts {
   readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
   readonly listeners: Listeners;
   readonly relays: MediaRelays;
+  readonly wheel: TimingWheel;
 }
 
 /** Tells media relays about the sessions of calls. */
@@ -75,12 +79,32 @@ export class SessionCommands {
     giveNext();
   }
 
-  /** Has the relay of a call play a key; `use` gets false if it cannot. */
+  /** Has the relay of a call play a key; `use` gets false if it cannot. It would hold back the key of a sender without audio. */
   play(record: DialogRecord, from: LegIndex, key: KeyPress, use: (isPlayed: boolean) => void): void {
     const relay = record.media && relayOf(record.media);
-    const engine = relay && this.#engineOf(record, relay);
-    if (relay && engine?.play) engine.play(this.#sessionOf(record, relay), sideAt(record, from), key, use);
-    else use(false);
+    const sounds = relay && this.#engineOf(record, relay).sounds;
+    if (!relay || !sounds) {
+      use(false);
+      return;
+    }
+    const [session, side] = [this.#sessionOf(record, relay), sideAt(record, from)];
+    const playAfter = (before: number): void => {
+      sounds.count(session, side, (packets) => {
+        if (packets > before) sounds.play(session, side, key, use);
+        else use(false);
+      });
+    };
+    sounds.count(session, side, (packets) => {
+      if (packets > 0) this.#parts.wheel.set(LISTEN_MS, playAfter, packets);
+      else use(false);
+    });
+  }
+
+  /** Has the relay of a call play one ringing tone to an endpoint, if it can. */
+  ring(record: DialogRecord, to: LegIndex): void {
+    const relay = record.media && relayOf(record.media);
+    if (relay && this.#parts.relays.isUsable(record.media.target, relay))
+      this.#engineOf(record, relay).sounds?.ring(this.#sessionOf(record, relay), sideAt(record, to));
   }
 
   /** Asks a relay for the session of a call; `use` gets false if the relay answers that it has none. */
@@ -154,10 +178,6 @@ export class SessionCommands {
 /** What the relay calls the endpoint of a leg, and the other way round. */
 function sideAt({ mediaName }: DialogRecord, leg: LegIndex): LegIndex {
   return mediaName?.isTurned ? otherLeg(leg) : leg;
-}
-
-function turned(quality: MediaQuality): MediaQuality {
-  return { ...quality, callerPackets: quality.calleePackets, calleePackets: quality.callerPackets };
 }
 
 /** Other calls are not affected, since the relay may have failed by chance. An endpoint repeats its description with a new version. */

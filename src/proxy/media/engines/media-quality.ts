@@ -27,6 +27,11 @@ export function qualityIn(reply: unknown): MediaQuality {
   };
 }
 
+/** The same with caller and callee exchanged. */
+export function turned(quality: MediaQuality): MediaQuality {
+  return { ...quality, callerPackets: quality.calleePackets, calleePackets: quality.callerPackets };
+}
+
 /** After a server was lost, several endpoints have had the tag of the callee. */
 function packetsFrom(endpoints: unknown): number {
   const streams = [endpoints]

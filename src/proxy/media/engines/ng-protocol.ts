@@ -7,7 +7,7 @@ const MAX_REASON_LENGTH = 200;
 
 /** A command of the ng protocol. */
 export interface NgCommand {
-  readonly command: 'ping' | 'offer' | 'answer' | 'query' | 'delete' | 'play DTMF';
+  readonly command: 'ping' | 'offer' | 'answer' | 'query' | 'delete' | 'play DTMF' | 'play media';
   readonly [argument: string]: Bencodable;
 }
 
@@ -19,7 +19,7 @@ export interface NgReply {
   readonly reason?: string;
   /** The session description for the other endpoint. */
   readonly sdp: string;
-  /** What the relay has measured; in the reply to `delete`. */
+  /** What the relay has measured; in the reply to `delete` or `query`. */
   readonly quality: MediaQuality;
 }
 

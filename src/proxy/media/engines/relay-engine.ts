@@ -16,6 +16,8 @@ export interface Description {
   readonly offer?: string | undefined;
   /** With an offer: the relay closes the other endpoint's ports, and opens others. The value is unique within the call. */
   readonly reopening?: string;
+  /** With the first answer of a session: the other endpoint keeps the SRTP keys that it has from an earlier one. */
+  readonly keepsKeys?: boolean;
 }
 
 /** One endpoint of a call, and how it reaches the relay. */
@@ -54,8 +56,18 @@ export interface RelayFailure {
 
 export const NO_ANSWER: RelayFailure = { kind: 'failed', reason: 'no answer' };
 
+/** What a relay can add to the audio of a call. */
+export interface RelaySounds {
+  /** `settled` gets the number of packets that have come from an endpoint; 0 if the relay does not say. */
+  count(session: RelaySession, from: LegIndex, settled: (packets: number) => void): void;
+  /** Adds a key to the audio that comes from one endpoint. */
+  play(session: RelaySession, from: LegIndex, key: KeyPress, settled: (isPlayed: boolean) => void): void;
+  ring(session: RelaySession, to: LegIndex): void;
+}
+
 /** A kind of media relay. Each method calls its callback once. */
 export interface RelayEngine {
+  readonly sounds?: RelaySounds;
   ping(relay: PeerAddress, settled: (isAnswered: boolean) => void): void;
   /** `settled` gets the description as the other endpoint needs it. */
   translate(
@@ -63,8 +75,7 @@ export interface RelayEngine {
     description: Description,
     settled: (outcome: string | RelayFailure) => void,
   ): void;
-  /** Adds a key to the audio that comes from one endpoint. */
-  play?(session: RelaySession, from: LegIndex, key: KeyPress, settled: (isPlayed: boolean) => void): void;
+
   /** `settled` gets the reason if the relay answers that it lacks the session. */
   find(session: RelaySession, settled: (lacking: string | undefined) => void): void;
   /** `settled` gets undefined if the relay does not answer. */

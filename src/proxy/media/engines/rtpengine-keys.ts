@@ -14,15 +14,17 @@ export interface KeptKeys {
 /**
  * Lets the receiver of a description keep its SRTP keys; undefined if they are the sender's. When both endpoints have each other's keys,
  * rtpengine passes packets through. But a new server counts the wraps of the sequence number from 0 (RFC 3711 §3.3.1), so the relay has
- * to go on encrypting anew. Version 10 has no flag for that.
+ * to go on encrypting anew. Version 10 has no flag for that. A session that `isNew` would make new keys for a sender without any, so that one
+ * gets them, too.
  */
-export function keptKeys(sdp: string, receiver: RelaySide): KeptKeys | undefined {
+export function keptKeys(sdp: string, receiver: RelaySide, isNew = false): KeptKeys | undefined {
   const { session, streams } = parseStreams(sdp);
   const known = parseStreams(receiver.sdpSent).streams;
   const own = parseStreams(receiver.sdp).streams;
   let [shown, real] = [session, session];
   for (const [index, { text }] of streams.entries()) {
-    const stream = keptInStream(text, keysIn(known[index]?.text), keysIn(own[index]?.text));
+    const keep = isNew && !text.includes('\na=crypto:') ? lentToStream : keptInStream;
+    const stream = keep(text, keysIn(known[index]?.text), keysIn(own[index]?.text));
     shown += stream.shown;
     real += stream.real;
   }
@@ -38,6 +40,12 @@ function keptInStream(text: string, known: Map<string, string>, own: Map<string,
     return { shown: real.replace(line, () => line.replace(key, () => kept)), real };
   }
   return { shown: text, real: text };
+}
+
+function lentToStream(text: string, known: Map<string, string>, own: Map<string, string>): KeptKeys {
+  const inForce = [...own.keys()].findLast((suite) => known.has(suite));
+  const line = inForce === undefined ? '' : `a=crypto:1 ${inForce} ${known.get(inForce) ?? ''}\r\n`;
+  return { shown: text + line, real: text };
 }
 
 /** The first key of each suite in a stream (RFC 4568 §4). */

@@ -1,6 +1,6 @@
 import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
 import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
-import { flat, type KeyPress } from '../../../sip/index.ts';
+import { flat } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
 import { NG, type NgCommand, type NgReply } from './ng-protocol.ts';
@@ -13,9 +13,11 @@ import {
   type RelayFailure,
   type RelaySession,
   type RelaySide,
+  type RelaySounds,
 } from './relay-engine.ts';
 import { forRelay, withoutAddresses } from './rtpengine-description.ts';
 import { keptKeys } from './rtpengine-keys.ts';
+import { RtpengineSounds } from './rtpengine-sounds.ts';
 
 /** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
 const LEARNING = 'endpoint-learning-heuristic';
@@ -45,9 +47,11 @@ interface Steps {
 
 /** rtpengine, which gets whole session descriptions and rewrites them itself. */
 export class Rtpengine implements RelayEngine {
+  readonly sounds: RelaySounds;
   readonly #channel: RelayChannel;
 
   constructor(channel: RelayChannel) {
+    this.sounds = new RtpengineSounds(channel);
     this.#channel = channel;
   }
 
@@ -80,24 +84,6 @@ export class Rtpengine implements RelayEngine {
     sendFrom(0, '');
   }
 
-  play(
-    { id, relay }: RelaySession,
-    from: LegIndex,
-    key: KeyPress,
-    settled: (isPlayed: boolean) => void,
-  ): void {
-    const command: NgCommand = {
-      command: 'play DTMF',
-      'call-id': id,
-      'from-tag': TAGS[from],
-      code: key.event,
-      duration: key.durationMs,
-    };
-    this.#channel.ask(relay, NG, command, (reply) => {
-      settled(reply?.result === 'ok');
-    });
-  }
-
   find({ id, relay }: RelaySession, settled: (lacking: string | undefined) => void): void {
     this.#channel.ask(relay, NG, { command: 'query', 'call-id': id }, (reply) => {
       settled(reply?.result === 'error' ? `no session${reasonIn(reply)}` : undefined);
@@ -112,10 +98,11 @@ export class Rtpengine implements RelayEngine {
 }
 
 function stepsFor(session: RelaySession, description: Description): Steps {
-  const { from, reopening, sdp } = description;
+  const { from, keepsKeys = false, reopening, sdp } = description;
   if (reopening !== undefined)
     return reopeningSteps({ ...session, isContinued: true }, description, reopening);
-  const keys = session.isContinued ? keptKeys(sdp, session.sides[otherLeg(from)]) : undefined;
+  const keys =
+    session.isContinued || keepsKeys ? keptKeys(sdp, session.sides[otherLeg(from)], keepsKeys) : undefined;
   const translating = commandFor(session, keys ? { ...description, sdp: keys.shown } : description);
   const commands = [translating];
   if (keys) commands.push(commandFor(session, { from, role: 'answer', sdp: keys.real }));

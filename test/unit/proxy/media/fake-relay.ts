@@ -19,6 +19,11 @@ export class FakeRelay {
   /** Answers without an offer. rtpengine accepts them, and mixes up the capabilities of the two endpoints. */
   strayAnswers = 0;
   readonly deleted: Tag[] = [];
+  /** To whom it has played tones, and in whose place keys. */
+  readonly played: string[] = [];
+  playsKeys = true;
+  /** What it has counted, whenever it is asked. */
+  measure = (): NgReply['quality'] => NOTHING_MEASURED;
 
   /** Answers these requests, and removes them. */
   serve(requests: RelayRequest[]): void {
@@ -26,7 +31,7 @@ export class FakeRelay {
   }
 
   #reply({ command, sdp, ...tags }: RelayRequest['command']): NgReply {
-    const reply = { result: 'ok', sdp: relayed(String(sdp)), quality: NOTHING_MEASURED };
+    const reply = { result: 'ok', sdp: relayed(String(sdp)), quality: this.measure() };
     const offerer = tags['from-tag'] as Tag;
     if (command === 'offer') {
       this.known[offerer] = String(sdp);
@@ -37,6 +42,11 @@ export class FakeRelay {
       this.offerer = undefined;
     } else if (command === 'delete') {
       this.deleted.push(offerer);
+    } else if (command === 'play media') {
+      this.played.push(`${offerer} tone`);
+    } else if (command === 'play DTMF') {
+      this.played.push(`${offerer} ${tags['code']} ${tags['duration']}`);
+      if (!this.playsKeys) return { ...reply, result: 'error' };
     }
     return reply;
   }

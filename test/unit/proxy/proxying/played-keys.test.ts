@@ -11,14 +11,14 @@ function press(
 ): unknown[] {
   const pod = new ReplacingPod({ dtmf }, hasRelay);
   pod.behaviours.set(ONE, takingCalls({ status: 200, sdp: sdpAt(ONE, `a=rtpmap:101 ${codec}/8000`) }));
+  let callerPackets = 0;
+  pod.relay.measure = () => ({ callerPackets: ++callerPackets, calleePackets: 0, mos: 0 });
+  pod.relay.playsKeys = works;
   pod.callerSends('INFO', pod.talk(), { type, sdp: body });
-  const played = pod.relayed.map(
-    ({ command }) => `${command['from-tag']} ${command.code} ${command.duration}`,
-  );
-  if (!works) pod.relayed.pop().settled(undefined);
-  pod.run(10);
+  pod.run(200);
+  const { played } = pod.relay;
   expect(pod.finalStatuses).toEqual(['200', '200']);
-  return [...played, pod.sentTo(ONE, 'INFO').length];
+  return [...played, pod.sentTo(ONE, 'INFO').filter((info) => info.body === body).length];
 }
 
 test.each([
