@@ -49,6 +49,8 @@ const RULES = {
   newGateway: { waitsFor: [...NOT_UP, 'offer', ...BRIEF_WORK] },
   /** Any change that can wait until the call is quiet. */
   change: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
+  /** The move away from a relay that no longer carries the call. */
+  newRelay: { waitsFor: [...NOT_UP, 'queue', 'offer', 'ack', ...BRIEF_WORK] },
   /** The old server is alive, and a transfer needs it. */
   replacement: { waitsFor: [...NOT_UP, 'transfer', ...ANY_EXCHANGE] },
   /** The replacement of a lost server, or a transfer, for which somebody waits in silence. */

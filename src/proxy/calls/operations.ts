@@ -75,10 +75,19 @@ export class Operations {
     call: Call,
     wait: (done: (result: Result) => void) => void,
     step: (result: Result, mayGoOn: boolean) => void,
+    intent: Intent = 'change',
   ): void {
-    const run = this.begin(call, 'change', { kind: 'brief' });
+    // An operation that lasts keeps its slot, and waits for the outbox like all others.
+    if (call.slot.change) {
+      call.outbox.after(wait, (result) => {
+        step(result, this.mayBegin(call, intent));
+      });
+      call.slot.change.notify();
+      return;
+    }
+    const run = this.begin(call, intent, { kind: 'brief' });
     wait((result) => {
-      step(result, run.end() && this.mayBegin(call, 'change'));
+      step(result, run.end() && this.mayBegin(call, intent));
     });
   }
 

@@ -1,10 +1,12 @@
 import { descriptionFor } from '../../dialog/continued-session.ts';
+import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { asOffer } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
+import type { Intent } from '../calls/operation-rules.ts';
 import type { Operations } from '../calls/operations.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import { leaveRelay, leaveRelayLater, type FormerRelaysParts } from '../media/former-relays.ts';
@@ -208,7 +210,11 @@ export class MediaMoves {
 
   /** Whether a call is up, and nothing is under way that a re-INVITE would disturb. */
   mayMove(call: Call): boolean {
-    return this.#parts.operations.mayBegin(call, 'change');
+    return this.#parts.operations.mayBegin(call, this.#intentOf(call));
+  }
+
+  #intentOf(call: Call): Intent {
+    return this.#lacksRelay(call) ? 'newRelay' : 'change';
   }
 
   /**
@@ -232,7 +238,7 @@ export class MediaMoves {
     const { media, operations } = this.#parts;
     this.#open++;
     const describe = media.describe.bind(media, relayed, move.relay);
-    operations.runBrief<readonly [string, string] | undefined>(call, describe, (descriptions, mayGoOn) => {
+    const step = (descriptions: readonly [string, string] | undefined, mayGoOn: boolean): void => {
       this.#open--;
       const isSame =
         mayGoOn &&
@@ -242,7 +248,8 @@ export class MediaMoves {
       else this.#refused(call, move);
       leaveRelay(this.#parts, call, move.relay);
       this.#moveNext();
-    });
+    };
+    operations.runBrief(call, describe, step, this.#intentOf(call));
   }
 
   #refused(call: Call, move: Move): void {
@@ -277,7 +284,8 @@ export class MediaMoves {
     if (call.hasLostMedia) this.#pause(call);
     call.hasLostMedia = false;
 
-    rehoming.reoffer(call, [...move.legs], this.#observerOf(move, former));
+    const legs = [...move.legs].filter((leg) => !hasReferrerLeft(record, leg));
+    rehoming.reoffer(call, legs, this.#observerOf(move, former));
   }
 
   /** Moves a call back to its former relay, because an endpoint has refused the new one. */
