@@ -13,7 +13,7 @@ import type { END_CAUSES } from '../base/call-metrics.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Reachability } from '../cluster/reachability.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Measured, MediaSessions } from '../media/media-sessions.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { CallWriter } from './call-writer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
@@ -62,6 +62,9 @@ export interface Ending {
   readonly legs?: readonly LegIndex[];
 }
 
+/** Is told of the end of a call. It may ask for what the media relay has measured, if there is one. */
+type CloseListener = (record: EditableRecord, end: CallEnd, awaitMedia: (measured: Measured) => void) => void;
+
 export interface CallCloserParts extends ServiceGapsParts {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
@@ -81,7 +84,7 @@ export class CallCloser {
   readonly #parts: CallCloserParts;
   readonly #ends: RecordEnds;
   readonly #gaps: ServiceGaps;
-  readonly #listeners: ((record: EditableRecord, end: CallEnd) => void)[] = [];
+  readonly #listeners: CloseListener[] = [];
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
@@ -91,7 +94,7 @@ export class CallCloser {
   }
 
   /** Calls `listener` for each answered call that ends here. */
-  onClosed(listener: (record: EditableRecord, end: CallEnd) => void): void {
+  onClosed(listener: CloseListener): void {
     this.#listeners.push(listener);
   }
 
@@ -196,8 +199,10 @@ export class CallCloser {
     const end = this.#endOf(call, knownCause(record, cause), reason);
     if (end.cause === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(end.cause);
-    for (const listener of this.#listeners) listener(record, end);
-    cdrs.answered(record, end);
+    const others: Measured[] = [];
+    const awaitMedia = (measured: Measured): number => others.push(measured);
+    for (const listener of this.#listeners) listener(record, end, awaitMedia);
+    cdrs.answered(record, end, others);
   }
 
   #endOf(call: Call, cause: EndCause, reason: string): CallEnd & { cause: EndCause } {

@@ -50,6 +50,8 @@ export interface CalleeQuestion {
 export class InheritedCallee {
   /** The CANCEL has reached the endpoint that rang, and not a proxy with further branches. */
   isCancelled = false;
+  /** That of the former owner's INVITE; 0 for none. */
+  firstCSeq: number;
   readonly #parts: InheritedCalleeParts;
   readonly #record: EditableRecord;
   readonly #cancel: SipMessage | undefined;
@@ -64,16 +66,13 @@ export class InheritedCallee {
     this.#parts = parts;
     this.#record = record;
     this.#cancel = parsed instanceof SipMessage ? parsed : undefined;
+    this.firstCSeq = this.#cancel?.cseq ?? 0;
     if (remoteTag !== '') this.#tags.add(remoteTag);
   }
 
   /** Whether it has been neither left nor hung up on. */
   get isOpen(): boolean {
     return this.#state === 'open';
-  }
-
-  get #firstCSeq(): number {
-    return this.#cancel?.cseq ?? 0;
   }
 
   get mayHaveDialog(): boolean {
@@ -111,7 +110,8 @@ export class InheritedCallee {
 
   /** Stops the repeats of a 2xx to the first INVITE. */
   acknowledge(): void {
-    if (this.mayHaveDialog) this.#parts.requests.acknowledge(this.#record, 1, { cseq: this.#firstCSeq });
+    if (this.mayHaveDialog && this.firstCSeq > 0)
+      this.#parts.requests.acknowledge(this.#record, 1, { cseq: this.firstCSeq });
   }
 
   /** The callee is asked nothing more. */
@@ -128,7 +128,7 @@ export class InheritedCallee {
     if (open.size === 0) done?.();
     for (const tag of [...open]) {
       const fork: EditableRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
-      this.#parts.requests.endFork(fork, this.#firstCSeq, () => {
+      this.#parts.requests.endFork(fork, this.firstCSeq, () => {
         if (open.delete(tag) && open.size === 0) done?.();
       });
     }

@@ -12,7 +12,7 @@ import type { Peers } from '../cluster/peers.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Reachability } from '../cluster/reachability.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Measured, MediaSessions } from '../media/media-sessions.ts';
 import type { CdrQueue } from './cdr-queue.ts';
 import { cdrLine, cdrOfCall, mediaOf, type CallEnd } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
@@ -105,17 +105,25 @@ export class CdrWriter {
     this.#parts.recentCdrs.write(line);
   }
 
-  /** An answered call ended on this pod. Ends its media session, whose statistics complete the CDR. */
-  answered(record: DialogRecord, end: CallEnd): void {
-    const cdr = this.#cdrOf(record, end);
+  /** An answered call ended on this pod. Ends its media session, whose statistics complete its CDR, and `others`. */
+  answered(record: DialogRecord, end: CallEnd, others: readonly Measured[] = []): void {
     if (!record.media) {
-      this.#complete(record, end, cdr);
+      this.#complete(record, end, this.#cdrOf(record, end));
       return;
     }
-    this.draft(record, cdr);
+    const completions = [...others, this.begin(record, end)];
     this.#parts.media.end(record, (media) => {
-      this.#complete(record, { ...end, media }, { ...cdr, ...mediaOf(media) });
+      for (const complete of completions) complete(media);
     });
+  }
+
+  /** The same for a call whose media session somebody else ends. Returns what takes the statistics. */
+  begin(record: DialogRecord, end: CallEnd): Measured {
+    const cdr = this.#cdrOf(record, end);
+    this.draft(record, cdr);
+    return (media) => {
+      this.#complete(record, { ...end, media }, { ...cdr, ...mediaOf(media) });
+    };
   }
 
   /** The standbys are about to forget a call whose CDR is not complete. By default, its BYE awaits a response. */

@@ -1,3 +1,4 @@
+import type { JoinedLeg } from '../../dialog/transfer-record.ts';
 import { buildRequest, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -127,6 +128,14 @@ export class Peers {
       use(typeof outcome === 'string' ? undefined : outcome.record);
     };
     if (!this.#ask(0, (offerId) => ({ kind: 'party', offerId, invite }), settle)) use();
+  }
+
+  /** Has the owner end a call whose endpoint a transfer has taken. */
+  endJoined({ id, leg }: JoinedLeg, use: (isEnded: boolean) => void): void {
+    const settle = (outcome: Outcome): void => {
+      use(typeof outcome !== 'string');
+    };
+    if (!this.#ask(0, (offerId) => ({ kind: 'joined', offerId, id, leg }), settle)) use(false);
   }
 
   /** Asks whether another pod still has to re-home legs that send to this one. No answer in time counts as yes. */

@@ -16,6 +16,7 @@ import {
   type FieldType,
 } from '../../common/codec.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
+import { diallingType } from '../../dialog/snapshot.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
 import { ownText } from './own-text.ts';
@@ -23,7 +24,7 @@ import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from '
 import { siteStatusFields } from '../../sites/site-status.ts';
 
 /** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
-export const MESSAGE_LEVEL = 3;
+export const MESSAGE_LEVEL = 4;
 /** Pods of a lower level drop the replacement of a server from a record. */
 export const REPLACEMENT_LEVEL = 2;
 /** From this level on, a pod goes on with transfers, and with the replacement of a caller. */
@@ -32,6 +33,8 @@ export const EITHER_LEG_LEVEL = 3;
 export const BALANCE_LEVEL = 2;
 /** Pods of a lower level deliver no CDRs, and take no history of ended calls. */
 export const CDR_LEVEL = 3;
+/** Pods of a lower level answer no `joined`. */
+export const JOIN_LEVEL = 4;
 
 /** What a pod without an operator announces about itself. */
 export interface AnnouncedStatus {
@@ -100,6 +103,16 @@ const relayNote = shape({
 });
 export type RelayNote = Decoded<typeof relayNote>;
 
+/** What has become of the INVITE to the party of a transfer. */
+const partyReport = shape({
+  dialling: [1, diallingType],
+  /** 0 while it rings. */
+  status: [2, uint],
+  /** After this failure, the pod would have sent another INVITE. */
+  mayGoOn: [3, flag],
+});
+export type PartyReport = Decoded<typeof partyReport>;
+
 /**
  * Messages between the proxies of two pods.
  *
@@ -113,6 +126,9 @@ export type RelayNote = Decoded<typeof relayNote>;
  *   for knows the call, or `decline`.
  * - `party`: the INVITE of a transfer replaces a call, or names a registered phone. The receiver answers `accept`, with the record of that call
  *   or the binding, or `decline`.
+ * - `partyQuestion`: the receiver has dialled the party with this record for a call that the sender has now. It answers `partyReport`, without a
+ *   report if it does not know that party.
+ * - `joined`: a transfer has taken the endpoint of this leg. The receiver ends its call and answers `accept`, or `decline`.
  * - `needed`: the sender is stopping, and asks whether the receiver still has to re-home legs that send to it. The receiver answers `accept` if
  *   so, or `decline`.
  * - `emit`: the receiver sends this SIP message along a flow of its own. With `gateway`, only its site reaches that address: it puts its own
@@ -187,6 +203,9 @@ const podMessage = union({
   ],
   accept: [9, { offerId: [1, uint], replaces: [2, optional(text)], record: [3, optional(bytes)] }],
   party: [100, { offerId: [1, uint], invite: [2, text] }],
+  partyQuestion: [101, { id: [1, text] }],
+  partyReport: [102, { id: [1, text], report: [2, optional(partyReport)] }],
+  joined: [103, { offerId: [1, uint], id: [2, text], leg: [3, oneOf(0, 1)] }],
   find: [10, { offerId: [1, uint], replaces: [2, text] }],
   unsent: [11, { key: [1, text] }],
   limitedCalls: [12, { counts: [1, list(callCount)] }],

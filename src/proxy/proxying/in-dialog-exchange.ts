@@ -1,11 +1,12 @@
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
-import { replacementAt } from '../../dialog/either-leg.ts';
+import { hasReferrerLeft, replacementAt } from '../../dialog/either-leg.ts';
 import { nextCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { viaOver, type Hop, type LegHop } from '../../dialog/hop.ts';
 import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
+import { standInResponse } from '../../dialog/stand-in-response.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -249,8 +250,12 @@ export class InDialogExchange implements WaitingRequest {
 
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
     if (isOffer && !this.#mayOffer()) return;
+    const to = otherLeg(from);
+    const standIn =
+      isOffer && hasReferrerLeft(call.record, to) && standInResponse(sent.text, call.record.legs[to]);
     if (server.isCancelled) this.#failed('transport');
-    else if (absent.isHolding(call, otherLeg(from))) user.failed('transport');
+    else if (standIn) user.response(standIn);
+    else if (absent.isHolding(call, to)) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);
   }

@@ -1,4 +1,5 @@
 import { applyRequest } from '../../dialog/apply.ts';
+import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { forwardRequest } from '../../dialog/forward-request.ts';
 import { withBranch } from '../../dialog/hop.ts';
 import { ANY_REFER, legOfRequest } from '../../dialog/in-dialog-check.ts';
@@ -83,11 +84,9 @@ export class InDialogRequests {
     const passOn = (sender: LegIndex): void => {
       this.#passOn({ call, from: sender, server, postpone });
     };
-    if (
-      (call.record.transfer || ANY_REFER.test(request.method)) &&
-      this.#parts.referrals.take(received, passOn)
-    )
-      return;
+    const mayConcern =
+      call.record.transfer ?? (request.method === 'SUBSCRIBE' || ANY_REFER.test(request.method));
+    if (mayConcern && this.#parts.referrals.take(received, passOn)) return;
     if (from === undefined)
       this.#parts.responder.respond(server, this.#parts.formerLegs.answer(call, request));
     else passOn(from);
@@ -154,7 +153,7 @@ export class InDialogRequests {
         });
         call.slot.offers?.reached(from, ack);
         writer.saveApplied(call, applied, () => {
-          send(onward, text);
+          if (!call.record.transfer || !hasReferrerLeft(call.record, otherLeg(from))) send(onward, text);
           if (call.repeats) this.#parts.owedAnswers.review(call);
         });
       });

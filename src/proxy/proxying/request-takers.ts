@@ -26,7 +26,7 @@ export interface ReceivedRequest {
 
 /** Takes the requests that concern transfers. */
 export interface ReferTaker {
-  /** Gets each REFER in a call, and each request during a transfer. Returns whether it answers that, or has it passed on later. */
+  /** Gets each REFER and SUBSCRIBE in a call, and each request during a transfer. Returns whether it answers that, or has it passed on later. */
   take(received: ReceivedRequest, passOn: (from: LegIndex) => void): boolean;
   /** The refusal of a REFER outside dialogs, if it must not go to this address. */
   refusalOf(server: ServerHandle, recipient: LegStart | undefined): Answer | undefined;

@@ -11,6 +11,8 @@ import type { OwnRequests } from '../calls/own-requests.ts';
 /** Tells a server that the caller has not hung up (RFC 3326). */
 const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continues at another server' });
 
+const REFUSED = formatReason({ protocol: 'SIP', cause: 488, text: 'Transfer refused by the other party' });
+
 export interface FormerLegsParts {
   readonly requests: OwnRequests;
   readonly writer: CallWriter;
@@ -27,10 +29,11 @@ export class FormerLegs {
   /** Sends a BYE to each server that is due for one. A referrer gets its last NOTIFY first. */
   end(call: Call, index: LegIndex): void {
     this.#parts.writer.edit(call, (record) => {
+      const hasFailed = record.transfer?.leg === index && record.transfer.status >= 300;
       for (const leg of replacementAt(record, index)?.leaving ?? [])
         if (record.transfer?.callId !== leg.callId)
           this.#hangUp(record, index, leg, {
-            reason: GOES_ON,
+            reason: hasFailed ? REFUSED : GOES_ON,
             settled: this.#forget.bind(this, call, index, leg),
           });
     });

@@ -1,12 +1,11 @@
-import { flat } from '../../common/flat.ts';
-import { fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
+import { sessionToContinue } from '../../dialog/continued-session.ts';
 import type { Editable } from '../../dialog/editable.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
 import { makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import { otherLeg, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
-import { isUsableAnswer } from '../../dialog/server-offer.ts';
+import { isHeldBy, isUsableAnswer } from '../../dialog/server-offer.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { consentIn } from '../../replacement/consent.ts';
@@ -21,19 +20,25 @@ import type { Run } from '../calls/operation-run.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import type { Operations } from '../calls/operations.ts';
 import type { Peers } from '../cluster/peers.ts';
-import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
-import { descriptionAfterSwitch, originalFor } from '../media/new-servers.ts';
+import { EITHER_LEG_LEVEL, JOIN_LEVEL } from '../cluster/pod-message.ts';
+import { TONE_PERIOD_MS } from '../media/engines/ringing-tone.ts';
+import { originalFor } from '../media/new-servers.ts';
 import { CANCELLED } from '../proxying/call-failures.ts';
-import { relayOf } from '../../dialog/relay-address.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { ServerSwitch } from '../switching/server-switch.ts';
 import { type SwitchStart } from '../switching/server-switch.ts';
 import { standIn, type StandInParts } from '../switching/stand-in.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { billParty, detach, type DialledLegsParts } from './dialled-legs.ts';
-import type { DialledParty } from './dialled-party.ts';
-import { InheritedParty, type InheritedPartyParts } from './inherited-party.ts';
-import { INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
+import { DialledParty, type DiallingStart } from './dialled-party.ts';
+import { InheritedParty } from './inherited-party.ts';
+import { INTERRUPTED, type Party, type PartyAnswer, type StoredParty } from './party.ts';
+import {
+  connectParty,
+  descriptionForRemaining,
+  type PartyMedia,
+  type PartyMediaParts,
+} from './party-media.ts';
 import type { RunningTransfer } from './running-transfer.ts';
 import type { TransferReports } from './transfer-reports.ts';
 
@@ -41,10 +46,11 @@ import type { TransferReports } from './transfer-reports.ts';
 const COMMIT_LIMIT_MS = 25_000;
 const UNUSABLE: CallEnd = { status: 488, cause: 'lost' };
 
-export interface CallTransferParts extends DialledLegsParts, InheritedPartyParts, StandInParts {
+export interface CallTransferParts extends DialledLegsParts, PartyMediaParts, StandInParts {
   readonly listeners: Listeners;
   readonly lostCalls: LostCalls;
-  readonly newParty: (run: Run, transfer: Editable<Transfer>, invite: SipMessage) => DialledParty;
+  readonly newInheritedParty: (run: Run, running: RunningTransfer, stored: StoredParty) => InheritedParty;
+  readonly newParty: (run: Run, transfer: Editable<Transfer>, start: DiallingStart) => DialledParty;
   readonly newSwitch: (start: SwitchStart) => ServerSwitch;
   readonly operations: Operations;
   readonly peers: Peers;
@@ -59,8 +65,10 @@ export class CallTransfer implements Operation {
   readonly #run: Run;
   #party: Party | undefined;
   #switch: ServerSwitch | undefined;
-  /** The answer of the party as the remaining one needs it; '' while the relay is asked. */
-  #answer: string | undefined;
+  #media: PartyMedia | 'asked' | undefined;
+  /** For how long the party has rung before it was dialled again. */
+  #rungMs = 0;
+  #nextToneMs = -Infinity;
   /** Why the transfer fails, whatever the party does. */
   #failure: CallEnd | undefined;
   /** How the server of the leg was lost. That matters once the transfer is over. */
@@ -86,7 +94,8 @@ export class CallTransfer implements Operation {
     const offer = asOffer(originalFor(call.record, this.leg));
     const invite = referredInvite(call.record, transfer, { offer, tag: this.#parts.runtime.random.hex(16) });
     const isOwnCall = findReplaced(invite?.get(H.Replaces) ?? '', call.record) !== undefined;
-    if (invite && !isOwnCall) this.#party = this.#parts.newParty(this.#run, transfer, invite);
+    if (invite && !isOwnCall)
+      this.#party = this.#parts.newParty(this.#run, transfer, { invite, rungMs: this.#rungMs });
     else this.#failWith({ status: 400, cause: 'refused' });
   }
 
@@ -94,10 +103,12 @@ export class CallTransfer implements Operation {
   resume(isStale: boolean): void {
     const { call, transfer } = this.#running;
     const switched = replacementAt(call.record, this.leg)?.switched;
-    const party = transfer.dialling && decodeRecord(transfer.dialling.call);
+    const { dialling } = transfer;
+    const record = dialling && decodeRecord(dialling.call);
     this.#isStale = isStale;
     if (switched) this.#beginSwitch().resume(switched);
-    else if (party) this.#party = new InheritedParty(this.#parts, this.#run, transfer, party);
+    else if (record)
+      this.#party = this.#parts.newInheritedParty(this.#run, this.#running, { dialling, record });
     else if (isStale) this.#failure = INTERRUPTED;
     else this.dial();
     if (!switched && transfer.hasLeft) offersOf(call)?.notify({ type: 'gone', leg: this.leg });
@@ -163,18 +174,43 @@ export class CallTransfer implements Operation {
 
   #follow(party: Party): void {
     const { answer, failure, record } = party;
+    const joinable = party instanceof DialledParty && party.joinable;
     if (party instanceof InheritedParty && party.mayRingAgain && !this.#isStale) {
-      this.#dropParty(INTERRUPTED);
+      this.#rungMs += this.#parts.runtime.wallMs() - record.createdMs;
+      this.#dropParty(failure ?? INTERRUPTED);
       this.dial();
+    } else if (joinable && this.#parts.peers.podBelow(JOIN_LEVEL) === undefined) {
+      this.#join(party, joinable);
     } else if (failure) {
       this.#fail(failure);
     } else if (answer) {
-      if (this.#answer === undefined) this.#connect(record, answer);
-      const leftMs = record.answeredMs + COMMIT_LIMIT_MS - this.#parts.runtime.wallMs();
-      if (this.#answer && this.#isQuiet()) this.#commit(party, answer, this.#answer);
-      else if (leftMs <= 0) this.#fail(INTERRUPTED);
-      else this.#run.wakeIn(leftMs);
+      this.#connect(party, answer);
+    } else if (record.ringMs > 0) {
+      this.#ring();
     }
+  }
+
+  #join(refused: Party, joined: StoredParty): void {
+    const { call, transfer } = this.#running;
+    refused.handOver();
+    this.#parts.writer.change(call, () => (transfer.dialling = joined.dialling), 'local');
+    this.#party = this.#parts.newInheritedParty(this.#run, this.#running, joined);
+  }
+
+  /** Plays the next tone, unless the remaining party hears the referrer. */
+  #ring(): void {
+    const { media, runtime } = this.#parts;
+    const {
+      call: { record },
+      transfer,
+    } = this.#running;
+    const nowMs = runtime.monotonicMs();
+    if (!record.media || !(transfer.hasLeft || this.#loss || isHeldBy(record, this.leg))) return;
+    if (nowMs >= this.#nextToneMs) {
+      this.#nextToneMs = nowMs + TONE_PERIOD_MS;
+      media.commands.ring(record, otherLeg(this.leg));
+    }
+    this.#run.wakeIn(this.#nextToneMs - nowMs);
   }
 
   #isQuiet(): boolean {
@@ -182,27 +218,28 @@ export class CallTransfer implements Operation {
     return !outbox.isWaiting && !isBusy(record) && slot.offers?.isAsking(otherLeg(this.leg)) !== true;
   }
 
-  #connect(party: EditableRecord, { sdp }: PartyAnswer): void {
-    const { record } = this.#running.call;
-    const fitted = flat(
-      fittedTo({ ...record, continuedSession: sessionToContinue(record, this.leg) }, otherLeg(this.leg), sdp),
-    );
-    this.#answer = '';
-    if (!isUsableAnswer(party, sdp)) {
-      this.#failWith(UNUSABLE);
-    } else if (party.media) {
-      party.legs[1].sdpOriginal = fitted;
-      this.#parts.media.describe(party, relayOf(party.media), (descriptions) => {
-        if (descriptions) [this.#answer] = descriptions;
-        else this.#failure = INTERRUPTED;
-        this.#run.wake();
-      });
-    } else {
-      this.#answer = fitted;
-    }
+  #connect(party: Party, answer: PartyAnswer): void {
+    if (!this.#media) this.#askRelay(party.record, answer);
+    const leftMs = party.record.answeredMs + COMMIT_LIMIT_MS - this.#parts.runtime.wallMs();
+    if (typeof this.#media === 'object' && this.#isQuiet()) this.#commit(party, answer, this.#media);
+    else if (leftMs <= 0) this.#fail(INTERRUPTED);
+    else this.#run.wakeIn(leftMs);
   }
 
-  #commit(party: Party, { credentials, success }: PartyAnswer, answer: string): void {
+  #askRelay(party: EditableRecord, { sdp }: PartyAnswer): void {
+    this.#media = 'asked';
+    if (!isUsableAnswer(party, sdp)) {
+      this.#failWith(UNUSABLE);
+      return;
+    }
+    connectParty(this.#parts, { record: this.#running.call.record, leg: this.leg, party, sdp }, (media) => {
+      if (media) this.#media = media;
+      else this.#failure = INTERRUPTED;
+      this.#run.wake();
+    });
+  }
+
+  #commit(party: Party, { credentials, success }: PartyAnswer, { isLost, sdp }: PartyMedia): void {
     const { listeners, writer } = this.#parts;
     const { call, transfer } = this.#running;
     const [{ secret: callerSecret }, leg] = party.record.legs;
@@ -212,7 +249,7 @@ export class CallTransfer implements Operation {
       return;
     }
     writer.change(call, (record) => (record.continuedSession = sessionToContinue(record, this.leg)), 'local');
-    leg.sdpReceived = descriptionAfterSwitch(call.record, otherLeg(this.leg), answer);
+    leg.sdpReceived = descriptionForRemaining(call.record, this.leg, party.record, sdp);
     // The remaining party may never get another token.
     leg.secret = call.record.legs[this.leg].secret;
     // Whatever its target says, a party that has not consented may be a person.
@@ -224,6 +261,7 @@ export class CallTransfer implements Operation {
     this.#party = undefined;
     this.#loss = undefined;
     call.hasLostMedia = false;
+    if (isLost) this.#parts.media.noteLost(call);
     this.#beginSwitch(attach).commit(server, party.handOver());
   }
 
@@ -231,7 +269,7 @@ export class CallTransfer implements Operation {
     const { call, transfer } = this.#running;
     const finish = (record: EditableRecord, isAccepted: boolean): void => {
       const unused = settleParty(record, this.leg, isAccepted);
-      if (unused) detach(this.#parts, call.record, unused);
+      if (unused) detach(this.#parts, call.record, this.leg, unused);
       if (!isAccepted) this.#loss = undefined;
       transfer.status = isAccepted ? 200 : UNUSABLE.status;
     };
@@ -252,7 +290,7 @@ export class CallTransfer implements Operation {
     this.#party = undefined;
     party?.abandon();
     if (party)
-      billParty(this.#parts, call.record, party.record, { ...end, isGuess: party instanceof InheritedParty });
+      billParty(this.#parts, call.record, party.record, { isGuess: party instanceof InheritedParty, ...end });
     this.#parts.writer.change(call, () => (transfer.dialling = undefined), 'local');
   }
 

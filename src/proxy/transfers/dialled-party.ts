@@ -1,21 +1,16 @@
 import { flat } from '../../common/flat.ts';
-import { buildCancel } from '../../dialog/cancel.ts';
 import { forkOf, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
 import type { Editable } from '../../dialog/editable.ts';
-import { replacementAt, rewritesTo } from '../../dialog/either-leg.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { WITHHELD_USER, withTokenOf } from '../../dialog/hop.ts';
-import { removes } from '../../dialog/lasting-privacy.ts';
 import { otherLeg, type DialogRecord, type EditableRecord } from '../../dialog/record.ts';
-import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
-import { addressesOf, withholdsByRule } from '../../dialog/withheld-identity.ts';
-import { storedCall } from '../../replacement/transfer-steps.ts';
+import { addressesOf } from '../../dialog/withheld-identity.ts';
+import { ringLimitIn } from '../../replacement/referral.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
-import { H, MessageEdit, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../sip/index.ts';
+import { H, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { SilenceTimer } from '../base/silence-timer.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { Calls } from '../calls/call-table.ts';
@@ -27,11 +22,11 @@ import type { Run } from '../calls/operation-run.ts';
 import type { Operations } from '../calls/operations.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { NO_MEDIA_RELAY, unanswered } from '../proxying/call-failures.ts';
 import type { CalleeSearch } from '../proxying/callee-search.ts';
 import { type SearchStart, type SearchUser } from '../proxying/callee-search.ts';
-import { SUCCESSOR_MS } from '../calls/invite-attempt.ts';
 import type { NewRecord } from '../proxying/new-call.ts';
 import type { RequestTargets } from '../proxying/request-targets.ts';
 import { type TargetsStart } from '../proxying/request-targets.ts';
@@ -41,13 +36,18 @@ import type { Destination } from '../routes/next-hop.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
+import { LeftInvite } from './left-invite.ts';
+import type { LeftParties } from './left-parties.ts';
+import { PartyDialogs } from './party-dialogs.ts';
 import type { PartyQuestion, PartyRoute } from './party-routes.ts';
-import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
+import { answeredParty, INTERRUPTED, type Party, type PartyAnswer, type StoredParty } from './party.ts';
+import { addressedTo, asReplacing, isWithheldParty, joinedParty } from './replacing-party.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
 
 /** How long a new party may ring if its route has no `timeouts`, in ms. */
 const RING_MS = 60_000;
+const LONGEST_RING_MS = LONGEST_TRANSFER_MS - RING_MS;
 
 const NOWHERE: Destination = { target: '', rewrites: [], hops: [], media: '' };
 
@@ -56,7 +56,9 @@ export interface DialledPartyParts {
   readonly closer: CallCloser;
   readonly destinations: Destinations;
   readonly findParty: (question: PartyQuestion) => void;
+  readonly leftParties: LeftParties;
   readonly media: MediaSessions;
+  readonly mesh: MeshView;
   readonly newRecord: NewRecord;
   readonly newSearch: (start: SearchStart) => CalleeSearch;
   readonly newTargets: (request: SipMessage, start: TargetsStart) => RequestTargets;
@@ -69,6 +71,12 @@ export interface DialledPartyParts {
   readonly writer: CallWriter;
 }
 
+/** The INVITE that the routes judge, and for how long the party has rung before a change of pods. */
+export interface DiallingStart {
+  readonly invite: SipMessage;
+  readonly rungMs: number;
+}
+
 /** Calls a new party like the callee of any call, and is in the table as one until then. Each INVITE waits until a standby can cancel it. */
 export class DialledParty implements Party, SearchUser, Setup {
   readonly early: EarlyDialogs = [];
@@ -77,6 +85,8 @@ export class DialledParty implements Party, SearchUser, Setup {
   record: EditableRecord;
   answer: PartyAnswer | undefined;
   failure: CallEnd | undefined;
+  /** Set with the failure if the party knows no Replaces, and can keep the dialog that it has. */
+  joinable: StoredParty | undefined;
   readonly #parts: DialledPartyParts;
   readonly #run: Run;
   readonly #running: RunningTransfer;
@@ -87,17 +97,26 @@ export class DialledParty implements Party, SearchUser, Setup {
   #targets: RequestTargets | undefined;
   #search: CalleeSearch | undefined;
   #limit: TimerEntry | undefined;
-  #sent: SipMessage | undefined;
+  readonly #beganMs: number;
+  #untilMs = Infinity;
+  #addressee: Addressee | undefined;
+  #dialogs: PartyDialogs | undefined;
+  #left: LeftInvite | undefined;
   #earlySdp = '';
-  #isWithheld = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(parts: DialledPartyParts, run: Run, transfer: Editable<Transfer>, invite: SipMessage) {
+  constructor(
+    parts: DialledPartyParts,
+    run: Run,
+    transfer: Editable<Transfer>,
+    { invite, rungMs }: DiallingStart,
+  ) {
     const flow = flowTo(run.call.record.legs[transfer.leg]);
     this.#parts = parts;
     this.#run = run;
     this.#running = { call: run.call, transfer };
     this.#invite = invite;
+    this.#beganMs = parts.runtime.monotonicMs() - rungMs;
     this.#forks = new Forks(parts.requests);
     this.record = this.#newRecord(NOWHERE);
     this.record.numbers = parts.routes.dialings.read(invite, flow).numbers;
@@ -127,7 +146,7 @@ export class DialledParty implements Party, SearchUser, Setup {
         .map((each) => `<${uriOf(each)}>`)
         .join(),
     );
-    if (this.#isWithheld) record.legs[0].contactUser = WITHHELD_USER;
+    if (this.#addressee && isWithheldParty(this.#addressee)) record.legs[0].contactUser = WITHHELD_USER;
     return record;
   }
 
@@ -141,7 +160,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     const { addressee, left } = outcome;
     const { destinations, newTargets } = this.#parts;
     this.#invite = addressedTo(addressee, this.#invite);
-    this.#isWithheld = isWithheldParty(addressee);
+    this.#addressee = addressee;
     destinations.find(addressee, this.#invite, (found) => {
       const start = { addressee, destination: asReplacing(found, addressee), isResumed: false };
       if (this.#state !== 'calling') left?.();
@@ -158,7 +177,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     const call = calls.add(this.record, { name: 'ringing', setup: this });
     this.#call = call;
     call.left = left;
-    if (targets.hasTimeouts) this.#limitTo(LONGEST_TRANSFER_MS - RING_MS);
+    if (targets.hasTimeouts) this.#limitTo(LONGEST_RING_MS);
     const seek = (invite: SipMessage | undefined): void => {
       if (this.#state !== 'calling') {
         media.end(call.record);
@@ -181,9 +200,12 @@ export class DialledParty implements Party, SearchUser, Setup {
     else media.begin(call, relays, this.#invite, seek);
   }
 
-  #limitTo(limitMs: number): void {
-    this.#parts.wheel.clear(this.#limit);
-    this.#limit = this.#parts.wheel.set(limitMs, () => {
+  #limitTo(defaultMs: number): void {
+    const { runtime, wheel } = this.#parts;
+    const limitMs = ringLimitIn(this.#running.transfer.referTo) ?? defaultMs;
+    this.#untilMs = this.#beganMs + Math.min(limitMs, LONGEST_RING_MS);
+    wheel.clear(this.#limit);
+    this.#limit = wheel.set(Math.max(0, this.#untilMs - runtime.monotonicMs()), () => {
       if (!this.answer) this.giveUp(unanswered(408));
     });
   }
@@ -198,7 +220,7 @@ export class DialledParty implements Party, SearchUser, Setup {
       send({ ...request, text: sent.text, mayRetransmit });
       return 'sent';
     };
-    this.#sent = sent;
+    this.#dialogs = new PartyDialogs(sent, this.#parts.mesh.pod, this.record);
     this.#earlySdp = '';
     this.record.legs[1].sdpSent = flat(sdpOf(sent));
     this.#store(this.record, 'local');
@@ -209,21 +231,25 @@ export class DialledParty implements Party, SearchUser, Setup {
 
   #store(party: DialogRecord, durability: Durability): void {
     const { call, transfer } = this.#running;
-    const dialling = this.#sent && { call: storedCall(party), cancel: buildCancel(this.#sent, []) };
-    this.#parts.writer.change(call, () => (transfer.dialling = dialling), durability);
+    this.#dialogs?.note(party);
+    if (this.#state === 'calling')
+      this.#parts.writer.change(call, () => (transfer.dialling = this.#dialogs?.dialling), durability);
   }
 
   get mayBeTakenOver(): boolean {
     return !this.#run.mayAct();
   }
 
-  beforeFinal(_response: unknown, run: () => void): void {
+  beforeFinal(final: Pick<SipMessage, 'status'>, run: () => void): void {
     if (this.#state !== 'left') run();
+    else if (!(final instanceof SipMessage) || this.answer) return;
+    else if (final.status < 300) this.#succeeded(final);
+    else this.#left?.refused(final);
   }
 
   progressed(response: SipMessage): void {
     if (response.status >= 200) this.#succeeded(response);
-    else if (this.#state === 'calling' && response.toTag !== '') this.#rang(response);
+    else if (response.toTag !== '') this.#rang(response);
   }
 
   #rang(response: SipMessage): void {
@@ -240,20 +266,25 @@ export class DialledParty implements Party, SearchUser, Setup {
       return;
     }
     const credentials = [H.Authorization, H.ProxyAuthorization].flatMap((header) =>
-      (this.#sent?.all(header) ?? []).map((value): HeaderLine => [header, value]),
+      (this.#dialogs?.sent.all(header) ?? []).map((value): HeaderLine => [header, value]),
     );
     this.answer = { success, sdp: sdpOf(success) || this.#earlySdp, credentials };
     this.record = answeredParty(this.record, success, this.#parts.runtime.wallMs());
     this.#store(this.record, 'now');
+    this.#left?.settle(200);
     this.#run.wake();
   }
 
   refused(response: SipMessage): void {
+    const { status } = response;
+    const { epoch } = this.#running.call.record;
+    this.joinable = this.#addressee && joinedParty(this.#addressee, this.record, { epoch, status });
     noteHangUp(this.record, 1, response, this.#parts.runtime.wallMs());
-    this.giveUp({ status: response.status, cause: 'rejected' });
+    this.giveUp({ status, cause: 'rejected' });
   }
 
   giveUp(end: CallEnd): void {
+    this.#left?.settle(end.status, end.status === INTERRUPTED.status);
     // The party may pick up just now and get a BYE, so the next owner must not call it again.
     if (this.#state === 'calling') this.#store({ ...this.record, state: 'ended' }, 'now');
     this.failure ??= { ...end, calleeStatusLine: this.#search?.lastFailure ?? '' };
@@ -269,7 +300,8 @@ export class DialledParty implements Party, SearchUser, Setup {
   }
 
   leaveServer(end: CallEnd | undefined): void {
-    this.#search?.leaveServer(end);
+    if (this.#state !== 'left') this.#search?.leaveServer(end);
+    else if (end) this.giveUp(end);
   }
 
   handOver(): (acknowledge: () => void) => void {
@@ -285,12 +317,27 @@ export class DialledParty implements Party, SearchUser, Setup {
     if (this.answer) this.#forks.end(this.record, this.answer.success);
   }
 
-  /** A party that still rings or repeats its 2xx after a while has heard nothing from the next owner. */
+  /** The party rings on, and a drain waits for it as for any ringing call. */
   leave(): void {
-    this.#end('left');
-    this.#search?.current?.finish();
-    if (!this.#sent) this.#parts.media.end(this.record);
-    new SilenceTimer(this.#parts.runtime, SUCCESSOR_MS, this.#cancel.bind(this));
+    const { leftParties, media, runtime, wheel } = this.#parts;
+    const attempt = this.#search?.current;
+    const isOpen = attempt?.isFinished === false;
+    this.#state = 'left';
+    wheel.clear(this.#limit);
+    if (!this.#dialogs) media.end(this.record);
+    this.#left = new LeftInvite({
+      attempt,
+      dialogs: this.#dialogs,
+      targets: this.#targets,
+      untilMs: this.#untilMs,
+      nowMs: runtime.monotonicMs,
+      settled: this.#leaveTable.bind(this),
+      forget: this.#cancel.bind(this),
+    });
+    if (this.answer) this.#left.settle(200);
+    else if (this.failure) this.#left.settle(this.failure.status);
+    else if (!isOpen) this.#left.settle(INTERRUPTED.status, true);
+    leftParties.add(this.record.id, this.#left);
   }
 
   #cancel(): void {
@@ -298,46 +345,14 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.#search?.current?.abandon();
   }
 
-  #end(state: 'handedOver' | 'left' | 'abandoned'): void {
+  #end(state: 'handedOver' | 'abandoned'): void {
     this.#state = state;
     this.#parts.wheel.clear(this.#limit);
+    this.#leaveTable();
+  }
+
+  #leaveTable(): void {
     if (this.#call) this.#parts.closer.forget(this.#call);
     this.#call = undefined;
   }
-}
-
-// What the new party of an attended transfer takes along from the call that is replaced.
-
-/** A leg that replaces a call goes on with its relays, and counts and is billed where that was. */
-function asReplacing(destination: Destination, addressee: Addressee): Destination {
-  if (addressee.kind !== 'endpoint') return destination;
-  const { chosenBy, media, numbers, route: key, target } = addressee.record;
-  return {
-    ...destination,
-    media: media?.target ?? '',
-    ...(addressee.leg === 1 && { chosenBy, numbers, route: key, target }),
-  };
-}
-
-/** The INVITE with the To that the party has in that call, before any rules. No route has judged Refer-To, and some carriers dial To. */
-function addressedTo(addressee: Addressee, invite: SipMessage): SipMessage {
-  if (addressee.kind !== 'endpoint') return invite;
-  const { leg, record } = addressee;
-  const dialled = replacementAt(record, leg)?.dialled;
-  const [caller] = ((dialled && decodeRecord(dialled.call)) ?? record).legs;
-  const to = leg === 0 && !dialled ? caller.remote : caller.local;
-  const changed = parseMessage(new MessageEdit(invite).set(H.To, to).toString());
-  return changed instanceof SipMessage ? changed : invite;
-}
-
-/** Whether the identity of the party is withheld there, or removed. Its answer to the new INVITE need not say so. */
-function isWithheldParty(addressee: Addressee): boolean {
-  if (addressee.kind !== 'endpoint') return false;
-  const { leg, record } = addressee;
-  const rewrites = rewritesTo(record, otherLeg(leg));
-  return (
-    replacementAt(record, otherLeg(leg))?.isOtherWithheld === true ||
-    withholdsByRule(rewrites) ||
-    removes(rewrites, H.PAssertedIdentity)
-  );
 }

@@ -1,4 +1,5 @@
 import type { EditableRecord } from '../../dialog/record.ts';
+import type { Dialling } from '../../dialog/transfer-record.ts';
 import { answeredDraft } from '../../replacement/invite.ts';
 import type { HeaderLine, SipMessage } from '../../sip/index.ts';
 import type { CallEnd } from '../cdr/cdr.ts';
@@ -10,6 +11,12 @@ export interface PartyAnswer {
   readonly sdp: string;
   /** Those of the INVITE, which the ACK repeats. */
   readonly credentials: readonly HeaderLine[];
+}
+
+/** What the transferred call has of a party, and the record in that. */
+export interface StoredParty {
+  readonly dialling: Dialling;
+  readonly record: EditableRecord;
 }
 
 /** The call to the new party of a transfer. It only notes how it goes: the transfer acts on that under the lease. */

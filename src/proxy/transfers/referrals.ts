@@ -1,8 +1,15 @@
 import { flat } from '../../common/flat.ts';
+import { EXTENSIONS } from '../../dialog/allow.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
 import type { Editable } from '../../dialog/editable.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
-import { ANY_REFER, isInDialog, legOfRequest, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import {
+  ANY_REFER,
+  isInDialog,
+  legOfRequest,
+  makesOffer,
+  statusOfWait,
+} from '../../dialog/in-dialog-check.ts';
 import type { EditableRecord, LegIndex } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
@@ -17,6 +24,7 @@ import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
 import type { Operations, Resumable } from '../calls/operations.ts';
+import { withHeader } from '../calls/replaced-calls.ts';
 import type { Peers } from '../cluster/peers.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import { statusOfRefusal } from '../proxying/refused-request.ts';
@@ -27,11 +35,15 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Send } from '../transport/flow.ts';
 import { CallTransfer } from './call-transfer.ts';
 import { judgeRefer, refusalOfNewRefer, type PassedRefersParts } from './passed-refers.ts';
+import { answerSubscribe } from './refer-subscriptions.ts';
 import { isFromServer, isOfHandledTarget } from './referrers.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 import type { TransferReports } from './transfer-reports.ts';
 
 const LATER: Answer = { status: 500, headers: [[H.RetryAfter, '1']] };
+
+/** The requests that the pod accepts in the place of a referrer that has left. */
+const NEED_NOBODY: ReadonlySet<string> = new Set(['INFO', 'OPTIONS']);
 
 export interface ReferralParts extends PassedRefersParts {
   readonly closer: CallCloser;
@@ -69,6 +81,7 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
       return true;
     }
     const running = this.#runningIn(call);
+    if (answerSubscribe(this.#parts, received, running)) return true;
     const status = running && this.#answer(running, from, server.request);
     if (status !== undefined) this.#parts.responder.respond(server, status);
     return status !== undefined;
@@ -79,9 +92,17 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     if (!running) return;
     const { transfer } = running;
     const referrer = referrerOf(call.record, transfer);
-    if (referrer && !transfer.dialling) this.#parts.send(flowTo(referrer), transfer.acceptance);
+    if (referrer && !transfer.dialling) this.#parts.send(flowTo(referrer), this.#acceptanceOf(running));
     if (transfer.status === 0) this.#parts.newTransfer(running).resume(isStale);
     else this.#parts.reports.conclude(running);
+  }
+
+  #acceptanceOf({ call, transfer: { acceptance, leg } }: RunningTransfer): string {
+    return withHeader(
+      acceptance,
+      H.Contact,
+      this.#parts.reports.contactFor(call, leg, call.record.legs[leg]),
+    );
   }
 
   #runningIn(call: Call): RunningTransfer | undefined {
@@ -104,7 +125,8 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     } else if (request.method !== 'REFER') {
       this.#refuse(server, { status: 501, rule: 'invalid_request', reason: 'method' });
     } else if (replacementAt(call.record, from)?.lastRefer === nameOf(request)) {
-      this.#parts.responder.respond(server, 202);
+      const contact = this.#parts.reports.contactFor(call, from, call.record.legs[from]);
+      this.#parts.responder.respond(server, 202, [[H.Contact, contact]]);
     } else {
       const obstacle = this.#obstacleIn(call, from);
       if (obstacle === undefined) this.#carryOut(received, from);
@@ -123,6 +145,11 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
   #carryOut(received: ReceivedRequest, from: LegIndex): void {
     const { call, server } = received;
     const { request } = server;
+    const unknown = request.list(H.Require).filter((tag) => !EXTENSIONS.includes(tag.toLowerCase()));
+    if (unknown.length > 0) {
+      this.#refuse(server, { status: 420, headers: [[H.Unsupported, unknown.join(', ')]] });
+      return;
+    }
     const transfer =
       statusOfRefusal(this.#parts.writer, call, from, request) ??
       this.#statusOfWait(call) ??
@@ -181,7 +208,7 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
         postpone();
         return;
       }
-      transactions.respond(server, 202, transfer.acceptance);
+      transactions.respond(server, 202, this.#acceptanceOf(running));
       this.#parts.reports.begin(running);
       operation.dial();
     });
@@ -195,7 +222,9 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     if (isInDialog(request, referrer)) return this.#answerReferrer(running, request);
     if (from === undefined) return transferOf(call)?.answerParty(request);
     if (!transfer.hasLeft || referrer !== call.record.legs[transfer.leg]) return undefined;
-    if (request.method !== 'BYE') return statusOfWait(request);
+    // An offer takes its usual way, up to a stand-in for the referrer.
+    if (makesOffer(request)) return undefined;
+    if (request.method !== 'BYE') return NEED_NOBODY.has(request.method) ? 200 : statusOfWait(request);
     this.#parts.closer.noteHangUp(call, from, request);
     this.#parts.closer.close(call, 'bye');
     return 200;

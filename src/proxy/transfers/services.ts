@@ -6,6 +6,9 @@ import type { SwitchingServices } from '../switching/services.ts';
 import { CallTransfer, type CallTransferParts } from './call-transfer.ts';
 import { endDialledLegs } from './dialled-legs.ts';
 import { DialledParty } from './dialled-party.ts';
+import { InheritedParty } from './inherited-party.ts';
+import { answerForJoined, endJoinedCall } from './joined-calls.ts';
+import { LeftParties } from './left-parties.ts';
 import { answerForParty, findParty } from './party-routes.ts';
 import { Referrals } from './referrals.ts';
 import { TransferReports } from './transfer-reports.ts';
@@ -19,10 +22,13 @@ type Given = Core & AdmissionServices & AskingServices & DiallingServices & Swit
 
 export function buildTransfers(given: Given): TransfersServices {
   const { closer, inbox, lostCalls, operations } = given;
-  const ofParty = { ...given, findParty: findParty.bind(undefined, given) };
+  const leftParties = new LeftParties(given);
+  const ofDialled = { ...given, findParty: findParty.bind(undefined, given), leftParties };
+  const ofInherited = { ...given, endJoinedCall: endJoinedCall.bind(undefined, given), leftParties };
   const parts: Given & CallTransferParts = {
     ...given,
-    newParty: (run, transfer, invite) => new DialledParty(ofParty, run, transfer, invite),
+    newInheritedParty: (run, running, stored) => new InheritedParty(ofInherited, run, running, stored),
+    newParty: (run, transfer, start) => new DialledParty(ofDialled, run, transfer, start),
     reports: new TransferReports(given),
   };
   const referrals = new Referrals({ ...parts, newTransfer: (running) => new CallTransfer(parts, running) });
@@ -30,5 +36,8 @@ export function buildTransfers(given: Given): TransfersServices {
   operations.register(referrals);
   closer.onClosed(endDialledLegs.bind(undefined, given));
   inbox.on('party', answerForParty.bind(undefined, given));
+  inbox.on('partyQuestion', leftParties.asked.bind(leftParties));
+  inbox.on('partyReport', leftParties.reported.bind(leftParties));
+  inbox.on('joined', answerForJoined.bind(undefined, given));
   return { referrals };
 }

@@ -1,14 +1,15 @@
 import { replacementOf, withLeg } from '../../dialog/either-leg.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
-import type { Hop } from '../../dialog/hop.ts';
+import { contactOf, type Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
-import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
+import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import type { Transfer } from '../../dialog/transfer-record.ts';
 import { forgetLeg } from '../../replacement/steps.ts';
 import { referrerOf } from '../../replacement/transfer-steps.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { formatReason, H, reasonPhrase, type HeaderLine } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { Operations } from '../calls/operations.ts';
@@ -33,6 +34,8 @@ interface Report extends RunningTransfer {
   readonly referrer: EditableLeg;
   readonly status: number;
   readonly sendings: number;
+  /** What is left of the subscription, if the referrer has asked for less than all. */
+  readonly seconds?: number | undefined;
   /** When it is given up in any case, by the monotonic clock. */
   readonly untilMs: number;
   readonly credentials?: readonly HeaderLine[] | undefined;
@@ -66,6 +69,18 @@ export class TransferReports {
     this.#report(running, 100);
   }
 
+  /** The referrer has renewed its subscription, or ended it with 0 seconds (RFC 6665 §4.2.1.2). */
+  renew(running: RunningTransfer, seconds: number): void {
+    this.#report(running, 100, seconds);
+    if (seconds === 0) this.#parts.writer.change(running.call, () => (running.transfer.isUnreported = true));
+  }
+
+  /** The Contact of this pod for a referrer; '' if it lacks the listener. */
+  contactFor({ record }: Call, index: LegIndex, { listener, transport }: Leg): string {
+    const hop = this.#parts.listeners.hop(listener, transport);
+    return hop ? contactOf(record, index, hop, { contactParams: '' }) : '';
+  }
+
   /** Reports the status of a transfer, once no successor can come to another one. */
   conclude(running: RunningTransfer): void {
     const { call, transfer } = running;
@@ -82,11 +97,11 @@ export class TransferReports {
     });
   }
 
-  #report(running: RunningTransfer, status: number): void {
+  #report(running: RunningTransfer, status: number, seconds?: number): void {
     const referrer = this.#parts.writer.edit(running.call, (record) => referrerOf(record, running.transfer));
     const untilMs = this.#parts.monotonicMs() + LONGEST_TRANSFER_MS;
     if (referrer && !running.transfer.isUnreported)
-      this.#queue({ ...running, referrer, status, sendings: 1, untilMs });
+      this.#queue({ ...running, referrer, seconds, status, sendings: 1, untilMs });
     else if (status >= 200) this.#release(running);
   }
 
@@ -171,11 +186,11 @@ export class TransferReports {
 
 function writeNotify(
   dialog: EditableRecord,
-  { credentials = [], status, transfer }: Report,
+  { credentials = [], seconds = LONGEST_TRANSFER_MS / 1_000, status, transfer }: Report,
   hop: Hop,
 ): string {
-  const state =
-    status < 200 ? `active;expires=${String(LONGEST_TRANSFER_MS / 1_000)}` : 'terminated;reason=noresource';
+  const whileOpen = seconds > 0 ? `active;expires=${String(seconds)}` : 'terminated;reason=timeout';
+  const state = status < 200 ? whileOpen : 'terminated;reason=noresource';
   return buildLegRequest(dialog, transfer.leg, {
     method: 'NOTIFY',
     hop,

@@ -138,6 +138,19 @@ describe('an attended transfer that joins two callers', () => {
     expect([invite.to, invite.text.includes('0900123456')]).toEqual(['<sip:a@b>', false]);
   });
 
+  test('withholds a number from one who knows no Replaces, too', () => {
+    const pod = new TransferringPod({ outside: { trusted: false } });
+    pod.behaviours.set(CALLER.address, takingCalls({ status: 420 }));
+    pod.talk();
+    pod.talk({ headers: [ASSERTED, [H.Privacy, 'id']] });
+    const [{ callId, fromTag }] = pod.callsAt(ONE);
+    pod.refer(`<sip:x@x?Replaces=${callId}%3Bto-tag%3D${fromTag}%3Bfrom-tag%3Dfar>`);
+    const joining = pod
+      .sentTo(CALLER.address, 'INVITE')
+      .filter((each) => each.callId === 'call-1' && each.toTag !== '');
+    expect([pod.told.includes('200'), joining.length > 0, showingNumber(joining)]).toEqual([true, true, []]);
+  });
+
   test('withholds from one what the route has withheld of the other', () => {
     const pod = new TransferringPod({ inbound: { rewrite: PRIVACY } });
     join(pod);
