@@ -22,6 +22,7 @@ const KINDS = {
     'the ends of a call hear each other',
     'a call with consent goes on',
     'a transfer leaves exactly one other party',
+    'a transferred call has a codec and the directions that its ends want',
     OUTLIVED,
   ],
   'wrong, missing or second CDR': [

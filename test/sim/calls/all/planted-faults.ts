@@ -207,8 +207,21 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     needs: ['transfers', 'pause'],
     shows: 'nobody who has picked up is rung again',
   },
+  'a new party gets only the codecs of the last answer': {
+    edits: [['proxy/media/new-servers.ts', 'formats.original || formats.received', "''"]],
+    needs: ['transfers'],
+    shows: 'a new party is offered all codecs of the caller',
+  },
+  "a new party gets the referrer's hold": {
+    edits: [
+      ['dialog/server-offer.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
+      ['proxy/transfers/party-media.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
+    ],
+    needs: ['transfers'],
+    shows: 'a transferred call has a codec and the directions that its ends want',
+  },
   'a dialled leg is not billed': {
-    edits: [['proxy/transfers/dialled-legs.ts', 'billParty(parts, record, party, end);', '']],
+    edits: [['proxy/transfers/dialled-legs.ts', 'else billParty(parts, record, party, end);', '']],
     needs: ['transfers'],
     shows: 'a dialled leg has a CDR',
   },

@@ -4,6 +4,8 @@ import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
 import { DESK, CHEAP_CARRIER, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
 import type { Stage } from './stage.ts';
 import { referToDesk } from '../servers/referral.ts';
+import { PCMA, PCMU, strictSessions } from '../servers/strict-session.ts';
+import type { SipText } from '../endpoints/sip-text.ts';
 import { addressOf } from '../sip-network.ts';
 
 /** The servers behind the pods. They give and withdraw their consent, die, restart and drain. */
@@ -30,9 +32,13 @@ export class Servers {
       return agent;
     });
     if (!scenario.traits.has('transfers')) return;
-    this.#desks.push(
-      new Agent(sip.surroundings(DESK), this.#planOfDesk.bind(this), { isLax: scenario.traits.has('lax') }),
-    );
+    const desk = {
+      isLax: scenario.traits.has('lax'),
+      // A callee has named only the codec of the server that has called it.
+      sessionOf: strictSessions(DESK, scenario.traits.has('outbound') ? [PCMA, PCMU] : [PCMA]),
+      forks: ({ call }: SipText) => /[147]$/.test(call),
+    };
+    this.#desks.push(new Agent(sip.surroundings(DESK), this.#planOfDesk.bind(this), desk));
     sip.connect(DESK, this.#desks[0]);
     stage.run.people.refer = this.#transfer.bind(this);
     if (!scenario.traits.has('priorities')) return;

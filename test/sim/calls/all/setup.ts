@@ -1,6 +1,6 @@
 import type { Habits } from '../endpoints/phone-dialog.ts';
 import { ATTEMPT } from '../rules/history.ts';
-import { strictSessions } from '../servers/strict-session.ts';
+import { PCMA, PCMU, strictSessions } from '../servers/strict-session.ts';
 import { INNER_SERVICE, PHONES } from '../sip-network.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -121,7 +121,10 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
 export function habitsOf({ traits }: Scenario, address: string): Omit<Habits, 'fieldsFor'> {
   const isServer = address !== PHONES;
   return {
-    sessionOf: strictSessions(isServer && traits.has('sameMedia') ? SHARED_MEDIA : address),
+    sessionOf: strictSessions(
+      isServer && traits.has('sameMedia') ? SHARED_MEDIA : address,
+      !isServer && traits.has('transfers') ? [PCMU, PCMA] : [PCMU],
+    ),
     usesTcp: traits.has(isServer ? 'tcpServers' : 'tcpPhones'),
     isLax: traits.has('lax'),
     acceptsAllOptions: traits.has('allOptions'),

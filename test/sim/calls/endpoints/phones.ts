@@ -119,7 +119,8 @@ export class Phones {
       if (status === 200) plan.answered(this.#pickUp(invite, toTag, from));
       else this.#respond(invite, status, from, toTag);
     };
-    this.#invites.set(invite.branch, { toTag, finish });
+    const forks = habits.forks?.(invite) === true;
+    this.#invites.set(invite.branch, { toTag: forks ? newId() : toTag, finish });
     if (refusal) {
       transactions.respond(invite, writeResponse(invite, refusal.status, { ...refusal, toTag }), from);
       return;
@@ -132,6 +133,10 @@ export class Phones {
       if (!isReliable) continue;
       this.#awaitingPrack.add(toTag);
       transactions.repeat(response, from, { isNeeded: () => isRinging && this.#awaitingPrack.has(toTag) });
+    }
+    if (forks) {
+      const other = { toTag: newId(), fields: [contactOf(this.#parts)] };
+      transactions.respond(invite, writeResponse(invite, 180, other), from);
     }
     around.after(plan.ringMs, finish.bind(undefined, plan.status));
   }

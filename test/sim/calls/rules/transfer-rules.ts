@@ -1,5 +1,8 @@
+import { formatsIn } from '../servers/strict-session.ts';
 import {
   finalTo,
+  isRequest,
+  once,
   isSameDialog,
   isSameTransaction,
   type Finding,
@@ -13,6 +16,8 @@ export const TRANSFER_RULES = {
   'a referrer gets a final NOTIFY': missingResults,
   'nobody who has picked up is rung again': secondRings,
   'a dialled leg has a CDR that names the first call': unbilledLegs,
+  'a new party is offered all codecs of the caller': missingCodecs,
+  'a transferred call has a codec and the directions that its ends want': wrongSessions,
 } as const;
 
 function answersFor(history: History, refer: WireEntry): WireEntry[] {
@@ -50,6 +55,45 @@ function* secondRings(history: History): Generator<Finding> {
     for (const invite of history.dialledFor(refer))
       if (answersFor(history, refer).some(({ atMs }) => atMs < invite.atMs))
         yield [invite, 'came after an answer'];
+}
+
+function* missingCodecs(history: History): Generator<Finding> {
+  const offered = history.isOutbound ? [] : formatsIn(history.invite?.message.body ?? '');
+  for (const invite of history.referrals.flatMap((refer) => history.dialledFor(refer)))
+    if (!offered.every((codec) => formatsIn(invite.message.body).includes(codec)))
+      yield [invite, 'lacks one'];
+}
+
+/** The simulated phones hold with `sendonly`, and go on receiving unless they hold themselves. */
+function* wrongSessions(history: History): Generator<Finding> {
+  const { entries, referrals, seen, sent, staying } = history;
+  const isLive = (end: WireEntry): boolean => history.endOf(end) >= seen.calmMs;
+  const party = referrals
+    .flatMap((refer) => answersFor(history, refer))
+    .find((leg) => history.isInCall(leg) && isLive(leg));
+  if (!staying || !party || !isLive(staying) || history.changing.filter(isLive).length !== 1) return;
+  const [one, other] = [staying, party].map((end) => {
+    const isOwn = (entry: WireEntry): boolean => isSameDialog(entry, end) || isSameTransaction(entry, end);
+    const described = once(sent).filter(
+      (each) => each.atMs < seen.calmMs && each.message.body.startsWith('v=') && isOwn(each),
+    );
+    const agreed = described.filter(
+      (each) => isRequest(each, 'ACK') || finalTo(each, entries)?.message.isSuccess,
+    );
+    const sdp = agreed.at(-1)?.message.body ?? '';
+    const holds =
+      described.findLast((each) => isRequest(each, 'INVITE'))?.message.body.includes('a=sendonly') === true;
+    return {
+      codecs: formatsIn(sdp),
+      holds,
+      sends: /^a=send/m.test(sdp),
+      receives: /^a=(sendrecv|recvonly)/m.test(sdp),
+    };
+  });
+  if (!one.codecs.some((codec) => other.codecs.includes(codec)))
+    yield [party, 'has no codec of the other end'];
+  const isHeard = (from: typeof one, to: typeof one): boolean => to.holds || (from.sends && to.receives);
+  if (!isHeard(one, other) || !isHeard(other, one)) yield [party, 'began a call that lacks a direction'];
 }
 
 /** A call that has lost its own CDR is left to the rules for CDRs. */

@@ -3,7 +3,7 @@ import type { Trait } from '../all/scenario.ts';
 import { DESK, serversOf, settingsOf } from '../all/setup.ts';
 import { Stage } from '../all/stage.ts';
 import type { CallEnds } from '../endpoints/people.ts';
-import { tagIn, type PhoneDialog } from '../endpoints/phone-dialog.ts';
+import { tagIn, type Habits, type PhoneDialog } from '../endpoints/phone-dialog.ts';
 import { describeViolations, judge, type WireEntry } from '../judge.ts';
 import { isNewCall, isRequest, once } from '../rules/history.ts';
 import { addressOf, PHONES } from '../sip-network.ts';
@@ -14,6 +14,7 @@ let stage: Stage;
 let agents: Agent[];
 let desk: Agent;
 let ringMs: number;
+let deskHabits: Partial<Habits>;
 /** The first dialog of an agent. */
 let bot: PhoneDialog;
 
@@ -37,12 +38,12 @@ async function begin(...more: Trait[]): Promise<void> {
     ({ address }) =>
       new Agent(run.sip.surroundings(address), () => ({ consents: true, ringMs: 20, answered })),
   );
-  desk = new Agent(run.sip.surroundings(DESK), () => ({
-    consents: false,
-    provisional: [180],
-    ringMs,
-    answered,
-  }));
+  const planOfDesk = () => ({ consents: false, provisional: [180], ringMs, answered });
+  deskHabits = {};
+  desk = new Agent(run.sip.surroundings(DESK), planOfDesk, {
+    forks: (invite) => deskHabits.forks?.(invite),
+    screen: (invite) => deskHabits.screen?.(invite),
+  });
   for (const each of [...agents, desk]) run.sip.connect(each.address, each);
   await run.run(4_000);
   if (traits.has('outbound')) place('A', 'carrier.test');
@@ -143,6 +144,50 @@ describe.each<[string, Trait[]]>([
     expect([...stage.relays.values()].flatMap(({ sessions }) => [...sessions])).toEqual([]);
   });
 
+  it.each([
+    [200, DESK, '200'],
+    [486, '10.0.9.1:5060', '486'],
+  ])('and a ring group rings on through a drain, until its %i', async (status, ...expected) => {
+    await begin(...traits);
+    const { run, scenario } = stage;
+    const routes = (settingsOf(scenario)['routes'] as object[]).map((route) => ({
+      ...route,
+      timeouts: undefined,
+    }));
+    run.configure({ routes });
+    [ringMs, desk.status, deskHabits.forks] = [25_000, status, () => true];
+    referToDesk(bot);
+    await until(isNewCall);
+    FAULTS.drains();
+    await run.run(24_000);
+    const [{ pod }] = rings();
+    const isRehome = (entry: WireEntry): boolean =>
+      isRequest(entry, 'INVITE') && entry.pod !== pod && !entry.isSent;
+    expect([run.sip.wire.some(isRehome), run.sip.wire.some((entry) => isRequest(entry, 'CANCEL'))]).toEqual([
+      true,
+      false,
+    ]);
+    expect([await outcome(), rings().length]).toEqual([expected, 1]);
+  });
+
+  it('and the phone of a ring group that rang first picks up as the pod dies', async () => {
+    await begin(...traits);
+    deskHabits.forks = () => true;
+    referToDesk(bot);
+    await until(SWITCH['it picks up']);
+    FAULTS.dies();
+    expect([await outcome(), rings().length]).toEqual([[DESK, '200'], 1]);
+  });
+
+  it('and hangs up, so a ring group gets another attempt after the pod dies', async () => {
+    await begin(...traits);
+    [ringMs, deskHabits.forks] = [3_000, () => true];
+    referToDesk(bot, () => bot.hangUp());
+    await stage.run.run(200);
+    FAULTS.dies();
+    expect([await outcome(8_000), rings().length]).toEqual([[DESK, '200'], 2]);
+  });
+
   it('and the desk rings on after a drain, for longer than its route allows', async () => {
     await begin(...traits);
     ringMs = 60_000;
@@ -205,6 +250,59 @@ it.each(['A', 'B'])(
       true,
       'SIP/2.0 200 OK\r\n',
     ]);
+  },
+);
+
+it.each([false, true])(
+  'Trace 92: the relay dies while the desk rings; the agent has left: %s',
+  async (leaves) => {
+    await begin('relays');
+    const { relays, run } = stage;
+    ringMs = 5_000;
+    referToDesk(bot, () => leaves && bot.hangUp());
+    await until(isNewCall);
+    const dead = [...relays.values()].find(({ sessions }) => sessions.size > 0);
+    const other = [...relays.values()].find((each) => each !== dead);
+    dead.isRunning = false;
+    await run.run(4_500);
+    const lastOffer = run.sip.wire.findLast(
+      (entry) => entry.endpoint === PHONES && isRequest(entry, 'INVITE'),
+    );
+    expect(lastOffer.message.body).toContain(`c=IN IP4 ${other.mediaAddress}`);
+    expect(await outcome()).toEqual([DESK, '200']);
+  },
+);
+
+const JOIN: Record<string, ((entry: WireEntry) => boolean) | undefined> = {
+  never: undefined,
+  'when the desk gets its re-INVITE': (entry) =>
+    entry.endpoint === DESK && isRequest(entry, 'INVITE') && !isNewCall(entry),
+  'when the agent is told': isResult,
+};
+
+it.each(['A', 'B'].flatMap((pod) => Object.keys(JOIN).map((step) => [pod, step])))(
+  'Trace 93: a desk without Replaces is joined from its call at %s, and the pod dies %s',
+  async (pod, step) => {
+    await begin('relays');
+    const { run } = stage;
+    const consultation = place(pod, 'desk.test');
+    await run.run(1_000);
+    deskHabits.screen = () => ({ status: 420 });
+    const { callId, local, remote, target } = consultation.caller.state;
+    const replaces = encodeURIComponent(`${callId};to-tag=${tagIn(remote)};from-tag=${tagIn(local)}`);
+    bot.send('REFER', [['Refer-To', `<${target}?Replaces=${replaces}>`]]);
+    if (JOIN[step]) await until(JOIN[step]).then(FAULTS.dies);
+    await run.run(6_000);
+    expect([agents[0].phones.liveDialogs, run.sip.wire.find(isResult).message.body]).toEqual([
+      [],
+      'SIP/2.0 200 OK\r\n',
+    ]);
+    expect([desk.phones.liveDialogs.length, run.people.phones.liveDialogs.length]).toEqual([1, 1]);
+    desk.phones.liveDialogs[0].hangUp();
+    await run.run(1_000);
+    expect(run.people.phones.liveDialogs).toEqual([]);
+    expect(run.cdrs.map(({ cause, status }) => `${status} ${cause}`)).toEqual(Array(3).fill('200 bye'));
+    expect([...stage.relays.values()].flatMap(({ sessions }) => [...sessions])).toEqual([]);
   },
 );
 
