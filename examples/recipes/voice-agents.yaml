@@ -33,4 +33,6 @@ targets:
     whenServerLost: Replace
     whenServerDrains: Replace
     transfers: Handle
-  - { name: carrier, addresses: ['127.0.0.3:5060'] }
+  - name: carrier
+    addresses: ['127.0.0.3:5060']
+    rewrite: { diversion: { copyFrom: FirstCalled } }
