@@ -3620,6 +3620,45 @@ spec:
                       description: When the operator learned of the last loss.
                       format: date-time
                       type: string
+                problems:
+                  description: What is wrong now, worst first; at most 20 entries, and absent if there are none.
+                  type: array
+                  items:
+                    required:
+                      - kind
+                      - since
+                    type: object
+                    properties:
+                      kind:
+                        description: Kind of the problem, such as CdrsWaiting.
+                        type: string
+                      severity:
+                        description: A critical problem harms calls or bills now, or will with the next failure.
+                        enum:
+                          - critical
+                          - warning
+                        type: string
+                      subject:
+                        description: The pod, target or file that it is about, if any.
+                        type: string
+                      what:
+                        description: What is wrong.
+                        type: string
+                      cost:
+                        description: What it costs.
+                        type: string
+                      action:
+                        description: What to do.
+                        type: string
+                      since:
+                        description: When it was first seen.
+                        format: date-time
+                        type: string
+                      pods:
+                        description: The pods that report it; empty if the operator does.
+                        type: array
+                        items:
+                          type: string
                 lastRestart:
                   description: The last time that all pods restarted together; absent if they never did.
                   type: object
@@ -3775,6 +3814,8 @@ spec:
                       type: object
                       description: The spec as it was written.
                       x-kubernetes-preserve-unknown-fields: true
+              default:
+                observedGeneration: 0
               description: Observed state, written by the operator.
           x-kubernetes-validations:
             - rule: self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$') && size(self.metadata.name) <= 48
@@ -3808,6 +3849,12 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: UpToDate
+          type: string
+          jsonPath: .status.conditions[?(@.type=="UpToDate")].status
+        - name: Healthy
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Healthy")].status
         - name: Shards
           type: integer
           jsonPath: .status.shards

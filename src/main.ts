@@ -10,6 +10,7 @@ import { catchReloadSignal } from './runtime/reload-signal.ts';
 import { untilShutdownSignal } from './runtime/shutdown-signal.ts';
 import { drainStandardOutput } from './runtime/standard-output.ts';
 import { StandardStreams } from './runtime/standard-streams.ts';
+import { startAgain, START_AGAIN } from './runtime/start-again.ts';
 import { VERSION } from './runtime/version.ts';
 
 /** How long a program that has stopped waits for the reader of its log, in ms. Other commands wait as long as their reader takes. */
@@ -33,6 +34,8 @@ const RUN: Readonly<Record<CommandName, Command>> = {
   hangup: onCluster(async () => (await import('./cli/commands/hangup.ts')).runHangUp),
   cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),
   uncordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runUncordon),
+  restart: onCluster(async () => (await import('./cli/commands/restart.ts')).runRestart),
+  admit: onCluster(async () => (await import('./cli/commands/admit.ts')).runAdmit),
   plan: onCluster(async () => {
     const { runPlan } = await import('./cli/commands/plan.ts');
     return (line, context) => runPlan(line, context, Date.now());
@@ -56,6 +59,7 @@ function program(load: () => Promise<Command>): Command {
     const run = await load();
     const code = await run(line);
     await Promise.all([streams.flush(LOG_FLUSH_MS), drainStandardOutput(LOG_FLUSH_MS)]);
+    if (code === START_AGAIN) startAgain();
     return process.exit(code);
   };
 }

@@ -19,8 +19,9 @@ export function endedCallsCsv(reports: readonly CdrsReport[]): string {
 
 /** Live calls as CSV. */
 export function liveCallsCsv(reports: readonly DialogsReport[]): string {
-  const rows = liveCalls(reports).map(({ legs: [caller, callee], ...call }) => ({
+  const rows = liveCalls(reports).map(({ legs: [caller, callee], packets, ...call }) => ({
     ...call,
+    ...packets,
     caller: userOf(caller.party),
     callee: userOf(callee.party),
     callId: caller.callId,
@@ -28,7 +29,7 @@ export function liveCallsCsv(reports: readonly DialogsReport[]): string {
     destination: callee.address,
   }));
   const header =
-    'caller,callee,state,ageSeconds,target,callId,source,destination,callerMedia,calleeMedia,codec,relay,owner';
+    'caller,callee,state,ageSeconds,target,callId,source,destination,callerMedia,calleeMedia,codec,relay,owner,callerPackets,calleePackets';
   return csv(header.split(','), rows);
 }
 

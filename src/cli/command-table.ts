@@ -22,17 +22,21 @@ const CLUSTER_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   kubeconfig: { value: 'FILE', help: 'kubeconfig instead of $KUBECONFIG or ~/.kube/config' },
 };
 
+const URL_OPTION: OptionSpec = {
+  value: 'URL',
+  repeats: true,
+  help: 'without Kubernetes: a pod, such as 10.0.0.11:9090, or several with commas ($REHOME_URL, with the token in $REHOME_TOKEN)',
+};
+
+const CONFIG_OPTION: OptionSpec = {
+  value: 'FILE',
+  help: 'take pods and token from the config of a proxy; without a kubeconfig, /etc/rehome/config.yaml',
+};
+
 /** Which cluster, with or without Kubernetes. */
 const CHANGE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
-  url: {
-    value: 'URL',
-    repeats: true,
-    help: 'without Kubernetes: a pod, such as 10.0.0.11:9090, or several with commas ($REHOME_URL, with the token in $REHOME_TOKEN)',
-  },
-  config: {
-    value: 'FILE',
-    help: 'take pods and token from the config of a proxy; without a kubeconfig, /etc/rehome/config.yaml',
-  },
+  url: URL_OPTION,
+  config: CONFIG_OPTION,
   ...CLUSTER_OPTIONS,
 };
 
@@ -118,8 +122,13 @@ const SPECS = {
   status: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],
-    summary: 'show calls, trunks, servers, media relays, pods and shards',
-    options: POD_OPTIONS,
+    summary: 'show problems, calls, trunks, servers, media relays, pods and shards',
+    options: {
+      check: {
+        help: 'show only problems; exit with 0 for none, 1 for warnings, 2 if one is critical, 3 if no pod answers',
+      },
+      ...POD_OPTIONS,
+    },
     notes: ['The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.'],
   },
   calls: {
@@ -132,6 +141,11 @@ const SPECS = {
         value: 'STATE',
         choices: ['early', 'confirmed'],
         help: 'only calls in this state: early or confirmed',
+      },
+      target: { value: 'NAME', help: 'only calls to this target' },
+      status: {
+        value: 'CODE',
+        help: 'list the ended calls whose caller got this response, such as 503 or 5xx',
       },
       away: { help: 'only calls with an endpoint that may still send elsewhere' },
       ended: { help: 'list ended and refused calls instead, as far as the pods remember them' },
@@ -270,6 +284,25 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [],
+  },
+  restart: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'restart the pods one at a time, without losing a call',
+    options: { 'no-wait': { help: 'in Kubernetes, only begin the rollout' }, ...CHANGE_OPTIONS },
+    notes: [
+      'In Kubernetes, the operator replaces the pods. The command waits for that, and exits with 1 if the rollout is stuck.',
+      'Elsewhere, each proxy drains and then runs its own command again, with the installed release and its config file. The token has to be http.adminToken.',
+    ],
+  },
+  admit: {
+    group: CALLS,
+    operands: ['POD'],
+    summary: 'give a member that has lost its disk its vote back, in static mode',
+    options: { url: URL_OPTION, config: CONFIG_OPTION },
+    notes: [
+      'It issues the roster again, under the next number. No pod restarts. An operator does this by itself.',
+    ],
   },
   init: {
     group: OFFLINE,

@@ -1,6 +1,7 @@
 import { sortedBy } from '../common/order.ts';
 import { SECOND_MS } from '../common/time-units.ts';
 import type { Cdr } from '../schema/reports/cdr.ts';
+import { audioFaultOf } from '../schema/reports/packets.ts';
 import type { CdrsReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from './list-text.ts';
 import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from './table.ts';
@@ -53,7 +54,7 @@ export function talkOf({ answer, durationMs, endGuessed }: Cdr): string {
 /** A table of ended calls that fits a terminal. */
 export function endedCallsText(reports: readonly CdrsReport[]): string {
   const calls = newestCdrs(reports);
-  const notes = calls.map((cdr) => (reasonIn(cdr) ? [`^ ${reasonIn(cdr)}`] : []));
+  const notes = calls.map((cdr) => [reasonIn(cdr), audioFaultOf(cdr)].map((note) => note && `^ ${note}`));
   return withNotes(tableOf(calls, COLUMNS, TERMINAL_COLUMNS), notes) + countsText(reports);
 }
 
@@ -66,7 +67,9 @@ export function wideEndedCallsText(reports: readonly CdrsReport[]): string {
 function countsText(reports: readonly CdrsReport[]): string {
   const lines = reports.map((report) => {
     const count = countText(report, 'ended call', report.cdrs.length, 'last');
-    return `${count}; complete since ${localTimeText(new Date(report.keptSince), new Date())}\n`;
+    const hasOlder = report.cdrs.some(({ end }) => end < report.keptSince);
+    const older = hasOlder ? ', with older ones from former pods or from disk' : '';
+    return `${count}; complete since ${localTimeText(new Date(report.keptSince), new Date())}${older}\n`;
   });
   return lines.join('');
 }

@@ -6,10 +6,12 @@ import { PODS } from '../kube/kinds.ts';
 import { containerPort } from '../kube/objects.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
+import type { ClusterProblem } from '../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import { LABELS } from '../schema/resources/annotations.ts';
 import { HTTP_PORT, PORT_NAMES } from '../schema/resources/pod-ports.ts';
 import { askPod, peerAt, podAt, sourceOf, type DirectPod, type PodSource } from './ask-pods.ts';
+import { operatorProblems } from './cluster-problems.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
 import { explainRefusal } from './missing-role.ts';
@@ -20,20 +22,34 @@ const KUBERNETES_OPTIONS = ['namespace', 'all-namespaces', 'context', 'kubeconfi
 /** How long the search for further pods waits for the other named ones, once one has answered. */
 const PATIENCE_MS = 300;
 
+/** Where a command learns about a cluster. */
+export interface ClusterSource {
+  /** Rejects with KubeError and MissingRoleError. */
+  readonly pods: () => Promise<PodSource[]>;
+  /** What only its operator knows to be wrong. */
+  readonly problems: () => Promise<ClusterProblem[]>;
+}
+
 /**
- * Finds the pods that a command line asks for: the whole cluster of its direct pods, else the proxies of a SipCluster or of all of them.
- * Rejects with UsageError and KubeconfigError; the finder rejects with KubeError and MissingRoleError.
+ * The cluster that a command line asks for: the whole one of its direct pods, else a SipCluster or all of them. Rejects with UsageError
+ * and KubeconfigError.
  */
-export async function podFinder(
-  line: CommandLine,
-  context: ConsoleContext,
-): Promise<() => Promise<PodSource[]>> {
+export async function clusterSource(line: CommandLine, context: ConsoleContext): Promise<ClusterSource> {
   const [cluster] = line.operands;
   const pods = await directPods(line, cluster);
-  if (pods.length > 0) return withPeers(pods);
+  if (pods.length > 0) return { pods: withPeers(pods), problems: () => Promise.resolve([]) };
   const session = await context.connect(line);
-  const isEverywhere = line.offers('all-namespaces') && line.has('all-namespaces');
-  return () => proxiesIn(session, isEverywhere ? undefined : session.namespace, cluster);
+  const namespace =
+    line.offers('all-namespaces') && line.has('all-namespaces') ? undefined : session.namespace;
+  return {
+    pods: () => proxiesIn(session, namespace, cluster),
+    problems: () => operatorProblems(session, namespace, cluster),
+  };
+}
+
+/** Finds the pods of that cluster. */
+export async function podFinder(line: CommandLine, context: ConsoleContext): Promise<ClusterSource['pods']> {
+  return (await clusterSource(line, context)).pods;
 }
 
 /** The pods that options, the environment or the config of this machine name; none if the command is for Kubernetes. Rejects with UsageError. */

@@ -1,4 +1,6 @@
+import { SECOND_MS } from '../common/time-units.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
+import { audioFault } from '../schema/reports/packets.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText } from './list-text.ts';
 import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from './table.ts';
@@ -7,6 +9,8 @@ import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from './table.ts';
 interface Row extends LegReport {
   readonly call: (DialogReport & { pod: string }) | undefined;
   media: string | undefined;
+  /** The packets that the relay has got from this endpoint. */
+  packets: number | undefined;
 }
 
 const COLUMNS = {
@@ -37,6 +41,7 @@ const WIDE_COLUMNS: Columns<Row> = {
   TRANSPORT: COLUMNS.TRANSPORT,
   MEDIA: ({ media }) => media,
   CODEC: ({ call }) => call?.codec,
+  PACKETS: ({ packets }) => packets,
 };
 const WIDE_LEGEND =
   'OWNER is the pod that acts for the call, and SENDS TO the pod that the endpoint sends its requests to.\n' +
@@ -46,11 +51,16 @@ const STATES = { early: 'ringing', confirmed: 'answered' } as const;
 /** A table of calls that fits a terminal, with a sentence under each leg that is not at rest. */
 export function callsText(reports: readonly DialogsReport[]): string {
   const calls = reports.flatMap(({ dialogs }) => dialogs);
-  const notes = calls.flatMap((dialog) => dialog.legs.map((leg) => noteOn(leg, dialog)));
-  const rows = tableOf(reports.flatMap(rowsOf), COLUMNS, TERMINAL_COLUMNS);
+  const notes = calls.flatMap((dialog) => {
+    const [caller, callee] = dialog.legs;
+    return [[noteOn(caller, dialog)], [noteOn(callee, dialog), liveAudioFault(dialog)]];
+  });
+  const rows = reports.flatMap(rowsOf);
+  const hasPackets = rows.some(({ packets }) => packets !== undefined);
+  const columns: Columns<Row> = { ...COLUMNS, ...(hasPackets && { PACKETS: ({ packets }) => packets }) };
   return `${withNotes(
-    rows,
-    notes.map((note) => [note && `^ ${note}`]),
+    tableOf(rows, columns, TERMINAL_COLUMNS),
+    notes.map((own) => own.map((note) => note && `^ ${note}`)),
   )}${countsText(reports)}`;
 }
 
@@ -58,6 +68,11 @@ export function callsText(reports: readonly DialogsReport[]): string {
 export function wideCallsText(reports: readonly DialogsReport[]): string {
   const rows = reports.flatMap(rowsOf);
   return `${tableOf(rows, WIDE_COLUMNS)}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
+}
+
+/** What the packets of a call show to be wrong; '' for nothing. */
+export function liveAudioFault({ ageSeconds, packets, state }: DialogReport): string {
+  return packets && state === 'confirmed' ? audioFault(packets, ageSeconds * SECOND_MS) : '';
 }
 
 /** Each call once, from its owner if that has answered. A former owner lists a call while it relays for it. */
@@ -83,6 +98,7 @@ function rowsOf({ dialogs, pod }: DialogsReport): Row[] {
     dialog.legs.map((leg, index) => ({
       ...leg,
       media: index === 0 ? dialog.callerMedia : dialog.calleeMedia,
+      packets: dialog.packets?.[`${leg.side}Packets`],
       call: index === 0 ? { ...dialog, pod } : undefined,
     })),
   );

@@ -5,7 +5,7 @@ import type { Parsed, Problem } from '../schema/base/problem.ts';
 import { parseProxyConfig, type MeshKey, type ProxyConfig } from '../schema/config/proxy-config.ts';
 import { expandEnvironment, podEnvironment } from '../schema/config/proxy-config-environment.ts';
 import { keyFileOf, parseKeyFile, type KeySection } from '../schema/config/proxy-config-keys.ts';
-import { proxySchema } from '../schema/config/proxy-config-schema.ts';
+import { httpSchema, proxySchema } from '../schema/config/proxy-config-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { loadDocuments, loadText } from '../runtime/load-config.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
@@ -70,6 +70,12 @@ function readDocument(written: unknown, environment: Environment, folder: string
   const unknownPaths = new Set(unknown.map(({ path }) => path));
   const elsewhere = others.filter(({ path }) => !unknownPaths.has(path));
   return { ok: false, problems: [...unknown, ...elsewhere] };
+}
+
+/** The section `http` of a config file, whatever is wrong with the others; undefined if it cannot be read either. */
+export function readHttpSection(file: string, environment: Environment): ProxyConfig['http'] | undefined {
+  const { document } = expandEnvironment(documentOf(file)?.value, podEnvironment(environment));
+  return isPlainObject(document) ? httpSchema.sanitise(document['http'] ?? {}) : undefined;
 }
 
 /** The problems of a config file, each with the line of its path in the file. */

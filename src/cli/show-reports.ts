@@ -1,7 +1,7 @@
 import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import { EXIT_FAILED, type ConsoleContext } from './console-context.ts';
-import { podFinder } from './find-pods.ts';
+import { clusterSource, podFinder, type ClusterSource } from './find-pods.ts';
 import { printableJson } from '../common/printable.ts';
 
 /** How often a command that watches looks again. */
@@ -13,7 +13,11 @@ const CLEAR = '\u001b[H\u001b[2J';
 export interface ReportView<T> {
   page: string;
 
-  readonly text: (reports: readonly T[], silent: Answers<T>['silent']) => string;
+  readonly text: (
+    reports: readonly T[],
+    silent: Answers<T>['silent'],
+    source: ClusterSource,
+  ) => string | Promise<string>;
 }
 
 /** Shows a page of the pods that a command line asks for, once or until Ctrl-C; resolves to the exit code. */
@@ -23,17 +27,17 @@ export async function showReports<T>(
   { page, text }: ReportView<T>,
 ): Promise<number> {
   const { stdout, stderr, interrupted, pause } = context;
-  const findPods = await podFinder(line, context);
+  const source = await clusterSource(line, context);
   let shown = '';
   for (;;) {
-    const all = await findPods();
+    const all = await source.pods();
     // A script may ask one pod after the other, and add up.
     const pods = line.text('output') === 'json' ? all.filter((pod) => isNamed(line, pod)) : all;
     const { reports, failures, silent } = await askPods<T>(pods, page);
     const body =
       line.text('output') === 'json'
         ? `${printableJson(JSON.stringify(reports, undefined, 2))}\n`
-        : text(reports, silent);
+        : await text(reports, silent, source);
     if (!line.has('watch')) {
       if (pods.length === 0) stderr.write('No proxies found.\n');
       for (const failure of failures) stderr.write(`${failure}\n`);
@@ -61,7 +65,8 @@ export function exitCodeOf(
     : EXIT_FAILED;
 }
 
-function isNamed(line: CommandLine, { member }: PodSource): boolean {
+/** Whether a pod was asked for, and not only found through another one. */
+export function isNamed(line: CommandLine, { member }: PodSource): boolean {
   return member === undefined || !line.has('url');
 }
 

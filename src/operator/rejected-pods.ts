@@ -1,10 +1,14 @@
 import { KubeError, type KubeErrorReason } from '../kube/api.ts';
+import { isOverQuota } from '../reconcile/pods/pod-deletion.ts';
 import type { Step } from '../reconcile/step.ts';
 import type { FailedStep } from './steps/perform.ts';
 
 const FIRST_PAUSE_MS = 1_000;
 /** Maximum pause, after which a raised quota or a changed policy takes effect. */
 const LONGEST_PAUSE_MS = 60_000;
+
+/** A quota has room again as soon as any pod of the namespace is gone, which the operator may not see. */
+const QUOTA_PAUSE_MS = 2_000;
 
 /** A pod that the API server rejected. */
 interface RejectedPod {
@@ -19,6 +23,7 @@ interface RejectedPod {
  */
 export class RejectedPods {
   #heldUntilMs = 0;
+  #backOffUntilMs = 0;
   #pauseMs = 0;
   #generation = 0;
   #rejected: RejectedPod[] = [];
@@ -36,17 +41,24 @@ export class RejectedPods {
     return isHeld ? steps.filter((step) => step.type !== 'createPod' && !isOfCreation(step)) : [...steps];
   }
 
-  /** Evaluates performed steps; returns the pods that were rejected. */
+  /** Evaluates performed steps; returns the pods that were rejected, at most as often as the back-off allows. */
   update(steps: readonly Step[], failed: readonly FailedStep[], nowMs: number): RejectedPod[] {
     const refused = failed.flatMap(({ step, error }) =>
       step.type === 'createPod' && isRejection(error) ? [{ name: step.name, why: error.message }] : [],
     );
-    if (refused.length > 0) {
-      this.#rejected = refused;
+    if (refused.length === 0) {
+      if (steps.some(({ type }) => type === 'createPod')) this.#reset();
+      return [];
+    }
+    this.#rejected = refused;
+    const isDue = nowMs >= this.#backOffUntilMs;
+    if (isDue) {
       this.#pauseMs = Math.min(Math.max(FIRST_PAUSE_MS, this.#pauseMs * 2), LONGEST_PAUSE_MS);
-      this.#heldUntilMs = nowMs + this.#pauseMs;
-    } else if (steps.some(({ type }) => type === 'createPod')) this.#reset();
-    return refused;
+      this.#backOffUntilMs = nowMs + this.#pauseMs;
+    }
+    const isQuota = refused.every(({ why }) => isOverQuota(why));
+    this.#heldUntilMs = Math.min(this.#backOffUntilMs, isQuota ? nowMs + QUOTA_PAUSE_MS : Infinity);
+    return isDue ? refused : [];
   }
 
   /** When pods are created again, in milliseconds since 1970; Infinity if there is no pause. */
@@ -56,7 +68,7 @@ export class RejectedPods {
 
   #reset(): void {
     this.#rejected = [];
-    this.#heldUntilMs = 0;
+    this.#heldUntilMs = this.#backOffUntilMs = 0;
     this.#pauseMs = 0;
   }
 }

@@ -10,10 +10,12 @@ import { FollowedFile, type ReadFile } from '../runtime/followed-file.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
 import { MEMORY_BYTES, MEMORY_SHARES, PROCESS_MEMORY } from '../runtime/memory-shares.ts';
-import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
+import { isShutdownSignalled, untilShutdownSignal } from '../runtime/shutdown-signal.ts';
+import { START_AGAIN } from '../runtime/start-again.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ControlState } from '../schema/reports/control.ts';
 import { followsLists, type ProxyConfig } from '../schema/config/proxy-config.ts';
+import { Restart } from './admin/restart.ts';
 import { buildAdmin, type AdminServices } from './admin/services.ts';
 import { newVoterStore } from './admin/voter-store.ts';
 import { warningsAbout } from './base/config-warnings.ts';
@@ -36,6 +38,8 @@ import { SavedState } from './control/saved-state.ts';
 import { RelayClient } from './media/relay-client.ts';
 import { openNumbers, type NumbersServices } from './numbers/services.ts';
 import { newPod, type Pod } from './pod.ts';
+import { buildProblems, type ProblemServices } from './problems/services.ts';
+import { OPERATOR_SILENT, configProblems } from './problems/setting-problems.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
 import { followNetworkSettings, newTransports, type PodNetwork } from './transport/pod-network.ts';
@@ -71,6 +75,8 @@ interface ProxyProcess {
   readonly node: MeshNode;
   readonly numbers: NumbersServices;
   readonly pod: Pod;
+  readonly problems: ProblemServices;
+  readonly restart: Restart;
   readonly saved: SavedState;
   readonly transports: Transports;
   readonly voterFile: CheckedStore;
@@ -88,7 +94,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   const built = await build(written, file, runtime);
   const { admin, assignment, control, feed, keys, node, pod, transports, voterFile } = built;
   const { config, mesh } = pod;
-  const stop = untilStop(mesh, log);
+  const stop = Promise.race([untilStop(mesh, log), built.restart.requested]);
 
   built.history.start();
   await startSteering(built);
@@ -101,6 +107,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   });
   if (config.control) await control?.start(config.control.bind);
   keys.follow(feed.touch);
+  built.problems.startLooking();
   await Promise.race([stop, assignment.complete]);
   if (!isOpen && assignment.missing.length === 0) await pod.start();
   if (!config.managed) void built.configWatch.start(file.firstState);
@@ -114,7 +121,9 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   log.info('shutting down');
   await drainAndStop(built);
   log.info('stopped');
-  return mesh.isRemoved ? EXIT_REMOVED : 0;
+  if (mesh.isRemoved) return EXIT_REMOVED;
+  // A signal during the drain overrules the restart.
+  return built.restart.isRequested && !isShutdownSignalled() ? START_AGAIN : 0;
 }
 
 async function startSteering({ admin, control, pod }: ProxyProcess): Promise<void> {
@@ -135,6 +144,8 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   const announcing = setInterval(() => {
     pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
   }, ANNOUNCE_MS);
+  // The last report tells the operator of calls that the drain has ended.
+  built.problems.problems.look();
   configWatch.stop();
   keys.stop();
   await control?.stop();
@@ -182,11 +193,17 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const listed: ListedShards | undefined = newListedShards(pod, node);
   const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, log);
   const network: PodNetwork = { assignment, targetTls, transports };
-  const admin = buildAdmin(pod, { network, node, numbers, voterFile });
+  const problems = buildProblems(pod, { keys, network, node, numbers, voterFile });
+  const restart = new Restart(pod, () => file.read().then((read) => (read.ok ? [] : read.problems)));
+  const admin = buildAdmin(pod, { network, node, numbers, problems: problems.problems, restart, voterFile });
   const hep = new HepExport(runtime, { config, events: pod.events });
   followSettings(pod, { hep, keys, node });
   followNetworkSettings(network, pod.live);
   const control = buildControl(pod, { admin, feed, keys, network, node, numbers, saved });
+  problems.problems.watch(
+    () => configProblems(admin.reports.configFile),
+    () => (config.managed && control?.isWatched === false ? [OPERATOR_SILENT] : []),
+  );
   return {
     admin,
     assignment,
@@ -199,6 +216,8 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     node,
     numbers,
     pod,
+    problems,
+    restart,
     saved,
     transports,
     voterFile,
@@ -256,6 +275,7 @@ function followSettings(
     hep.replace(capture?.hep);
   });
   live.follow(['cdr'], ({ cdr: { http, postgres } = {} }) => {
+    if (live.current.role === 'witness') return;
     cdrQueue.delivery.use(postgres ? new PostgresReceiver(postgres) : http && new HttpReceiver(http));
   });
   live.onChange(['control', 'mesh', 'tokens'], (config) => {

@@ -1,6 +1,6 @@
 import { buildAdmission, type AdmissionServices } from './admission/services.ts';
 import type { HookClient } from './asking/hook-client.ts';
-import { buildAsking } from './asking/services.ts';
+import { buildAsking, type AskingServices } from './asking/services.ts';
 import { buildBalancing, type BalancingServices } from './balancing/services.ts';
 import { buildBase, type PodBasics } from './base/services.ts';
 import type { Core } from './calls/core.ts';
@@ -46,6 +46,7 @@ export interface PodEnvironment extends PodBasics {
 
 /** What stands side by side on the core. */
 type Features = AdmissionServices &
+  AskingServices &
   BalancingServices &
   CaptureServices &
   DiallingServices &
@@ -105,6 +106,7 @@ function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
   const proxying = buildProxying({ ...core, ...admission, ...asking, ...balancing, ...dialling }, takers);
   return {
     ...admission,
+    ...asking,
     ...balancing,
     ...capture,
     ...dialling,

@@ -28,7 +28,8 @@ export type Step = { reason: string } &
   (
     | { type: 'createPod'; name: string; object: KubeObject; defaulted?: readonly string[] }
     /** With the grace period of the pod. */
-    | { type: 'deletePod'; name: string; uid: string }
+    /** `isForced`: without a grace period, also if it is being deleted already. */
+    | { type: 'deletePod'; name: string; uid: string; isForced?: true }
     /** Writes the condition Ready, and with it an Event. */
     | { type: 'setPodReady'; name: string; uid: string; ready: boolean }
     | { type: 'applyObject'; object: KubeObject }

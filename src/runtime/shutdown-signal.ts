@@ -1,4 +1,10 @@
 let signalled: Promise<void> | undefined;
+let hasCome = false;
+
+/** Whether that signal has come. */
+export function isShutdownSignalled(): boolean {
+  return hasCome;
+}
 
 /**
  * Resolves at the first SIGTERM or SIGINT. Call it early: process 1 of a container has no default action for signals, so a signal
@@ -9,6 +15,7 @@ export function untilShutdownSignal(): Promise<void> {
   signalled ??= new Promise((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT'] as const)
       process.once(signal, () => {
+        hasCome = true;
         resolve();
       });
   });

@@ -1,3 +1,4 @@
+import { PROBLEM_KINDS } from '../../src/schema/reports/problem-kinds.ts';
 import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
 import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import {
@@ -13,6 +14,13 @@ const INTRO = `# Conditions, Events, annotations
 The operator uses these names in the status, in Events and in its log. A name never changes its meaning.
 `;
 
+const PROBLEM_RULES = `- A cluster of one pod, or with \`replication.factor: 0\`, has no problem for that.
+- A target fails if at least three and more than half of a pod's calls to it have failed: those of the last minute, or else its last ten of five minutes. Responses about the callee, such as 404 and 486, are no failures.
+- A hook or redirect server fails if its last question has, at most five minutes ago.
+- An idle pod checks its CDR receiver every ten seconds: PostgreSQL with an empty batch, HTTP by connecting. Dropped CDRs are listed for an hour.
+- A certificate ends soon in its last two days, and in its last two weeks if those are within the last quarter of its life.
+`;
+
 type Words = Readonly<Record<string, Record<'meaning' | 'action', string>>>;
 type Keys = Readonly<Record<string, Record<'key' | 'on' | 'by' | 'value' | 'meaning', string>>>;
 
@@ -21,6 +29,18 @@ export function reasonsPage(): string {
   const events: Readonly<Record<string, (typeof EVENT_REASONS)[keyof typeof EVENT_REASONS]>> = EVENT_REASONS;
   return [
     INTRO,
+    '## Problems\n',
+    'A pod looks for these every two seconds, and opens the files of its config every ten. The operator adds some of the reasons below.\n',
+    markdownTable(
+      ['kind', 'severity', 'cost', 'what to do'],
+      Object.entries(PROBLEM_KINDS).map(([kind, { action, cost, severity }]) => [
+        `\`${kind}\``,
+        severity,
+        cost,
+        action,
+      ]),
+    ),
+    PROBLEM_RULES,
     wordSection('Conditions of a SipCluster', 'condition', CLUSTER_CONDITIONS),
     wordSection('Conditions of a DialogShard', 'condition', SHARD_CONDITIONS),
     wordSection('Reasons of conditions', 'reason', CONDITION_REASONS),

@@ -17,4 +17,8 @@ rules:
   - apiGroups: [""]
     resources: [pods/proxy]
     verbs: [get]
+  # For the problems that only the operator knows.
+  - apiGroups: [sip.rehome.dev]
+    resources: [sipclusters]
+    verbs: [list]
 {{- end }}

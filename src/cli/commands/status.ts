@@ -6,10 +6,12 @@ import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
 import type { PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import { advertisedText } from '../advertised-text.ts';
 import type { PodSource } from '../ask-pods.ts';
+import { problemsIn, checkStatus } from '../check-status.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { nameOfSource } from '../find-pods.ts';
 import { newestShards } from '../newest-shards.ts';
+import { problemListText } from '../problems-text.ts';
 import { showReports } from '../show-reports.ts';
 import { siteSummaries } from '../site-summaries.ts';
 import { table, tableOf, TERMINAL_COLUMNS } from '../table.ts';
@@ -25,7 +27,18 @@ type MissingPod = Pick<PodStatus, 'pod' | 'reason' | 'role' | 'site'> & { state:
 
 /** `rehome status` */
 export function runStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
-  return showReports<PodDetails>(line, context, { page: '/debug/status', text: statusText });
+  if (line.has('check')) return checkStatus(line, context);
+  return showReports<PodDetails>(line, context, {
+    page: '/debug/status',
+    text: async (pods, silent, source) => {
+      // Without any report, standard error names each pod.
+      const problems =
+        pods.length === 0
+          ? await source.problems()
+          : await problemsIn(line, { reports: pods, silent }, source);
+      return [problemListText(problems), statusText(pods, silent)].filter(Boolean).join('\n');
+    },
+  });
 }
 
 function statusText(pods: readonly PodDetails[], silent: ReadonlyMap<PodSource, string>): string {

@@ -40,6 +40,12 @@ export async function runTrace(line: CommandLine, context: ConsoleContext): Prom
   const pods = await findPods();
   const found = await findLadders(pods, query);
   stdout.write(format ? await format(found.ladders, found.failures) : textOf(found.ladders, line));
+  const lacking =
+    format === pcapOf ? found.ladders.filter(({ rows }) => rows.every(({ kind }) => kind !== 'message')) : [];
+  if (lacking.length > 0)
+    stderr.write(
+      `warning: no pod has the messages of ${lacking.length} of these calls any more, so the file lacks them\n`,
+    );
   if (found.isForReader && line.has('show-secrets')) stderr.write(FOR_READER);
   for (const note of notesOn(found, pods)) stderr.write(`${note}\n`);
   return exitCodeOf(line, pods, found.failures);

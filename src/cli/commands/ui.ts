@@ -8,7 +8,7 @@ import { UsageError } from '../../runtime/usage-error.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import { EXIT_FAILED, type ConsoleContext } from '../console-context.ts';
-import { podFinder } from '../find-pods.ts';
+import { clusterSource, podFinder } from '../find-pods.ts';
 import { MissingRoleError } from '../missing-role.ts';
 import { uiResources } from '../ui/resources.ts';
 import { UiServer } from '../ui/ui-server.ts';
@@ -20,10 +20,10 @@ const ROLE_CHECK_MS = 3000;
 export async function runUi(line: CommandLine, context: ConsoleContext): Promise<number> {
   const { stdout, stderr, interrupted } = context;
   const port = portIn(line);
-  const findPods = await podFinder(line, context);
+  const source = await clusterSource(line, context);
   if (!line.has('url'))
-    await Promise.race([checkRole(findPods), sleep(ROLE_CHECK_MS, undefined, { ref: false })]);
-  const server = new UiServer(await uiResources(findPods));
+    await Promise.race([checkRole(source.pods), sleep(ROLE_CHECK_MS, undefined, { ref: false })]);
+  const server = new UiServer(await uiResources(source));
   let url: string;
   try {
     url = await server.listen(port);

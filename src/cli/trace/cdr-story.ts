@@ -1,6 +1,7 @@
 import { splitHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
+import { audioFaultOf } from '../../schema/reports/packets.ts';
 import type { CallOutline, LegOutline } from '../../schema/reports/trace-report.ts';
 import { endOf, talkOf } from '../ended-calls-text.ts';
 import { messagesOf, type CallStory, type OutlinedStep } from './call-story.ts';
@@ -20,7 +21,7 @@ export function storyOfCdr(cdr: Cdr, left: CallStory | undefined): CallStory {
     text:
       left?.steps.findLast((step) => step.kind === 'decision' && step.code === 'ended' && cdr.answer !== '')
         ?.text ?? asBytes(textOf(cdr)),
-    outline: { ...outlineOf(cdr, left), ...known, audio: cdr, status: cdr.status },
+    outline: { ...outlineOf(cdr, left), ...known, audio: cdr, talkMs: cdr.durationMs, status: cdr.status },
   };
   return {
     nowMs: atMs,
@@ -71,6 +72,7 @@ function textOf(cdr: Cdr): string {
     answer === '' ? `${endOf(cdr)}; the caller got ${statusLine}` : `${endOf(cdr)} after ${talkOf(cdr)}`,
     answer === '' && calleeStatusLine && `the callee said ${calleeStatusLine}`,
     reason && `Reason: ${reason}`,
+    audioFaultOf(cdr),
     chosenBy && `routed by ${chosenBy}`,
   ];
   return `from its CDR: ${facts.filter(Boolean).join('; ')}`;

@@ -1,5 +1,7 @@
 import type { LadderOutcome } from '../../schema/reports/ladder.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import { audioFault } from '../../schema/reports/packets.ts';
+import type { CallOutline } from '../../schema/reports/trace-report.ts';
 import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { shown } from './decoded.ts';
 import { hintsOn } from './hints.ts';
@@ -11,6 +13,19 @@ import { refusalText } from './refusal-text.ts';
 
 /** A request without a response counts as failed after this time, in ms (RFC 3261 §17.1.2.2). */
 const TIMEOUT_MS = 32_000;
+
+function ofLiveCall(pod: string, { audio, talkMs = 0 }: Partial<CallOutline> = {}): LadderOutcome {
+  const { calleePackets, callerPackets } = audio ?? {};
+  const text = `the call is up on ${pod}`;
+  if (callerPackets === undefined || calleePackets === undefined) return { state: 'open', text };
+  const counts = `its relay has got ${callerPackets} packets from the caller and ${calleePackets} from the callee`;
+  const fault = audioFault({ callerPackets, calleePackets }, talkMs);
+  return {
+    state: 'open',
+    text: [text, fault, counts].filter(Boolean).join('; '),
+    ...(fault !== '' && { hasFault: true }),
+  };
+}
 
 /** Finds the last line of a ladder. */
 export class Outcome {
@@ -66,8 +81,10 @@ export class Outcome {
 
   #ofAnsweredCall(): LadderOutcome {
     const problem = ackProblem(this.#story, this.#columns, this.#isComplete);
-    const { state, text } = this.#endOfCall();
-    if (problem === undefined) return { state, text };
+    const end = this.#endOfCall();
+    const { state, text } = end;
+    if (problem === undefined)
+      return /no media from|-way audio/.test(text) ? { ...end, hasFault: true } : end;
     return {
       ...(state === 'open' ? { state, hasFault: true } : { state: 'failed' }),
       text: `${problem}; ${text}`,
@@ -81,7 +98,7 @@ export class Outcome {
     const bye = messagesOf(this.#attempt.steps).find(({ sip }) => sip?.method === 'BYE');
     if (bye?.direction === 'received')
       return { state: live ? 'open' : 'ended', text: `the ${this.#columns.sideOf(bye)} has sent a BYE` };
-    if (live) return { state: 'open', text: `the call is up on ${live.pod}` };
+    if (live) return ofLiveCall(live.pod, live.outline);
     return { state: 'open', text: 'the call was answered, but no pod that could be asked has it or its end' };
   }
 

@@ -1,3 +1,4 @@
+import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { SiteSummary } from '../site-summaries.ts';
 import type { RelaySummary, TargetSummary } from '../target-summaries.ts';
 
@@ -39,6 +40,8 @@ export interface ClusterView {
   clusters: string[];
   /** Why the list of pods may be out of date; empty if it is not. */
   problem: string;
+  /** What is wrong with the clusters, worst first. */
+  problems: ClusterProblem[];
   sites: SiteSummary[];
   pods: PodView[];
   shards: ShardView[];

@@ -1,11 +1,12 @@
 import { DAY_MS, SECOND_MS } from '../../common/time-units.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { Ladder } from '../../schema/reports/ladder.ts';
+import { audioFaultOf } from '../../schema/reports/packets.ts';
 import type { CdrsReport, DialogReport, DialogsReport } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import { endOf, newestCdrs, reasonIn, talkOf, userOf } from '../ended-calls-text.ts';
 import { durationText } from '../list-text.ts';
-import { liveCalls } from '../live-calls-text.ts';
+import { liveAudioFault, liveCalls } from '../live-calls-text.ts';
 import { pageWith } from '../show-reports.ts';
 import { shown } from '../trace/decoded.ts';
 import { findLadders } from '../trace/find-ladders.ts';
@@ -82,7 +83,8 @@ function liveRow(call: DialogReport, nowMs: number): CallRow {
     tone: 'open',
     isFinal: false,
   };
-  return call.lacksAck ? { ...row, result: 'answered, no ACK', tone: 'failed' } : withHints(row, hints);
+  const fault = call.lacksAck ? 'no ACK' : liveAudioFault(call);
+  return fault ? { ...row, result: `answered, ${fault}`, tone: 'failed' } : withHints(row, hints);
 }
 
 function endedRow(cdr: Cdr): CallRow {
@@ -102,8 +104,10 @@ function endedRow(cdr: Cdr): CallRow {
       to: userOf(cdr.to),
       target,
       duration: talkOf(cdr),
-      result: [answer === '' && statusLine, endOf(cdr), reasonIn(cdr)].filter(Boolean).join(' · '),
-      tone: toneOf(cdr),
+      result: [answer === '' && statusLine, endOf(cdr), reasonIn(cdr), audioFaultOf(cdr)]
+        .filter(Boolean)
+        .join(' · '),
+      tone: audioFaultOf(cdr) ? 'failed' : toneOf(cdr),
       isFinal: true,
     },
     hints,

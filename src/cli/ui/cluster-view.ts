@@ -1,5 +1,7 @@
 import { podNameOf } from '../../schema/base/member-id.ts';
+import { mergedProblems, type ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails, ShardStatus } from '../../schema/reports/pod-report.ts';
+import { clusterProblems } from '../cluster-problems.ts';
 import { newestShards } from '../newest-shards.ts';
 import { siteSummaries } from '../site-summaries.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
@@ -16,7 +18,14 @@ export interface WatchedPod {
 }
 
 /** What the page shows of these pods. Reports that are out of date only lend a pod its name and role. */
-export function clusterView(pods: readonly WatchedPod[], problem: string): ClusterView {
+export function clusterView(
+  pods: readonly WatchedPod[],
+  problem: string,
+  ofOperators: readonly ClusterProblem[],
+): ClusterView {
+  const silent = pods
+    .filter((pod) => pod.problem !== '')
+    .map((pod) => [podView(pod).name, pod.problem] as const);
   const reports = pods.flatMap((pod) => (pod.problem === '' ? (pod.last ?? []) : []));
   const clusters = [...new Set(pods.flatMap(({ last }) => last?.cluster ?? []))];
   const ofEachCluster = <Key extends string, View extends Record<Key, string>>(
@@ -31,6 +40,7 @@ export function clusterView(pods: readonly WatchedPod[], problem: string): Clust
   return {
     clusters,
     problem,
+    problems: clusterProblems(reports, new Map(silent), ofOperators),
     sites: ofEachCluster(siteSummaries, 'name'),
     pods: pods.map(podView),
     shards: newestShards(reports).map(shardView),
@@ -40,7 +50,11 @@ export function clusterView(pods: readonly WatchedPod[], problem: string): Clust
 }
 
 function targetViews(pods: readonly PodDetails[]): ServerView[] {
-  const all = pods.flatMap(targetProblems);
+  const failing = mergedProblems(pods).filter(({ kind }) => kind === 'TargetFailing');
+  const all = [
+    ...pods.flatMap(targetProblems),
+    ...failing.map(({ subject }) => ({ target: subject, why: 'fails most of its calls' })),
+  ];
   return targetSummaries(pods).map((summary) => {
     const problems = [
       ...new Set(all.filter(({ target }) => target === summary.target).map(({ why }) => why)),

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
-import { nameOfSource } from '../find-pods.ts';
+import { nameOfSource, type ClusterSource } from '../find-pods.ts';
 import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
 import { Polled } from './polled.ts';
@@ -11,20 +12,24 @@ const PATIENCE_MS = 400;
 
 /** Follows the state of the pods. Neither a pod nor an API server that hangs holds up the news of the others. */
 export class ClusterWatch {
-  readonly #findPods: () => Promise<PodSource[]>;
+  readonly #source: ClusterSource;
+  readonly #problems: Polled<ClusterProblem[]>;
   readonly #nowMs: () => number;
   readonly #list: Polled<PodSource[]>;
   #reports = new Map<string, Polled<PodDetails>>();
 
-  constructor(findPods: () => Promise<PodSource[]>, nowMs: () => number) {
-    this.#findPods = findPods;
+  constructor(source: ClusterSource, nowMs: () => number) {
+    this.#source = source;
+    this.#problems = new Polled(nowMs);
     this.#nowMs = nowMs;
     this.#list = new Polled(nowMs);
   }
 
   /** Asks for the pods and their reports, and resolves to what is known after a short wait. */
   async look(): Promise<ClusterView> {
-    await briefly(this.#list.refresh(this.#findPods));
+    await briefly(
+      Promise.all([this.#list.refresh(this.#source.pods), this.#problems.refresh(this.#source.problems)]),
+    );
     const pods = (this.#list.value ?? []).map((source) => ({
       source,
       report: this.#reports.get(source.name) ?? new Polled<PodDetails>(this.#nowMs),
@@ -39,6 +44,7 @@ export class ClusterWatch {
         problem: report.problem,
       })),
       this.#list.problem,
+      this.#problems.value ?? [],
     );
   }
 }

@@ -2,6 +2,7 @@ import { readTraceSearch } from '../../proxy/capture/trace-query.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { PodSource } from '../ask-pods.ts';
+import type { ClusterSource } from '../find-pods.ts';
 import { sinceMs } from '../since.ts';
 import { findLadders, type FoundLadders } from '../trace/find-ladders.ts';
 import { pcapOf } from '../trace/pcap.ts';
@@ -36,9 +37,10 @@ const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">
 </svg>`;
 
 /** The page, and the answers that it asks for. */
-export async function uiResources(findPods: () => Promise<PodSource[]>): Promise<Resources> {
+export async function uiResources(source: ClusterSource): Promise<Resources> {
+  const findPods = source.pods;
   const [script, style] = await Promise.all([compiled('main.ts'), compiled('page.css')]);
-  const watch = new ClusterWatch(findPods, () => performance.now());
+  const watch = new ClusterWatch(source, () => performance.now());
   const look = sharedWork(() => watch.look(), LOOK_PAUSE_MS);
   const search = async (form: URLSearchParams): Promise<FoundLadders> => {
     const query = ladderQuery(form);

@@ -28,7 +28,7 @@ export class CallFileStatus {
   readonly #log: Logger;
   readonly #metrics: CallFileInstruments;
   readonly #logged: BoundedMap<string, true>;
-  #isFailing = false;
+  #trouble = '';
   /** Whether a problem was logged since saving last worked. */
   #isLogged = false;
 
@@ -36,6 +36,11 @@ export class CallFileStatus {
     this.#log = log;
     this.#metrics = metrics;
     this.#logged = new BoundedMap({ age: { ms: REPEAT_AFTER_MS, nowMs } });
+  }
+
+  /** Why changes are not saved; '' if they are. */
+  get trouble(): string {
+    return this.#trouble;
   }
 
   restored(records: number, ageMs: number): void {
@@ -54,7 +59,7 @@ export class CallFileStatus {
   /** Changes are not saved until `saved` is called. */
   failing(reason: CallFileProblem, details: object, event?: string): void {
     if (this.problem(reason, details, event)) this.#isLogged = true;
-    this.#isFailing = true;
+    this.#trouble = event ?? EVENTS[reason];
     this.#metrics.callFileFailing.set(1);
   }
 
@@ -64,15 +69,17 @@ export class CallFileStatus {
   }
 
   saved(): void {
-    if (!this.#isFailing) return;
+    if (this.#trouble === '') return;
     if (this.#isLogged) this.#log.info('calls are saved again');
-    this.#isFailing = this.#isLogged = false;
+    this.#trouble = '';
+    this.#isLogged = false;
     this.#metrics.callFileFailing.set(0);
   }
 
   /** Saving was turned off. */
   removed(): void {
-    this.#isFailing = this.#isLogged = false;
+    this.#trouble = '';
+    this.#isLogged = false;
     this.#metrics.callFileFailing.set(0);
     this.resized(0);
   }

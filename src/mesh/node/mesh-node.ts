@@ -174,6 +174,18 @@ export class MeshNode {
     });
   }
 
+  /** Puts the same members in force under the next number, which gives a voter with a new id its vote (protocol §7). */
+  renewRoster(): void {
+    this.#input(() => {
+      this.#mesh.renewRoster(this.#nowMs);
+    });
+  }
+
+  /** Why the call file is not up to date; '' if it is. */
+  get saveTrouble(): string {
+    return this.#savedCalls?.trouble ?? '';
+  }
+
   /** Sets the peers besides the members of the roster. All others are forgotten. */
   setPeers(peers: readonly PeerConfig[]): void {
     this.#input(() => {

@@ -70,6 +70,11 @@ export class SavedCalls {
     this.#writer = new CallFileWriter({ rankOf: () => 'needed', ...options, journal, marker, nowMs });
   }
 
+  /** Why changes are not saved; '' if they are. */
+  get trouble(): string {
+    return this.#status.trouble;
+  }
+
   /** Gives the mesh what a former process has saved, and begins to save. Never rejects. */
   async open(): Promise<void> {
     if (!this.#isEnabled) {

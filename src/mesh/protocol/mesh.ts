@@ -261,6 +261,12 @@ export class Mesh {
     this.#parts.roster.adopt(roster);
   }
 
+  /** Adopts the members of the roster in force under the next number. */
+  renewRoster(nowMs: number): void {
+    const { members, number, resets } = this.#parts.roster;
+    this.adoptRoster({ number: number + 1, resets, members }, nowMs);
+  }
+
   /** Sets the peers besides the members of the roster. All others are forgotten. */
   setPeers(peers: readonly PeerConfig[], nowMs: number): void {
     this.#advance(nowMs);

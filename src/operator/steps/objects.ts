@@ -50,12 +50,22 @@ export async function applyObject({ api, writes }: StepContext, object: KubeObje
 }
 
 /** Deletes a pod with its own grace period, unless it is already being deleted. */
-export async function deletePod(context: StepContext, { name, uid }: StepOf<'deletePod'>): Promise<void> {
+export async function deletePod(
+  context: StepContext,
+  { isForced, name, uid }: StepOf<'deletePod'>,
+): Promise<void> {
   const { api, namespace } = context;
   const read = (): Promise<Pod | undefined> => api.get(PODS, { namespace, name }).catch(ignoring('NotFound'));
   // The cache may be outdated, so the pod is checked first.
   const pod = await read();
-  if (pod?.metadata.uid !== uid || pod.metadata.deletionTimestamp !== undefined) return;
+  if (pod?.metadata.uid !== uid) return;
+  if (isForced) {
+    await api
+      .delete(PODS, { namespace, name }, { uid, gracePeriodSeconds: 0 })
+      .catch(ignoring('NotFound', 'Conflict'));
+    return;
+  }
+  if (pod.metadata.deletionTimestamp !== undefined) return;
   await deleteObject(context, PODS, { name, uid });
   const terminating = await read();
   if (terminating) context.writes.record(PODS, terminating);

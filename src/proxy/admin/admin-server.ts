@@ -7,11 +7,13 @@ import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
 import {
+  RESTART_PAGE,
   CANDIDATES_PAGE,
   HANG_UP_PAGE,
   MAX_HANG_UPS,
   ORDERS_PAGE,
   parseHangUps,
+  type OrderReceipt,
 } from '../../schema/reports/orders.ts';
 import type {
   BindingsReport,
@@ -38,7 +40,8 @@ export interface AdminSource {
   /** '' if the pod is ready. */
   unreadyReason(): string;
   details(): PodDetails;
-  dialogs(filter: PagedFilter): DialogsReport;
+  dialogs(filter: PagedFilter): DialogsReport | Promise<DialogsReport>;
+  restart(client: string): Promise<OrderReceipt | OrderRefusal>;
   candidates(filter: PagedFilter): HangUpCandidates;
   /** Undefined under an operator, which alone may ask for them. */
   readonly hangUps: HangUps | undefined;
@@ -149,7 +152,7 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
       },
     ],
     ['/debug/status', reportPage(() => statusWithFormerNames(source.details()))],
-    ['/debug/dialogs', dialogsPage((filter) => dialogsWithFormerNames(source.dialogs(filter)))],
+    ['/debug/dialogs', dialogsPage(async (filter) => dialogsWithFormerNames(await source.dialogs(filter)))],
     ['/debug/cdrs', reportPage((query) => source.endedCalls(query))],
     ['/debug/registrations', reportPage((query) => source.bindings(query))],
     ['/debug/trace', reportPage((query) => source.traces.search(query))],
@@ -160,6 +163,7 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
       '/log/level',
       { method: 'PUT', isPrivate: true, changes: true, answer: (_query, body) => setLevel(log, body) },
     ],
+    [RESTART_PAGE, { ...orderPage((_body, client) => source.restart(client)), endsCalls: true }],
     [ORDERS_PAGE, orderPage((body, client) => source.desk.take(body, client))],
     [
       '/servers/drain',

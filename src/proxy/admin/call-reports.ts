@@ -22,6 +22,7 @@ import type { Calls } from '../calls/call-table.ts';
 import { audioOf } from '../cdr/cdr.ts';
 import { ageSeconds, factsOf, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { LivePackets } from '../media/live-packets.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import { hangUpKey, type HangUps } from '../steering/hang-ups.ts';
 
@@ -43,9 +44,32 @@ export interface CallReportsParts {
 
 /** Lists dialogs of this pod, oldest first. */
 export function reportDialogs(listed: CallReportsParts, filter: PagedFilter, nowMs: number): DialogsReport {
-  const calls = selected(listed, filter, nowMs);
-  const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(listed, call, nowMs));
-  return { pod: listed.mesh.pod, total: calls.length, dialogs, ...partialMatches(calls, filter) };
+  return reportOf(listed, selected(listed, filter, nowMs), filter, nowMs);
+}
+
+/** The same with the packets that their relays have got. */
+export async function reportWithPackets(
+  pod: CallReportsParts & { readonly livePackets: LivePackets },
+  filter: PagedFilter,
+  nowMs: number,
+): Promise<DialogsReport> {
+  const calls = selected(pod, filter, nowMs);
+  const report = reportOf(pod, calls, filter, nowMs);
+  const found = await pod.livePackets.of(calls.slice(0, filter.limit).map(({ record }) => record));
+  return {
+    ...report,
+    dialogs: report.dialogs.map((dialog, index) => defined({ ...dialog, packets: found[index] })),
+  };
+}
+
+function reportOf(
+  pod: CallReportsParts,
+  calls: readonly Call[],
+  filter: PagedFilter,
+  nowMs: number,
+): DialogsReport {
+  const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(pod, call, nowMs));
+  return { pod: pod.mesh.pod, total: calls.length, dialogs, ...partialMatches(calls, filter) };
 }
 
 /** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */

@@ -12,7 +12,7 @@ export async function reportEndedCalls(
   recent: RecentCdrs,
   query: URLSearchParams,
 ): Promise<CdrsReport | string> {
-  const list = readListQuery(query, [...SELECTOR_KEYS, 'since', 'until', 'status']);
+  const list = readListQuery(query, [...SELECTOR_KEYS, 'since', 'until', 'status', 'target']);
   if (typeof list === 'string') return list;
   const selects = selectorOf(list.filters);
   if (typeof selects === 'string') return selects;
@@ -70,5 +70,6 @@ function factsOf(cdr: Cdr): CallFacts {
     endpoints: [source, destination],
     listeners: [cdr.listener, cdr.via],
     relay: cdr.mediaRelay,
+    targets: [cdr.target],
   };
 }

@@ -15,6 +15,7 @@ import type { Sites } from '../base/sites.ts';
 import type { HeldRequests } from '../inbound/held-requests.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
+import type { ProblemList } from '../problems/problem-list.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { SiteDrain } from '../steering/site-drain.ts';
@@ -39,6 +40,7 @@ export interface ReportedPod extends CallReportsParts {
   readonly assignment: AddressAssignment;
   readonly held: HeldRequests;
   readonly node: { report(): MeshReport };
+  readonly problems: Pick<ProblemList, 'last'>;
   readonly readiness: Readiness;
   readonly rehoming: Rehoming;
   readonly relays: MediaRelays;
@@ -93,6 +95,7 @@ export class PodReports {
       boot: report.boot,
       ready: reason === '',
       reason,
+      problems: this.#pod.problems.last,
       advertised: this.#pod.assignment.advertised,
       draining: readiness.isDraining,
       roster: { number: roster.number, majority: roster.majority, conflict: roster.conflict },
@@ -111,10 +114,6 @@ export class PodReports {
       timers: this.#runtime.wheel.size,
       heldMessages: held.size,
     });
-  }
-
-  dialogs(filter: PagedFilter): DialogsReport {
-    return reportDialogs(this.#pod, filter, this.#runtime.wallMs());
   }
 
   #sample(): void {

@@ -4,6 +4,7 @@ import type { Core } from '../calls/core.ts';
 import type { CaptureServices } from '../capture/services.ts';
 import type { InboundServices } from '../inbound/services.ts';
 import type { NumbersServices } from '../numbers/services.ts';
+import type { ProblemList } from '../problems/problem-list.ts';
 import type { RehomingServices } from '../rehoming/services.ts';
 import type { ReplacementServices } from '../replacement/services.ts';
 import type { ServersServices } from '../servers/services.ts';
@@ -12,12 +13,13 @@ import type { SteeringServices } from '../steering/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { AdminServer, type AdminSource } from './admin-server.ts';
 import { reportBindings } from './binding-reports.ts';
-import { reportCandidates } from './call-reports.ts';
+import { reportWithPackets, reportCandidates } from './call-reports.ts';
 import { answerDrain } from './drain-requests.ts';
 import { reportEndedCalls } from './ended-call-reports.ts';
 import { podDetails } from './pod-details.ts';
 import { PodReports } from './pod-reports.ts';
 import { Readiness } from './readiness.ts';
+import type { Restart } from './restart.ts';
 
 /** Health, metrics and reports over HTTP. */
 export interface AdminServices {
@@ -31,6 +33,8 @@ interface ReportedProcess {
   readonly network: PodNetwork;
   readonly node: MeshNode;
   readonly numbers: NumbersServices;
+  readonly problems: ProblemList;
+  readonly restart: Restart;
   readonly voterFile: CheckedStore;
 }
 
@@ -44,16 +48,20 @@ type Given = Core &
 
 export function buildAdmin(
   given: Given,
-  { network, node, numbers: { tables }, voterFile }: ReportedProcess,
+  { network, node, numbers: { tables }, problems, restart, voterFile }: ReportedProcess,
 ): AdminServices {
   const { config, desk, limitReports, live, recentCdrs, registrations, runtime, traces } = given;
-  const parts = { ...given, ...network, node, tables, voterFile };
+  const parts = { ...given, ...network, node, problems, tables, voterFile };
   const readiness = new Readiness(config.role, parts);
   const reports = new PodReports(runtime, { ...parts, readiness });
   const source: AdminSource = {
     unreadyReason: () => reports.unreadyReason(),
-    details: () => podDetails(given, reports.status()),
-    dialogs: (filter) => reports.dialogs(filter),
+    details: () => {
+      problems.look();
+      return podDetails(given, reports.status());
+    },
+    dialogs: (filter) => reportWithPackets(given, filter, runtime.wallMs()),
+    restart: (client) => restart.request(client),
     candidates: (filter) => reportCandidates(given, filter, runtime.wallMs()),
     hangUps: hasOperator(config) ? undefined : given.hangUps,
     endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),

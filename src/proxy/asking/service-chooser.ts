@@ -3,7 +3,7 @@ import { ASK_TIMEOUT_MS, HOOK_TIMEOUT_MS, shownUrl } from '../../schema/config/p
 import type { SipMessage } from '../../sip/index.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
-import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
+import type { StopChoice, TargetChoice, TargetChooser, FailingService } from '../routes/target-chooser.ts';
 import type { Flow } from '../transport/flow.ts';
 import { amended, refusal } from './amended-route.ts';
 import { readHookAnswer } from './hook-answer.ts';
@@ -30,10 +30,15 @@ export class ServiceChooser implements TargetChooser {
   constructor(parts: ServiceChooserParts, hooks: HookClient) {
     this.#parts = parts;
     this.#hooks = hooks;
-    // The routes may no longer name the idle services.
-    parts.live.onChange(['routes'], () => {
-      for (const [name, gate] of this.#gates) if (gate.isIdle) this.#gates.delete(name);
+    // A change of the routes may have repaired a service.
+    parts.live.onChange(['routes'], ({ routes }) => {
+      const named = new Set(routes.flatMap(({ ask, hook }) => [ask?.target, hook && shownUrl(hook.url)]));
+      for (const [name, gate] of this.#gates) if (gate.isIdle || !named.has(name)) this.#gates.delete(name);
     });
+  }
+
+  get failing(): FailingService[] {
+    return [...this.#gates.values()].flatMap(({ failing }) => failing ?? []);
   }
 
   /** A request whose targets the config has lost during the wait is routed once more, and its services are asked about the new target. */

@@ -1,7 +1,7 @@
 import { printable } from '../../common/printable.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
+import type { StopChoice, TargetChoice, FailingService } from '../routes/target-chooser.ts';
 
 /** The most questions that a pod has open at one service. */
 export const MAX_OPEN_QUESTIONS = 500;
@@ -10,6 +10,8 @@ export const FAILURES_BEFORE_PAUSE = 5;
 export const SERVICE_PAUSE_MS = 5_000;
 /** The failures of one service are logged at most this often, in ms. */
 const LOG_INTERVAL_MS = 10_000;
+/** Without further questions, a failure counts as the state of its service for this long, in ms. */
+const REMEMBERED_MS = 300_000;
 /** The cause of a failure may quote an answer. */
 const MAX_WHY = 200;
 
@@ -39,6 +41,7 @@ export class ServiceGate {
   #failuresInRow = 0;
   #pausedUntilMs = -Infinity;
   #loggedAtMs = -Infinity;
+  #lastFailure: { why: string; atMs: number } | undefined;
 
   constructor(runtime: Runtime, kind: 'hook' | 'ask', name: string) {
     this.#runtime = runtime;
@@ -49,6 +52,13 @@ export class ServiceGate {
   /** Whether it has neither open questions nor a pause. */
   get isIdle(): boolean {
     return this.#open === 0 && this.#runtime.monotonicMs() >= this.#pausedUntilMs;
+  }
+
+  /** Undefined unless its last question has failed. */
+  get failing(): FailingService | undefined {
+    const last = this.#lastFailure;
+    if (!last || this.#runtime.monotonicMs() - last.atMs > REMEMBERED_MS) return undefined;
+    return { kind: this.#kind, name: this.#name, why: last.why };
   }
 
   /** Calls `use` once within `timeoutMs`, unless the question is stopped before. */
@@ -109,6 +119,7 @@ export class ServiceGate {
     const { log, monotonicMs } = this.#runtime;
     const wasFailing = this.#isFailing;
     const service = this.#name;
+    this.#lastFailure = reply.kind === 'failure' ? { why: reply.why, atMs: monotonicMs() } : undefined;
     this.#failuresInRow =
       reply.kind === 'failure' && reply.result !== 'invalid' ? this.#failuresInRow + 1 : 0;
     if (this.#isFailing) this.#pausedUntilMs = monotonicMs() + SERVICE_PAUSE_MS;

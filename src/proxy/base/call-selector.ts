@@ -15,7 +15,9 @@ export const SELECTOR_KEYS = [
 ] as const;
 
 /** Which calls a user asks for; what is left out matches all. `party` stands for `from` or `to`. */
-export type Selection = Readonly<Partial<Record<(typeof SELECTOR_KEYS)[number], string | undefined>>>;
+export type Selection = Readonly<
+  Partial<Record<(typeof SELECTOR_KEYS)[number] | 'target', string | undefined>>
+>;
 
 /** What a call can be selected by. */
 export interface CallFacts {
@@ -32,6 +34,8 @@ export interface CallFacts {
   readonly listeners: readonly string[];
   /** host:port of the media relay; '' for none. */
   readonly relay: string;
+  /** The names of the targets that it went to, where a list can select by them. */
+  readonly targets?: readonly string[];
 }
 
 /** Compares calls with a selection. */
@@ -50,7 +54,7 @@ export class CallSelector {
   }
 
   selects(call: CallFacts): boolean {
-    const { callId, endpoint, listener, relay, shard, source } = this.#selection;
+    const { callId, endpoint, listener, relay, shard, source, target } = this.#selection;
     return (
       isAmong(shard, [call.shard]) &&
       isAmong(callId, call.callIds) &&
@@ -58,6 +62,7 @@ export class CallSelector {
       isAmong(endpoint, call.endpoints) &&
       isAmong(listener, call.listeners) &&
       isAmong(relay, [call.relay]) &&
+      isAmong(target, call.targets ?? []) &&
       matchesOne(this.#from, call.from) &&
       matchesOne(this.#to, call.to) &&
       (matchesOne(this.#party, call.from) || matchesOne(this.#party, call.to))

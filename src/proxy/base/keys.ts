@@ -19,6 +19,8 @@ export class PodKeys {
   readonly mesh: KeyRing;
   readonly tokens: TokenKeys;
   readonly control: ControlKeys;
+  /** Why the newest content of a key file is not in force, by its path. */
+  readonly refused = new Map<string, string>();
   #config: KeyConfig;
   readonly #log: Logger;
   readonly #metrics: ProxyMetrics;
@@ -67,6 +69,7 @@ export class PodKeys {
 
   stop(): void {
     this.#changed = undefined;
+    this.refused.clear();
     for (const file of this.#files.splice(0)) file.stop();
   }
 
@@ -76,8 +79,13 @@ export class PodKeys {
     const file = new WatchedFiles(() => readFile(path, 'utf8'), {
       changed: (text) => {
         const parsed = parseKeyFile(text, section);
+        this.refused.delete(path);
         if (!parsed.ok) {
-          this.#reject(section, parsed.problems.map((each) => `${each.path}: ${each.message}`).join('; '));
+          this.#reject(
+            section,
+            path,
+            parsed.problems.map((each) => `${each.path}: ${each.message}`).join('; '),
+          );
         } else if (!isDeepStrictEqual(known, parsed.value)) {
           known = parsed.value;
           take(known);
@@ -86,14 +94,15 @@ export class PodKeys {
         }
       },
       failed: (error) => {
-        this.#reject(section, String(error));
+        this.#reject(section, path, String(error));
       },
     });
     this.#files.push(file);
     void file.start();
   }
 
-  #reject(ring: KeySection, error: string): void {
+  #reject(ring: KeySection, path: string, error: string): void {
+    this.refused.set(path, error);
     this.#metrics.keyReloads.inc({ ring, outcome: 'refused' });
     this.#log.error('invalid key file; keeping the previous keys', { code: 'KEY_FILE', ring, error });
   }

@@ -105,6 +105,11 @@ export class ProxyMetrics extends CallMetrics {
     'Reloads of the config file in static mode, by outcome (taken, refused).',
     { outcome: ['taken', 'refused'] },
   );
+  readonly problems: Gauge<'kind' | 'severity'> = this.gauge(
+    'rehome_problems',
+    'Entries in the list of what is wrong with this pod, by kind and severity.',
+    ['kind', 'severity'],
+  );
   readonly configFileInvalid: Gauge = this.gauge(
     'rehome_config_file_invalid',
     '1 if the last reload has refused the config file, so that an older config is in force.',

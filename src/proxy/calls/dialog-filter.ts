@@ -6,7 +6,16 @@ import { randomPartOf } from '../../dialog/token.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 
-const KEYS: readonly string[] = [...SELECTOR_KEYS, 'numbers', 'exact', 'minAge', 'state', 'away', 'upTo'];
+const KEYS: readonly string[] = [
+  ...SELECTOR_KEYS,
+  'target',
+  'numbers',
+  'exact',
+  'minAge',
+  'state',
+  'away',
+  'upTo',
+];
 
 /** Which dialogs to list; what is left out matches all. */
 export interface DialogFilter {
@@ -77,6 +86,7 @@ export function factsOf(record: DialogRecord): CallFacts {
     endpoints: [caller.peer.address, callee.peer.address],
     listeners: [caller.listener, callee.listener],
     relay: relayOf(record),
+    targets: [record.target],
   };
 }
 

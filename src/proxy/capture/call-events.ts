@@ -1,5 +1,6 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { maskSecrets } from '../../dialog/mask-secrets.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
 import type {
   LegOutline,
   TracedDecision,
@@ -50,6 +51,8 @@ export interface CallEventsParts {
 
 /** Collects the messages and decisions of some Call-IDs for one report. */
 export class CallEvents {
+  /** The calls in `live` of the report. */
+  readonly liveRecords: DialogRecord[] = [];
   readonly #parts: CallEventsParts;
   readonly #fetch: TraceFetch;
   readonly #reader: ReaderView | undefined;
@@ -71,7 +74,10 @@ export class CallEvents {
     // The table comes first: a call that ends meanwhile must not be missing in both.
     const live: TracedDecision[] = [];
     for (const call of this.#parts.calls.values()) {
-      if (this.#isWanted(call)) live.push(this.#liveEvent(call));
+      if (this.#isWanted(call)) {
+        live.push(this.#liveEvent(call));
+        this.liveRecords.push(call.record);
+      }
       yield;
     }
     for (const traffic of ALL_TRAFFIC) yield* this.#collect(traffic);
@@ -113,7 +119,10 @@ export class CallEvents {
     const { nowMs } = this.#time;
     const text = record.answeredMs === 0 ? 'the call is not answered yet' : 'the call is up';
     const decision = withOutline(record, { code: 'live', text }, nowMs);
-    if (decision.outline) decision.outline.audio = { ...audioOf(record, {}), mediaRelay: relayOf(record) };
+    if (decision.outline) {
+      decision.outline.audio = { ...audioOf(record, {}), mediaRelay: relayOf(record) };
+      decision.outline.talkMs = record.answeredMs && nowMs - record.answeredMs;
+    }
     return this.#decisionEvent(decision, nowMs);
   }
 

@@ -3,7 +3,7 @@ import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../sip/index.ts';
-import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
+import type { DecidedRequest, DecisionTap, CallOutcome } from '../base/decisions.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -64,10 +64,10 @@ export class CapturedEvents implements MessageTap, DecisionTap {
     this.#showDecision(this.#correlationOf(request.callId), code, text);
   }
 
-  aboutCall(record: DialogRecord, code: DecisionCode, text: string): void {
+  aboutCall(record: DialogRecord, code: DecisionCode, text: string, end?: CallOutcome): void {
     this.#parts.recent.aboutCall(record, code, text);
     if (code === 'target') this.rates.tried(record);
-    else if (code === 'ended') this.rates.ended(record);
+    else if (code === 'ended') this.rates.ended(record, end);
     if (!this.listener) return;
     const [caller, callee] = [firstCallerOf(record), record.legs[1]];
     if (callee.callId !== caller.callId) this.#remember(callee.callId, caller.callId);

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TraceEventsReport, TraceSearchReport } from '../../schema/reports/trace-report.ts';
+import type { LivePackets } from '../media/live-packets.ts';
 import { CallEvents, type CallEventsParts } from './call-events.ts';
 import { CallSearch, type CallSearchParts } from './call-search.ts';
 import { readTraceFetch, readTraceSearch } from './trace-query.ts';
@@ -18,7 +19,9 @@ export interface QueryRefusal {
 
 const BUSY: QueryRefusal = { status: 429, problem: 'too many traces are running; try again' };
 
-export interface TraceReportsParts extends CallEventsParts, CallSearchParts {}
+export interface TraceReportsParts extends CallEventsParts, CallSearchParts {
+  readonly livePackets: LivePackets;
+}
 
 /** Answers the queries of `rehome trace`, one after the other and in slices of time. */
 export class TraceReports {
@@ -50,7 +53,12 @@ export class TraceReports {
     const fetch = readTraceFetch(query, isAdmin);
     if (typeof fetch === 'string') return { status: 400, problem: fetch };
     if (this.#queries >= MAX_QUERIES) return BUSY;
-    return this.#run(new CallEvents(this.#parts, fetch).run());
+    const events = new CallEvents(this.#parts, fetch);
+    const report = await this.#run(events.run());
+    const found = await this.#parts.livePackets.of(events.liveRecords);
+    for (const [index, { outline }] of report.live.entries())
+      Object.assign(outline?.audio ?? {}, found[index]);
+    return report;
   }
 
   async #run<T>(steps: Generator<undefined, T>): Promise<T> {

@@ -46,6 +46,10 @@ export class CdrBatches<Cdr extends { readonly isAnswered: boolean }> {
     return this.#lanes.reduce((sum, { cdrs }) => sum + cdrs.size, 0);
   }
 
+  get hasRefused(): boolean {
+    return this.#stages.refused.some(({ cdrs }) => cdrs.size > 0);
+  }
+
   get all(): Cdr[] {
     return this.#lanes.flatMap(({ cdrs }) => [...cdrs.keys()]);
   }

@@ -17,6 +17,9 @@ const REFUSED_WAIT_FACTOR = 20;
 /** How long a pod that stops waits for the receiver, in ms. */
 const FLUSH_MS = 3_000;
 
+/** How often the receiver is checked while no CDR waits, in ms. */
+const CHECK_MS = 10_000;
+
 /** Why a receiver has not confirmed a batch. */
 export interface DeliveryFailure {
   /** For the log; without credentials. */
@@ -32,9 +35,13 @@ export interface DeliveryFailure {
 export interface CdrReceiver {
   /** Calls `done` later, without a failure if all lines are stored. Only the first call counts. */
   send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void;
+  /** Like `send` without a CDR: finds out as much as it can about whether one would be stored. */
+  check?(done: (failure?: DeliveryFailure) => void): void;
   /** Closes the connection. The next batch opens another one. */
   close(): void;
 }
+
+type Settled = (failure?: DeliveryFailure) => void;
 
 interface DeliveredCdr {
   readonly bytes: Uint8Array;
@@ -58,6 +65,12 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
   readonly #end: (cdr: Cdr) => void;
   readonly #batches = new CdrBatches<Cdr>();
   readonly #rounds: RepeatedTask;
+  readonly #checks: RepeatedTask;
+  /** The last error, unless a batch was confirmed since; and that of the last CDR that was refused. */
+  #failure: string | undefined;
+  #refusal: string | undefined;
+  /** Whether a batch was sent since the last check was due. */
+  #hasSent = false;
   #receiver: CdrReceiver | undefined;
   /** What the batches of this turn say about the receiver; undefined between turns. */
   #turn: 'nothing' | 'failing' | 'working' | undefined;
@@ -76,6 +89,12 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     this.#parts = parts;
     this.#end = end;
     this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => this.#round());
+    this.#checks = new RepeatedTask(parts.wheel, CHECK_MS, () => this.#check());
+  }
+
+  /** Why the receiver fails, or refuses a CDR that still waits; undefined if it does neither. */
+  get lastError(): string | undefined {
+    return this.#failure ?? (this.#batches.hasRefused ? this.#refusal : undefined);
   }
 
   /** What waits goes to this receiver from now on. */
@@ -84,6 +103,9 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     this.#receiver = receiver;
     this.hasReceiver = receiver !== undefined;
     this.#retryAtMs = this.#refusedAtMs = this.#unwantedMs = 0;
+    this.#failure = undefined;
+    this.#hasSent = false;
+    if (this.#check()) this.#checks.wake();
   }
 
   add(cdr: Cdr): void {
@@ -126,8 +148,27 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     return this.#batches.size > 0;
   }
 
+  /** Returns whether the receiver can be checked. */
+  #check(): boolean {
+    const receiver = this.#receiver;
+    const check = receiver?.check?.bind(receiver);
+    if (!receiver || !check) return false;
+    if (!this.#turn && !this.#hasSent && this.#batches.size === 0)
+      this.#ask(receiver, check, (failure) => {
+        if (receiver === this.#receiver) this.#checked(failure);
+        this.#sendNext();
+      });
+    this.#hasSent = false;
+    return true;
+  }
+
+  #checked(failure: DeliveryFailure | undefined): void {
+    if (failure) this.#noteFailure([], failure.error);
+    else this.#noteSuccess();
+  }
+
   #sendNext(): void {
-    const { monotonicMs, wheel } = this.#parts;
+    const { monotonicMs } = this.#parts;
     const receiver = this.#receiver;
     const batch = receiver && this.#batches.next();
     if (!batch) {
@@ -135,23 +176,30 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
       return;
     }
     const sentMs = monotonicMs();
+    const lines = batch.cdrs.map(({ bytes }) => decodeCdr(bytes)?.line ?? '');
+    this.#hasSent = true;
+    this.#ask(receiver, receiver.send.bind(receiver, lines), (failure) => {
+      if (failure) this.#failed(batch, failure, monotonicMs() - sentMs);
+      else this.#confirmed(batch);
+    });
+  }
+
+  /** Calls `use` once, and in time. */
+  #ask(receiver: CdrReceiver, question: (done: Settled) => void, use: Settled): void {
+    const { wheel } = this.#parts;
     let isOpen = true;
-    const done = (failure?: DeliveryFailure): void => {
+    const done: Settled = (failure) => {
       if (!isOpen) return;
       isOpen = false;
       wheel.clear(timer);
-      if (failure) this.#failed(batch, failure, monotonicMs() - sentMs);
-      else this.#confirmed(batch);
+      use(failure);
     };
     const timer = wheel.set(TIMEOUT_MS, () => {
       receiver.close();
       done({ error: 'no answer in time' });
     });
     this.#turn ??= 'nothing';
-    receiver.send(
-      batch.cdrs.map(({ bytes }) => decodeCdr(bytes)?.line ?? ''),
-      done,
-    );
+    question(done);
   }
 
   #endTurn(retryAfterMs = 0): void {
@@ -166,12 +214,18 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     this.#flushed?.();
   }
 
-  #confirmed(batch: Batch<Cdr>): void {
-    const { log, metrics } = this.#parts.runtime;
+  #noteSuccess(): void {
+    const { log } = this.#parts.runtime;
     if (this.#isFailureLogged) log.info('CDR receiver works again', { waiting: this.#batches.size });
     this.#isFailureLogged = false;
+    this.#failure = undefined;
     this.#failedTurns = 0;
     this.#turn = 'working';
+  }
+
+  #confirmed(batch: Batch<Cdr>): void {
+    const { metrics } = this.#parts.runtime;
+    this.#noteSuccess();
     this.#batches.confirmed(batch);
     metrics.cdrDeliveries.inc({ result: 'confirmed' }, batch.cdrs.length);
     for (const cdr of batch.cdrs) this.#end(cdr);
@@ -183,13 +237,14 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     const { error, isRefusal = false, isUnsent = false, retryAfterMs = 0 } = failure;
     const isRefused = !isUnsent && this.#batches.failed(batch, isRefusal);
     if (isRefused) this.#noteRefusal(batch, error, Math.max(REFUSED_WAIT_FACTOR * tookMs, retryAfterMs));
-    else if (!isRefusal) this.#noteFailure(batch, error);
+    else if (!isRefusal) this.#noteFailure(batch.cdrs, error);
     if (isUnsent || (retryAfterMs > 0 && !isRefused && !isRefusal)) this.#endTurn(retryAfterMs);
     else this.#sendNext();
   }
 
   #noteRefusal({ cdrs }: Batch<Cdr>, error: string, waitMs: number): void {
     const { limitReports, runtime } = this.#parts;
+    this.#refusal = error;
     const longestMs = REFUSED_WAIT_FACTOR * TIMEOUT_MS;
     this.#refusedAtMs = runtime.monotonicMs() + Math.max(MAX_RETRY_MS, Math.min(waitMs, longestMs));
     runtime.metrics.cdrDeliveries.inc({ result: 'refused' }, cdrs.length);
@@ -203,8 +258,9 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     });
   }
 
-  #noteFailure({ cdrs }: Batch<Cdr>, error: string): void {
+  #noteFailure(cdrs: readonly Cdr[], error: string): void {
     const { limitReports, runtime } = this.#parts;
+    this.#failure = error;
     if (this.#turn !== 'working') this.#turn = 'failing';
     runtime.metrics.cdrDeliveries.inc({ result: 'failed' }, cdrs.length);
     limitReports.logRarely('cdr_receiver', () => {

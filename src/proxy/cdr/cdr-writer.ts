@@ -165,7 +165,7 @@ export class CdrWriter {
 
   #noteEnd(record: DialogRecord, end: CallEnd): void {
     const { decisions, wallMs } = this.#runtime;
-    decisions.aboutCall(record, 'ended', endText(record, end, wallMs()));
+    decisions.aboutCall(record, 'ended', endText(record, end, wallMs()), end);
   }
 
   #cdrOf(record: DialogRecord, end: CallEnd): Cdr {

@@ -1,3 +1,4 @@
+import { HOUR_MS } from '../../common/time-units.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { LOG_INTERVAL_MS } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -14,6 +15,7 @@ export class DroppedCdrs {
   /** By cause, those that are not logged yet. A cause stays while its lines follow each other. */
   readonly #unlogged = new Map<string, CdrCount>();
   readonly #logging: RepeatedTask;
+  #recent: (CdrCount & { why: string; lastMs: number }) | undefined;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -23,7 +25,17 @@ export class DroppedCdrs {
     });
   }
 
+  /** The CDRs that were dropped since the last hour without a drop, with the last cause. */
+  get recent(): (CdrCount & { why: string }) | undefined {
+    return this.#recent && this.#runtime.monotonicMs() - this.#recent.lastMs < HOUR_MS
+      ? this.#recent
+      : undefined;
+  }
+
   add(why: string, { answered, count }: CdrCount): void {
+    const before = this.recent ?? { answered: 0, count: 0 };
+    const lastMs = this.#runtime.monotonicMs();
+    this.#recent = { answered: before.answered + answered, count: before.count + count, why, lastMs };
     this.#runtime.metrics.cdrDeliveries.inc({ result: 'dropped' }, count);
     const sum = this.#unlogged.get(why);
     if (sum) this.#unlogged.set(why, { count: sum.count + count, answered: sum.answered + answered });

@@ -1,5 +1,9 @@
+import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import net from 'node:net';
+import tls from 'node:tls';
+import { urlToHttpOptions } from 'node:url';
 import { FileError } from '../../runtime/text-file.ts';
 import { VERSION } from '../../runtime/version.ts';
 import type { HttpReceiverSettings } from '../../schema/config/cdr-settings.ts';
@@ -18,6 +22,7 @@ export class HttpReceiver implements CdrReceiver {
   readonly #settings: HttpReceiverSettings;
   readonly #protocol: typeof http | typeof https;
   readonly #agent: http.Agent;
+  #checking: net.Socket | undefined;
 
   constructor(settings: HttpReceiverSettings) {
     this.#settings = settings;
@@ -31,8 +36,34 @@ export class HttpReceiver implements CdrReceiver {
     });
   }
 
+  /** It only connects, since a receiver need not understand a request without CDRs. */
+  check(done: (failure?: DeliveryFailure) => void): void {
+    this.#connect().then(done.bind(undefined, undefined), (error: unknown) => {
+      done({ error: connectionErrorText(error as Error), isUnsent: true });
+    });
+  }
+
   close(): void {
     this.#agent.destroy();
+    this.#checking?.destroy(new Error('closed'));
+  }
+
+  async #connect(): Promise<void> {
+    const { caFile, tokenFile, url } = this.#settings;
+    if (tokenFile !== undefined) readToken(tokenFile);
+    const isSecure = this.#protocol === https;
+    const { hostname, port } = urlToHttpOptions(new URL(url));
+    const where = { host: hostname ?? '', port: Number(port ?? (isSecure ? 443 : 80)) };
+    const socket = isSecure
+      ? tls.connect({
+          ...where,
+          servername: net.isIP(where.host) === 0 ? where.host : '',
+          ...(caFile !== undefined && { ca: readAuthorities(caFile) }),
+        })
+      : net.connect(where);
+    this.#checking = socket;
+    await once(socket, isSecure ? 'secureConnect' : 'connect');
+    socket.destroy();
   }
 
   #post(body: string): Promise<DeliveryFailure | undefined> {

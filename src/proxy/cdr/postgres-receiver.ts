@@ -45,6 +45,11 @@ export class PostgresReceiver implements CdrReceiver {
     );
   }
 
+  /** An empty batch needs the same login, table and rights. */
+  check(done: (failure?: DeliveryFailure) => void): void {
+    this.send([], done);
+  }
+
   close(): void {
     this.#closing.abort();
     this.#closing = new AbortController();

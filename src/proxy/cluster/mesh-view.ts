@@ -20,6 +20,7 @@ export type ViewedMesh = Pick<
   | 'setLeaving'
   | 'setNextOwner'
   | 'handOver'
+  | 'renewRoster'
   | 'report'
 >;
 
@@ -109,6 +110,11 @@ export class MeshView {
   /** Stores a record of another pod; true if it is newer than the one that the mesh had. */
   merge({ shard, id: key, epoch, version, bytes }: RecordCopy): boolean {
     return this.#mesh.merge({ shard, key, epoch, version, bytes });
+  }
+
+  /** Issues the roster again, under the next number. */
+  renewRoster(): void {
+    this.#mesh.renewRoster();
   }
 
   /** False if that pod cannot be reached now. */

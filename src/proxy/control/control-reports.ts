@@ -3,6 +3,7 @@ import { without } from '../../common/without.ts';
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
+import { withoutNumbers } from '../../schema/reports/listed-problem.ts';
 import { UNDERSTOOD_FIELDS } from '../../schema/reports/understanding.ts';
 import type { PodReports } from '../admin/pod-reports.ts';
 import type { PodKeys } from '../base/keys.ts';
@@ -43,7 +44,7 @@ export function fingerprintOf(parts: ControlReportParts): string {
   const done = takeovers.map(({ shard, epoch, durationMs }) => [shard, epoch, durationMs !== undefined]);
   const counts = { dialogs: 0, legs: 0, transactions: 0, timers: 0, heldMessages: 0 };
   return JSON.stringify([
-    { ...status, ...counts, shards },
+    { ...status, ...counts, shards, problems: status.problems?.map(({ what }) => withoutNumbers(what)) },
     without(report, 'dialogs', 'relaying', 'ringing', 'understands'),
     done,
   ]);

@@ -36,6 +36,8 @@ export class Control {
   /** A state with thousands of routes or networks must not hold up calls. */
   readonly #slices: TimeSlices;
   #isStopped = false;
+  /** The operator keeps asking for the next report. */
+  #openQuestions = 0;
 
   constructor(parts: ControlParts) {
     const { runtime } = parts;
@@ -60,6 +62,11 @@ export class Control {
   /** The moves that the operator has planned for shards of this pod. */
   get plannedMoves(): readonly PlannedMove[] {
     return this.#parts.desired.current?.handOver ?? [];
+  }
+
+  /** Whether an operator waits for the next report. */
+  get isWatched(): boolean {
+    return this.#openQuestions > 0;
   }
 
   /** Whether the operator is paused. */
@@ -119,12 +126,15 @@ export class Control {
   }
 
   async #report(since: string, waitMs: number): Promise<ControlReport> {
-    await this.#parts.feed.next(since, waitMs);
+    this.#openQuestions++;
+    await this.#parts.feed.next(since, waitMs).finally(() => this.#openQuestions--);
     return this.#currentReport();
   }
 
   #currentReport(): ControlReport {
-    return this.#paths.toContainer(controlReport(this.#parts, this.#parts.feed.version));
+    return this.#paths.toContainer(
+      controlReport(this.#parts, this.#parts.feed.version, this.#isStopped ? 0 : undefined),
+    );
   }
 }
 

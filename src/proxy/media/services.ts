@@ -3,6 +3,7 @@ import type { ClusterServices } from '../cluster/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import { GatewayChannel } from './gateway-channel.ts';
+import { LivePackets } from './live-packets.ts';
 import { MediaSessions } from './media-sessions.ts';
 import { NewServers } from './new-servers.ts';
 import { RemoteRelays } from './remote-relays.ts';
@@ -10,6 +11,7 @@ import { MediaRelays } from './relays.ts';
 
 /** Media relays, and the sessions that calls have there. */
 export interface MediaServices {
+  readonly livePackets: LivePackets;
   readonly media: MediaSessions;
   readonly newServers: NewServers;
   readonly relays: MediaRelays;
@@ -33,5 +35,6 @@ export function buildMedia(given: Given, direct: RelayChannel): MediaServices {
   live.onChange(['targets'], replace);
   given.reachability.onChange(replace);
   const media = new MediaSessions(runtime, { ...given, relays });
-  return { media, newServers: new NewServers(media, relays), relays };
+  const livePackets = new LivePackets(media.commands, runtime.monotonicMs);
+  return { livePackets, media, newServers: new NewServers(media, relays), relays };
 }

@@ -115,6 +115,16 @@ export class SessionCommands {
     });
   }
 
+  /** Asks the relay of a call what it has got so far; `use` gets undefined if there is no answer. */
+  measure(record: DialogRecord, use: (quality: MediaQuality | undefined) => void): void {
+    const relay = record.media && relayOf(record.media);
+    if (relay && this.#parts.relays.isUsable(record.media.target, relay))
+      this.#engineOf(record, relay).measure(this.#sessionOf(record, relay), (quality) => {
+        use(quality && record.mediaName?.isTurned ? turned(quality) : quality);
+      });
+    else use(undefined);
+  }
+
   /** Ends the session that a relay has for a call. One that is partitioned gets the command again after the network partition. */
   end(
     record: DialogRecord,

@@ -19,6 +19,7 @@ export type StopChoice = () => void;
  * its own failures.
  */
 export interface TargetChooser {
+  readonly failing: readonly FailingService[];
   /** Calls `use` with the choice, at once or later. Only the first call counts. */
   choose(
     route: Route,
@@ -26,4 +27,11 @@ export interface TargetChooser {
     flow: Flow,
     use: (choice: TargetChoice) => void,
   ): StopChoice | undefined;
+}
+
+/** A hook or redirect server whose last question has failed. */
+export interface FailingService {
+  readonly kind: 'hook' | 'ask';
+  readonly name: string;
+  readonly why: string;
 }

@@ -40,6 +40,23 @@ export class OrderChecks {
     this.#parts = parts;
   }
 
+  /** The new voter learns from the others which epochs it may have granted before, so they must be a majority by themselves. */
+  admit({ name }: OrderRequest): string | undefined {
+    const report = this.#parts.mesh.report();
+    const all = [{ ...report, alive: true }, ...report.members];
+    const member = all.find(({ pod }) => pod === name);
+    if (!member)
+      return unknown(
+        'pod',
+        name,
+        all.map(({ pod }) => pod),
+      );
+    if (!member.alive) return `${name} is down; start it first`;
+    const others = all.filter(({ alive, pod, voter }) => alive && voter && pod !== name).length;
+    if (member.voter || others >= report.roster.majority) return undefined;
+    return `the other voters are no majority; start them first, or raise roster.number and roster.resets if they are lost`;
+  }
+
   cordon({ name, value }: OrderRequest): string | undefined {
     // The pod may have left the roster since.
     if (value === undefined && this.#parts.orders.valueOf('cordon', name) !== undefined) return undefined;

@@ -43,6 +43,7 @@ export class OrderDesk {
     if (!parsed.ok) return malformed(parsed.problems);
     const request = this.#refusalOfPod(parsed.value) ?? this.#checked(parsed.value);
     if ('problem' in request) return request;
+    if (request.kind === 'admit') return this.#admit(request.name, client);
     const repeated = checks.repeated(request);
     if (repeated) return repeated;
     this.#parts.runtime.log.info('order taken', { ...request, client });
@@ -51,6 +52,21 @@ export class OrderDesk {
     const error = await steering.saved;
     const warning = error === '' ? checks.obstacle(request) : `this pod could not save the order: ${error}`;
     return { changed: true, ...(warning !== undefined && { warning }) };
+  }
+
+  /** This order is not kept: the voter files have its effect. */
+  #admit(name: string, client: string): OrderReceipt {
+    const { mesh, runtime } = this.#parts;
+    const report = mesh.report();
+    if ([report, ...report.members].some(({ pod, voter }) => pod === name && voter))
+      return { changed: false };
+    runtime.log.info('order taken', { kind: 'admit', name, client });
+    mesh.renewRoster();
+    const number = report.roster.number + 1;
+    return {
+      changed: true,
+      warning: `the roster now has number ${number}; to change its members later, set roster.number above that`,
+    };
   }
 
   #refusalOfPod({ kind, name }: OrderRequest): OrderRefusal | undefined {

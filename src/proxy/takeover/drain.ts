@@ -49,6 +49,7 @@ export interface DrainParts extends FinalByesParts {
   readonly forwarded: ForwardedRequests;
   readonly handovers: Handovers;
   readonly held: HeldRequests;
+  readonly lastCalls: { ended: number };
   readonly leaving: LeavingPods;
   readonly missingTables: MissingTables;
   readonly peers: Peers;
@@ -280,6 +281,7 @@ export class Drain {
     if (this.#leavesCallsUp()) return;
     const finalByes = new FinalByes(this.#parts);
     for (const call of calls.values()) if (this.#isCallHere(call.record)) finalByes.add(call);
+    this.#parts.lastCalls.ended = finalByes.left;
     log.warn('no successor; terminating calls', { code: 'CALLS_ENDED', calls: finalByes.left });
     await this.#until(Infinity, () => {
       if (this.#mayLiveElsewhere()) return true;

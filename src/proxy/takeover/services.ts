@@ -30,6 +30,8 @@ export interface TakeoverServices {
   readonly callMoves: CallMoves;
   readonly handovers: Handovers;
   readonly history: TakeoverHistory;
+  /** How many calls the drain has ended, because no pod could take them. */
+  readonly lastCalls: { ended: number };
   readonly meshEvents: MeshEvents;
   readonly moved: MovedCalls;
   readonly newDrain: NewDrain;
@@ -57,10 +59,12 @@ export function buildTakeover(given: Given): TakeoverServices {
     moved,
     owners: buildOwnerChanges(given, moved, history),
   };
+  const lastCalls = { ended: 0 };
   const services: Given & TakeoverServices = {
     ...parts,
+    lastCalls,
     meshEvents: new MeshEvents(runtime, parts),
-    newDrain: (...plan) => new Drain(runtime, parts, ...plan),
+    newDrain: (...plan) => new Drain(runtime, { ...parts, lastCalls }, ...plan),
     requestedMoves: new RequestedMoves(runtime, parts),
   };
   handlePodMessages(services);

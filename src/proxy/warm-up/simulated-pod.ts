@@ -151,6 +151,7 @@ function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
     bootOf: () => '',
     hasEnded: () => false,
     setLeaving: () => undefined,
+    renewRoster: () => undefined,
     setNextOwner: () => undefined,
     handOver: () => 'there is no other pod',
     report: () => {

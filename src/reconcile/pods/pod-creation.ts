@@ -1,7 +1,7 @@
 import { podsWithAddress } from '../config/config-map.ts';
 import type { PlacementView } from '../shards/assignment.ts';
-import { isLost } from '../views/evidence.ts';
-import type { World } from '../views/world.ts';
+import { presentPods, isLost } from '../views/evidence.ts';
+import { dialogsOn, type World } from '../views/world.ts';
 import { newPod } from './outdated-pods.ts';
 import { countedPods } from './pods-to-drain.ts';
 import { defaultRequests } from './pod-resources.ts';
@@ -48,9 +48,9 @@ function podsToCreate(world: PlacementView): Creation {
   const isNext = isOutdated && !isStarting && living.every((pod) => !pod.terminating || isLost(pod, world));
   const desired = spec.replicas + (isNext ? maxSurge : 0);
   // Without surge, names, host ports and addresses are free only when the object of the previous pod is gone.
-  const present = (maxSurge === 0 ? pods : living.filter((pod) => !pod.terminating)).filter(
-    (pod) => !isLost(pod, world),
-  );
+  const present = (
+    maxSurge === 0 && !needsSuccessors(world) ? pods : living.filter((pod) => !pod.terminating)
+  ).filter((pod) => !isLost(pod, world));
   const failed = pods.filter((pod) => hasFailedOnStart(pod, world)).length;
   const count = Math.min(desired - capacity.length - failed, spec.replicas + maxSurge - present.length);
   const isSurge = capacity.length >= spec.replicas;
@@ -61,6 +61,12 @@ function podsToCreate(world: PlacementView): Creation {
       : `${capacity.length} of ${spec.replicas} pods exist`,
     replaced: isSurge ? [] : deadPods(world),
   };
+}
+
+/** Whether all pods are being deleted while they have calls, which end unless new pods start beside them. */
+function needsSuccessors(world: World): boolean {
+  const present = presentPods(world);
+  return present.every((pod) => pod.terminating) && present.some((pod) => dialogsOn(pod, world) > 0);
 }
 
 /** Pods that were alive in the previous status and have died since. */

@@ -1,4 +1,5 @@
 import type { RosterMember } from '../../schema/resources/sip-cluster.ts';
+import { isLost } from '../views/evidence.ts';
 import { countedPods, countsAsReplica, inPlaceRollout, type MoveReason } from './pods-to-drain.ts';
 import { requestedSinceMs, type Decisions, type Move } from '../shards/moves.ts';
 import { hasFailedOnStart } from './pod-creation.ts';
@@ -26,10 +27,13 @@ const CHECKS: readonly Check[] = [successorIsMissing, isStranded, ownsShards, ho
 export function deletionSteps(world: DeletionView): Step[] {
   return world.pods.flatMap((pod) => {
     const { name, uid } = pod;
-    const reason = reasonToDelete(pod, world);
+    const isForced = takesRoomOfSuccessor(pod, world);
+    const reason = isForced
+      ? `${name} is lost with its node, and the quota needs its room`
+      : reasonToDelete(pod, world);
     if (reason === undefined) return [];
     return [
-      { type: 'deletePod', name, uid, reason },
+      { type: 'deletePod', name, uid, reason, ...(isForced && { isForced }) },
       eventStep({ kind: 'Pod', name, uid }, 'PodDeleted', reason),
     ];
   });
@@ -38,6 +42,17 @@ export function deletionSteps(world: DeletionView): Step[] {
 /** When handovers time out. */
 export function deletionDueTimes({ moves, nowMs }: Decisions): number[] {
   return moves.map((move) => (requestedSinceMs(move) ?? nowMs) + HANDOVER_TIMEOUT_MS);
+}
+
+/** No kubelet will confirm the end of a lost pod, so a quota counts it until its object is removed. Its calls have moved by then. */
+function takesRoomOfSuccessor(pod: PodView, world: DeletionView): boolean {
+  const isQuotaFull = world.observed.rejectedPods?.some(({ why }) => isOverQuota(why)) === true;
+  return isQuotaFull && isLost(pod, world) && !isInMinority(world) && shardsOn(pod, world) === 0;
+}
+
+/** Whether the API server has given this reason for a ResourceQuota that is used up. */
+export function isOverQuota(why: string): boolean {
+  return why.includes('exceeded quota');
 }
 
 function reasonToDelete(pod: PodView, world: DeletionView): string | undefined {

@@ -1,3 +1,4 @@
+import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import { clusterSubject, eventStep } from '../step.ts';
 import type { ClusterPodStatus, SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { Condition } from '../../schema/status/status-schema.ts';
@@ -29,6 +30,7 @@ const SOURCES = [
   lossEvents,
   pauseEvents,
   problemEvents,
+  podProblemEvents,
   orphanedVoterEvents,
   callMoveEvents,
   podEvents,
@@ -141,6 +143,17 @@ function problemEvents({ about, condition }: Change): Step[] {
     if (type === 'MediaReady' && is.reason === 'ReferencesMissing') return [];
     return [eventStep(about, is.reason === 'NumberTableRefused' ? is.reason : reasons[type], is.message)];
   });
+}
+
+/** One Event for each problem that pods have not reported before. */
+function podProblemEvents({ about, after, before }: Change): Step[] {
+  const keyOf = ({ kind, subject }: ClusterProblem): string => `${kind} ${subject}`;
+  const known = new Set(before?.problems?.map(keyOf));
+  const fresh = (after.problems ?? []).filter(
+    (problem) => problem.pods.length > 0 && !known.has(keyOf(problem)),
+  );
+  const distinct = new Map(fresh.map((problem) => [keyOf(problem), problem]));
+  return [...distinct.values()].map(({ cost, what }) => eventStep(about, 'ProblemFound', `${what}. ${cost}`));
 }
 
 function callMoveEvents({ about, after: { callMove }, before }: Change): Step[] {

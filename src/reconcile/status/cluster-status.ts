@@ -1,11 +1,13 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { without } from '../../common/without.ts';
+import { withoutNumbers } from '../../schema/reports/listed-problem.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
 import { rejection } from '../views/world.ts';
 import { appliedConfigMaps } from './applied-condition.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from '../views/evidence.ts';
+import { operatorProblems, healthyFinding, statusProblems } from './cluster-problems.ts';
 import { restartStatus } from './full-restart.ts';
 import { clusterLosses, unreportedDialogs } from './lost-calls.ts';
 import type { Observed } from '../views/observed.ts';
@@ -13,6 +15,7 @@ import { callMoveStatus } from '../shards/call-move.ts';
 import { podStatuses } from './pod-status.ts';
 import { relocationStatus } from '../pods/relocation.ts';
 import { siteStatuses } from '../sites/site-status.ts';
+import { progressFindings } from './progress-conditions.ts';
 import {
   conditionIn,
   conditionsOf,
@@ -32,7 +35,10 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
   const { metadata, status: before } = observed.cluster;
   const { generation = 0 } = metadata;
   const pods = podStatuses(world);
-  const conditions = conditionsOf(clusterFindings(world), before?.conditions, generation, nowMs);
+  const findings = clusterFindings(world);
+  const problems = statusProblems(world, Object.values(findings));
+  const all = { Healthy: healthyFinding(problems), ...findings, ...progressFindings(findings) };
+  const conditions = conditionsOf(all, before?.conditions, generation, nowMs);
   const phase = phaseOf(conditions, before?.phase);
   return defined({
     observedGeneration: generation,
@@ -52,6 +58,7 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
     relocation: relocationStatus(world, world.relocation),
     sites: siteStatuses(world),
     ...restartStatus(world),
+    problems: unlessEmpty(problems),
     conditions,
     countedAt: new Date(nowMs).toISOString(),
   });
@@ -62,13 +69,17 @@ export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): Clu
   const rejected = rejection(cluster);
   const { metadata, status } = cluster;
   const { generation = 0 } = metadata;
+  const accepted = { Accepted: acceptedFinding(rejected) };
+  const problems = operatorProblems([accepted.Accepted], status?.problems, nowMs);
+  const all = { Healthy: healthyFinding(problems), ...accepted, ...progressFindings(accepted) };
   return {
     ...emptyStatus(metadata.name),
+    problems,
     ...(status?.callsLost !== undefined && { callsLost: status.callsLost }),
     observedGeneration: generation,
     phase: 'Failed',
     message: rejected,
-    conditions: conditionsOf({ Accepted: acceptedFinding(rejected) }, status?.conditions, generation, nowMs),
+    conditions: conditionsOf(all, status?.conditions, generation, nowMs),
     countedAt: new Date(nowMs).toISOString(),
   };
 }
@@ -99,7 +110,18 @@ export function decideClusterWrite(
 }
 
 function withoutCounts(status: ClusterStatus): unknown {
-  return { ...status, countedAt: '', dialogs: 0, pods: status.pods.map((pod) => ({ ...pod, dialogs: 0 })) };
+  const { conditions, message, pods, problems } = status;
+  // What pods report has counts, too.
+  const isCounting = problems?.some((problem) => problem.pods.length > 0) === true;
+  return {
+    ...status,
+    countedAt: '',
+    dialogs: 0,
+    pods: pods.map((pod) => ({ ...pod, dialogs: 0 })),
+    message: isCounting ? withoutNumbers(message) : message,
+    conditions: conditions.map((each) => (each.type === 'Healthy' ? { ...each, message: '' } : each)),
+    problems: [...new Set(problems?.map(({ what }) => withoutNumbers(what)))],
+  };
 }
 
 function emptyStatus(cluster: string): SipClusterStatus {
@@ -136,6 +158,7 @@ const URGENT: readonly ConditionType[] = [
   'LoadBalancersReady',
   'RemoteCopies',
   'Spread',
+  'Healthy',
 ];
 
 /** The phase Degraded does not tell a total outage from a partial one, so the message begins with that. */

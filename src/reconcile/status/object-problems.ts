@@ -1,7 +1,7 @@
 import type { ConditionReason } from '../../schema/status/reasons.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { addressProblems } from '../network/advertised-addresses.ts';
-import { tlsDirectory } from '../config/config-map.ts';
+import { credentialsDirectory, tlsDirectory } from '../config/config-map.ts';
 import { obstructingObjects } from '../views/foreign-objects.ts';
 import { KEY_RINGS, KEY_SECRET, keyEntry } from '../config/key-secret.ts';
 import type { World } from '../views/world.ts';
@@ -22,6 +22,7 @@ export function objectProblems(world: World): ObjectProblem[] {
     ...keyProblems(world),
     ...world.spec.targets.flatMap((target) => credentialProblems(target, world)),
     ...certificateProblems(world),
+    ...serviceSecretProblems(world),
   ];
   const awaited = [...targetProblems(world), ...addressProblems(world)];
   const taken = obstructingObjects(world).map(
@@ -68,6 +69,26 @@ function certificateProblems(world: World): string[] {
       const { why } = causes.find(({ directory }) => directory === tlsDirectory(secretName)) ?? {};
       return withCause(`Secret ${secretName} does not exist, or has no valid certificate`, why);
     });
+}
+
+/** The Secrets of hooks and of the CDR receiver. */
+function serviceSecretProblems(world: World): string[] {
+  const { cdr, routes } = world.spec;
+  const unusable = mountingPods(world)
+    .flatMap(({ report }) => report?.status.problems ?? [])
+    .filter(({ kind }) => kind === 'FileUnusable');
+  const problemOf = (name: string | undefined, directoryOf: (name: string) => string): string[] => {
+    const found = name && unusable.find(({ subject }) => subject.startsWith(`${directoryOf(name)}/`));
+    return found ? [`Secret ${name} does not exist, or cannot be used: ${found.what}`] : [];
+  };
+  const services = [...routes.map(({ hook }) => hook), cdr?.http, cdr?.postgres].filter(
+    (each) => each !== undefined,
+  );
+  const found = services.flatMap(({ caSecretName, secretName }) => [
+    ...problemOf(secretName, credentialsDirectory),
+    ...problemOf(caSecretName, tlsDirectory),
+  ]);
+  return [...new Set(found)];
 }
 
 /** Pods of older versions report no cause. */

@@ -136,6 +136,21 @@ const target = object({
   tls: targetTls,
 });
 
+/** The section `http`. */
+export const httpSchema = object({
+  bind: { schema: hostPort, doc: 'host:port to bind.', restart: BINDS_SOCKET, default: '127.0.0.1:9090' },
+  token: {
+    schema: secret,
+    doc: 'Token for /debug, /log and /orders. Clients on other machines add ?token=TOKEN to their requests. Without this setting, only clients on the machine of the pod have access.',
+    optional: true,
+  },
+  adminToken: {
+    schema: secret,
+    doc: 'A second token, which also allows `rehome hangup` and `rehome restart`, and shows tokens, tags and branches in traces. Without it, only the machine of the pod has these rights.',
+    optional: true,
+  },
+});
+
 /** The schema of a config file. */
 export const proxySchema = object({
   cluster: { schema: name, doc: 'Name of the cluster.', restart: IDENTITY },
@@ -327,19 +342,7 @@ export const proxySchema = object({
     optional: true,
   },
   http: {
-    schema: object({
-      bind: { schema: hostPort, doc: 'host:port to bind.', restart: BINDS_SOCKET, default: '127.0.0.1:9090' },
-      token: {
-        schema: secret,
-        doc: 'Token for /debug, /log and /orders. Clients on other machines add ?token=TOKEN to their requests. Without this setting, only clients on the machine of the pod have access.',
-        optional: true,
-      },
-      adminToken: {
-        schema: secret,
-        doc: 'A second token, which also allows `rehome hangup`, and shows tokens, tags and branches in traces. Without it, only the machine of the pod has these rights.',
-        optional: true,
-      },
-    }),
+    schema: httpSchema,
     doc: 'HTTP server for health, metrics and debug pages.',
     default: {},
   },

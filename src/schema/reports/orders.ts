@@ -12,12 +12,14 @@ export const ORDERS_PAGE = '/orders';
 export const CANDIDATES_PAGE = '/debug/hangup';
 export const HANG_UP_PAGE = '/hangup';
 
+/** The page that makes a pod without an operator drain and start again. */
+export const RESTART_PAGE = '/restart';
 /** Number of calls in one request. */
 export const MAX_HANG_UPS = 1_000;
 
 const name = {
   schema: anyLine,
-  doc: 'The pod of a `cordon` or the host:port of its server, the site of a `cordonSite`, or the shard of a `move`; empty for `moveCalls`.',
+  doc: 'The pod of an `admit`, the pod of a `cordon` or the host:port of its server, the site of a `cordonSite`, or the shard of a `move`; empty for `moveCalls`.',
   default: '',
 } as const;
 
@@ -25,7 +27,7 @@ const valueDoc =
   'The reason of a `cordon`, the pod of a `move`, or the JSON of `cordonSite` or `moveCalls`; absent to withdraw it.';
 
 const orderRequest = object({
-  kind: { schema: choice('cordon', 'cordonSite', 'move', 'moveCalls'), doc: 'What is asked for.' },
+  kind: { schema: choice('admit', 'cordon', 'cordonSite', 'move', 'moveCalls'), doc: 'What is asked for.' },
   name,
   value: { schema: line, doc: valueDoc, optional: true },
 });

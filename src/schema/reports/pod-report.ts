@@ -3,10 +3,12 @@ import { advertisedList } from '../resources/advertised-schema.ts';
 import type { CallMoveReport } from './call-move.ts';
 import type { Cdr } from './cdr.ts';
 import { tableStatusSchema } from '../routing/number-settings.ts';
+import { podProblemSchema } from './listed-problem.ts';
 import type { Order } from './orders.ts';
 import { list, object } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
+import type { Packets } from './packets.ts';
 import { listsStatusSchema } from './site-lists.ts';
 import { count, epoch } from '../status/status-schema.ts';
 import type { CallAudio } from './trace-report.ts';
@@ -116,6 +118,11 @@ export const podStatusSchema = object({
   advertised: {
     schema: advertisedList,
     doc: 'The addresses in use, by listener; empty while the pod waits for one. Pods of 0.2 leave it out.',
+    optional: true,
+  },
+  problems: {
+    schema: list(podProblemSchema),
+    doc: 'What is wrong now, worst first; absent before 0.5.',
     optional: true,
   },
   draining: { schema: flag, doc: 'Whether the pod is shutting down.', default: false },
@@ -314,6 +321,8 @@ export interface DialogReport extends Partial<CallAudio> {
   lacksAck?: true;
   /** host:port of the media relay; empty if there is none. */
   relay: string;
+  /** What that relay has got so far; absent if it was not asked, or has not answered in time. */
+  packets?: Packets;
   /** Name of the target; empty for the endpoint of another call. Pods of earlier releases leave it out. */
   target?: string;
   /** host:port of the server of the callee; absent if it is none. */

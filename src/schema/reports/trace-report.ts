@@ -1,5 +1,6 @@
 import type { Transport } from '../../common/transport.ts';
 import type { Cdr } from './cdr.ts';
+import type { Packets } from './packets.ts';
 
 /** A host and a port. The host of a pod is the one that it advertises, and may be a name. */
 export interface SocketAddress {
@@ -62,7 +63,9 @@ export interface CallOutline {
   /** Member ids of the pods that acted for the call before. */
   formerPods: string[];
   /** Only of a live call or a CDR. */
-  audio?: CallAudio & { mediaRelay: string };
+  audio?: CallAudio & Partial<Packets> & { mediaRelay: string };
+  /** For how long the call had been answered then, in ms; only with `audio`. */
+  talkMs?: number;
   /** Of the final response to the INVITE, if a CDR tells it. */
   status?: number;
   legs: [caller: LegOutline, callee: LegOutline];

@@ -72,7 +72,8 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
       spec: 'Desired state of the cluster; only listeners are required. An invalid spec changes nothing: the condition Accepted lists its problems, and the pods keep the last valid spec.',
     },
     specOf(sipClusterSchema, SIP_CLUSTER_RULES),
-    statusOf(sipClusterStatusSchema),
+    // Deployment tools take a resource without an observed generation as finished.
+    { ...statusOf(sipClusterStatusSchema), default: { observedGeneration: 0 } },
     SIP_CLUSTER_OBJECT_RULES,
   ),
   scale: {
@@ -87,6 +88,11 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
     { name: 'Phase', type: 'string', jsonPath: '.status.phase' },
     { name: 'Applied', type: 'string', jsonPath: '.status.conditions[?(@.type=="Applied")].status' },
     AGE,
+    ...(['UpToDate', 'Healthy'] as const).map((type): PrinterColumn => ({
+      name: type,
+      type: 'string',
+      jsonPath: `.status.conditions[?(@.type=="${type}")].status`,
+    })),
     { name: 'Shards', type: 'integer', jsonPath: '.status.shards', priority: 1 },
     ...(['Accepted', 'Protected'] as const).map((type): PrinterColumn => ({
       name: type,

@@ -1,5 +1,6 @@
 import { MAX_RESETS } from '../../common/epoch.ts';
 import { moveFailures } from '../reports/call-move.ts';
+import { clusterProblemSchema } from '../reports/listed-problem.ts';
 import { advertisedList } from '../resources/advertised-schema.ts';
 import { list, object, record } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
@@ -199,6 +200,11 @@ export const sipClusterStatusSchema = object({
   callsLost: {
     schema: callsLost,
     doc: 'Calls that were lost because no copy of them was left; absent if there were none.',
+    optional: true,
+  },
+  problems: {
+    schema: list(clusterProblemSchema),
+    doc: 'What is wrong now, worst first; at most 20 entries, and absent if there are none.',
     optional: true,
   },
   lastRestart: {

@@ -12,9 +12,15 @@ export const EVENT_REASONS = {
     action: 'Change it as the note says.',
   },
   PodCreated: { type: 'Normal', meaning: 'A pod was created.', action: 'Nothing.' },
+  ProblemFound: {
+    type: 'Warning',
+    meaning: 'A pod reports a new problem.',
+    action: 'See the note, and `status.problems`.',
+  },
   PodRefused: {
     type: 'Warning',
-    meaning: 'Kubernetes rejected a pod. The operator tries again with exponential back-off.',
+    meaning:
+      'Kubernetes rejected a pod. The operator tries again with exponential back-off, and every few seconds after a quota.',
     action: 'See the note: raise the quota, or change the policy of the namespace or `podTemplate`.',
   },
   KeysRotated: {

@@ -1,5 +1,9 @@
 /** Conditions of a SipCluster. */
 export const CLUSTER_CONDITIONS = {
+  Healthy: {
+    meaning: 'Neither a pod nor the operator finds anything wrong.',
+    action: 'If False: `status.problems` says what each problem costs, and what to do.',
+  },
   Accepted: {
     meaning: 'The current spec is valid, and the pods run on it.',
     action: 'If False: fix the problems in the message. Until then the pods keep the last valid spec.',
@@ -90,6 +94,14 @@ export const CLUSTER_CONDITIONS = {
     meaning: '`sites.drainTo` is set, and no call needs this site any more. Only with `sites`.',
     action: 'Wait for True before you switch the site off.',
   },
+  Reconciling: {
+    meaning: 'The operator is putting the spec in force. `helm --wait` and Flux wait while it is True.',
+    action: 'Nothing. The reason is that of UpToDate, Applied or Ready.',
+  },
+  Stalled: {
+    meaning: 'The spec cannot come into force without your help. `helm --wait` and Flux then fail.',
+    action: 'If True: see the reason.',
+  },
 } as const;
 
 /** Conditions of a DialogShard. */
@@ -107,6 +119,7 @@ export const SHARD_CONDITIONS = {
 /** Reasons of conditions of both kinds. */
 export const CONDITION_REASONS = {
   AsDesired: { meaning: 'The observed state is the desired one.', action: 'Nothing.' },
+  ProblemsFound: { meaning: 'Something is wrong.', action: 'See `status.problems`, or run `rehome status`.' },
   SpecInvalid: { meaning: 'The spec has problems.', action: 'Fix the problems in the message.' },
   ClusterMissing: {
     meaning: 'The namespace has no SipCluster with the name in `spec.clusterRef`.',

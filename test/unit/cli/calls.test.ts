@@ -71,7 +71,7 @@ describe('rehome calls', () => {
     expect(ran).toMatchObject({ code: 0, stderr: '' });
     const [header = '', caller = '', callee = '', count] = ran.stdout.split('\n');
     expect(header).toMatch(
-      /^POD +SHARD +OWNER +STATE +AGE +LEG +FROM \/ TO +ADDRESS +CALL-ID +SENDS TO +RE-HOME +REMOTE TARGET +MEDIA RELAY +TARGET +TRANSPORT +MEDIA +CODEC$/,
+      /^POD +SHARD +OWNER +STATE +AGE +LEG +FROM \/ TO +ADDRESS +CALL-ID +SENDS TO +RE-HOME +REMOTE TARGET +MEDIA RELAY +TARGET +TRANSPORT +MEDIA +CODEC +PACKETS$/,
     );
     expect(caller).toMatch(
       /^edge-1 +edge-07 +edge-1 in 4 +confirmed +61 s +caller +4930123@phone +10\.0\.0\.9:5060 +c1@phone +edge-1 in 4 +sip:a@10\.0\.0\.9 +10\.0\.0\.7:2223 +carrier +UDP$/,

@@ -140,7 +140,7 @@ test('servers of two sites at the same address have a row each', async () => {
 });
 
 test('the page lists the loss of a site among the changes', () => {
-  const view = (last) => clusterView([{ name: 'ams-0', last, problem: '' }], '');
+  const view = (last) => clusterView([{ name: 'ams-0', last, problem: '' }], '', []);
   const before = extended(undefined, view(report('ams-0')), 0);
   const { changes } = extended(before, view(report('ams-0', { silent: ['fra'] })), 1);
   expect(changes.map(({ text }) => text)).toEqual(['site fra: no answer']);

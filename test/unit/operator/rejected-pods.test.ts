@@ -41,13 +41,27 @@ describe('pods that the API server rejects', () => {
     const refused = new RejectedPods();
     const pauses = [0, 0, 0, 0, 0, 0, 0, 0].map(() => {
       const nowMs = refused.dueAtMs(0) === Infinity ? 0 : refused.dueAtMs(0);
-      refuse(refused, nowMs);
+      refused.update(
+        STEPS,
+        [{ step: CREATE, error: new KubeError(403, 'Forbidden', 'violates PodSecurity') }],
+        nowMs,
+      );
       const dueAtMs = refused.dueAtMs(nowMs);
       expect(refused.filter(STEPS, 0, dueAtMs - 1)).toEqual([SECRET]);
       expect(refused.filter(STEPS, 0, dueAtMs)).toEqual(STEPS);
       return (dueAtMs - nowMs) / 1000;
     });
     expect(pauses).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
+  });
+
+  it('are created again every two seconds after a quota, with Events that get rarer', () => {
+    const refused = new RejectedPods();
+    const reportedAt = [];
+    let nowMs = 0;
+    for (; nowMs < 120_000; nowMs = refused.dueAtMs(nowMs))
+      if (refuse(refused, nowMs).length > 0) reportedAt.push(nowMs / 1000);
+    expect(nowMs).toBe(121_000);
+    expect(reportedAt).toEqual([0, 1, 3, 7, 15, 31, 63]);
   });
 
   it('are created again at once when the spec has changed', () => {

@@ -9,7 +9,7 @@ describe('an invalid spec', () => {
     cluster.change({ replicas: 'many', shards: -1 });
     cluster.settle(300, checkPlan);
     expect(cluster.podNames).toHaveLength(3);
-    const [accepted] = cluster.status?.conditions ?? [];
+    const accepted = cluster.status?.conditions.find(({ type }) => type === 'Accepted');
     expect(accepted).toMatchObject({
       type: 'Accepted',
       status: 'False',

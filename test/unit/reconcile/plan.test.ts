@@ -22,6 +22,7 @@ describe('a new cluster', () => {
   it('reports that it is ready', () => {
     expect(cluster.status?.phase).toBe('Ready');
     expect(cluster.status?.conditions.map(({ type, status }) => `${type} ${status}`)).toEqual([
+      'Healthy True',
       'Accepted True',
       'Ready True',
       'Protected True',
@@ -35,6 +36,8 @@ describe('a new cluster', () => {
       'Spread True',
       'TargetsRegistered True',
       'Available True',
+      'Reconciling False',
+      'Stalled False',
     ]);
     expect(cluster.shard('edge-00').status).toMatchObject({ phase: 'Active', epoch: 1 });
   });

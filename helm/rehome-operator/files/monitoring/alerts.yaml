@@ -162,6 +162,14 @@ groups:
           summary: 'More than 5% of the questions of routes[].{{ $labels.kind }} in {{ $labels.job }} fail'
           description: These calls take the route's own target, or get 503, as onFailure says.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeservicefailing
+      - alert: RehomeCriticalProblem
+        expr: max by (namespace, job, kind) (rehome_problems{severity="critical"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }} has a problem of the kind {{ $labels.kind }}'
+          description: '"rehome status" says what it costs, and what to do.'
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecriticalproblem
       - alert: RehomeTargetDown
         expr: max by (namespace, job, target, address) (rehome_target_up) == 0
         for: 2m

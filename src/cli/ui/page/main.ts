@@ -5,6 +5,7 @@ import { ask, repeat } from './ask.ts';
 import { CallsPanel } from './calls-panel.ts';
 import { ClusterPanel } from './cluster-panel.ts';
 import { extended, type History } from './history.ts';
+import { ProblemsPanel } from './problems-panel.ts';
 import { counted, reasonOf } from './wording.ts';
 
 const LOOK_PAUSE_MS = 1000;
@@ -33,6 +34,7 @@ function Page(): ComponentChild {
       h('span', { class: `badge ${isLive ? 'good' : 'bad'}` }, isLive ? 'live' : 'out of date'),
     ),
     !isLive && h('p', { class: 'notice', role: 'alert' }, problem),
+    history && h(ProblemsPanel, { problems: history.view.problems }),
     h(
       'div',
       { class: 'panels' },

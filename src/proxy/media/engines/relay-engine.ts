@@ -78,6 +78,8 @@ export interface RelayEngine {
 
   /** `settled` gets the reason if the relay answers that it lacks the session. */
   find(session: RelaySession, settled: (lacking: string | undefined) => void): void;
+  /** `settled` gets undefined if the relay does not answer, or lacks the session. */
+  measure(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void;
   /** `settled` gets undefined if the relay does not answer. */
   end(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void;
 }

@@ -90,6 +90,12 @@ export class Rtpengine implements RelayEngine {
     });
   }
 
+  measure({ id, relay }: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
+    this.#channel.ask(relay, NG, { command: 'query', 'call-id': id }, (reply) => {
+      settled(reply?.result === 'ok' ? reply.quality : undefined);
+    });
+  }
+
   end({ id, relay }: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
     this.#channel.ask(relay, NG, deletionOf(id, 0), (reply) => {
       settled(reply?.quality);

@@ -86,6 +86,15 @@ export class RtpProxy implements RelayEngine {
     });
   }
 
+  measure(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
+    const queries = streamsInForce(session).map((stream) => stream.query());
+    if (queries.length === 0) settled(undefined);
+    else
+      this.#askAll(session.relay, queries, (replies) => {
+        settled(replies.every((reply) => reply?.startsWith('E') === false) ? qualityIn(replies) : undefined);
+      });
+  }
+
   end(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
     const queries = streamsInForce(session).map((stream) => stream.query());
     this.#askAll(session.relay, [...queries, deletionOf(session)], (replies) => {

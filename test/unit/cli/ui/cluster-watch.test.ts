@@ -33,7 +33,10 @@ beforeEach(() => {
   pods = { 'edge-0': reporting('edge-0', 'edge-0', 1), 'edge-1': reporting('edge-1', 'edge-0', 1) };
   const list = () => Object.entries(pods).map(([name, read]) => ({ name, read }));
   watch = new ClusterWatch(
-    () => (listFailure ? Promise.reject(listFailure) : Promise.resolve(list())),
+    {
+      problems: () => Promise.resolve([]),
+      pods: () => (listFailure ? Promise.reject(listFailure) : Promise.resolve(list())),
+    },
     () => nowMs,
   );
 });

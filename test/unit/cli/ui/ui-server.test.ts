@@ -19,7 +19,7 @@ beforeEach(async () => {
     return Promise.reject(new Error('no answer'));
   };
   findPods = () => Promise.resolve([{ name: 'edge-0', read }]);
-  server = new UiServer(await uiResources(() => findPods()));
+  server = new UiServer(await uiResources({ pods: () => findPods(), problems: () => Promise.resolve([]) }));
   url = new URL(await server.listen(0));
 });
 afterEach(() => server.close());

@@ -29,6 +29,7 @@ describe('PodReports', () => {
       assignment: { advertised: [] },
       node: { report: () => report },
       readiness,
+      problems: { last: [] },
       tables: { statuses: [] },
       targetTls: { failures: { reports: [], failureAt: () => undefined } },
     });

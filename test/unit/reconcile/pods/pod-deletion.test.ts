@@ -32,6 +32,21 @@ describe('a deleted pod', () => {
   });
 });
 
+it.each([
+  ['exceeded quota: pods', [{ name: 'edge-1', isForced: true }]],
+  ['violates PodSecurity', []],
+])(
+  'the pod of a dead node whose successor is rejected with "%s" is removed only for a quota',
+  (why, expected) => {
+    const cluster = busy();
+    cluster.breaks = { trouble: 'it does not start' };
+    cluster.cutOff('edge-1');
+    cluster.run(30);
+    const { steps } = plan({ ...cluster.observed(), rejectedPods: [{ name: 'edge-4', why }] }, cluster.nowMs);
+    expect(steps.filter(({ type }) => type === 'deletePod')).toMatchObject(expected);
+  },
+);
+
 describe('the deletion of all pods', () => {
   it('creates successors at once, which take the shards over from the old pods', () => {
     const cluster = busy();
@@ -49,6 +64,18 @@ describe('the deletion of all pods', () => {
     expect(dialogs(cluster)).toBe(120);
     expect(eventCounts(cluster)['CallsLost']).toBeUndefined();
     expect(cluster.status).toMatchObject({ phase: 'Ready', roster: { resets: 0 } });
+  });
+
+  it('creates successors beside them without surge, too', () => {
+    const cluster = busy();
+    cluster.change({ rollout: { maxSurge: 0 } });
+    cluster.settle(300);
+    cluster.shutdownTicks = 40;
+    for (const name of cluster.podNames) cluster.delete(name);
+    cluster.run(45);
+    cluster.settle(400);
+    expect([cluster.pods.length, dialogs(cluster)]).toEqual([3, 120]);
+    expect(eventCounts(cluster)['CallsLost']).toBeUndefined();
   });
 
   it('leaves a working cluster even without any grace period', () => {

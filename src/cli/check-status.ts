@@ -1,0 +1,63 @@
+import { printableJson, printable } from '../common/printable.ts';
+import { failureText } from '../runtime/failure-text.ts';
+import { UsageError } from '../runtime/usage-error.ts';
+import type { ClusterProblem } from '../schema/reports/listed-problem.ts';
+import type { PodDetails } from '../schema/reports/pod-report.ts';
+import { askStatus, type Answers } from './ask-pods.ts';
+import { clusterProblems } from './cluster-problems.ts';
+import type { CommandLine } from './command-line.ts';
+import type { ConsoleContext } from './console-context.ts';
+import { clusterSource, nameOfSource, type ClusterSource } from './find-pods.ts';
+import { problemListText } from './problems-text.ts';
+import { isNamed } from './show-reports.ts';
+
+/** The exit codes that Nagios and the systems like it expect. */
+const CODES = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
+
+/** The problems of a cluster whose pods have given these answers. With `--url`, the command need not reach the other pods. */
+export async function problemsIn(
+  line: CommandLine,
+  { reports, silent }: { reports: readonly PodDetails[]; silent: Answers<PodDetails>['silent'] },
+  source: ClusterSource,
+): Promise<ClusterProblem[]> {
+  const named = [...silent].filter(([pod]) => isNamed(line, pod));
+  const reasons = new Map(named.map(([pod, why]) => [nameOfSource(pod, reports), why]));
+  return clusterProblems(reports, reasons, await source.problems());
+}
+
+/** `rehome status --check` */
+export async function checkStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
+  if (line.has('watch')) throw new UsageError('--check cannot be combined with --watch');
+  const { code, problems, summary } = await verdictOf(line, context).catch((error: unknown) => {
+    if (error instanceof UsageError) throw error;
+    return { code: CODES.unknown, problems: [], summary: `UNKNOWN: ${printable(failureText(error))}\n` };
+  });
+  const isJson = line.text('output') === 'json';
+  if (isJson && code === CODES.unknown) context.stderr.write(summary);
+  context.stdout.write(
+    isJson
+      ? `${printableJson(JSON.stringify(problems, undefined, 2))}\n`
+      : summary + problemListText(problems),
+  );
+  return code;
+}
+
+async function verdictOf(
+  line: CommandLine,
+  context: ConsoleContext,
+): Promise<{ code: number; problems: ClusterProblem[]; summary: string }> {
+  const source = await clusterSource(line, context);
+  const { reports, silent } = await askStatus(await source.pods());
+  const problems = await problemsIn(line, { reports, silent }, source);
+  const worst = problems[0]?.severity;
+  const unknown = (why: string) => ({ code: CODES.unknown, problems, summary: `UNKNOWN: ${why}\n` }) as const;
+  if (reports.length === 0 && worst !== 'critical') return unknown('no pod answers');
+  if (worst) return { code: CODES[worst], problems, summary: '' };
+  if (reports.some((pod) => !pod.problems)) return unknown('pods of an earlier release list no problems');
+  const ready = reports.filter((pod) => pod.ready).length;
+  return {
+    code: CODES.ok,
+    problems,
+    summary: `OK: no problems; ${ready} of ${reports.length} pods are ready\n`,
+  };
+}

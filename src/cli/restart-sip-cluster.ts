@@ -1,0 +1,64 @@
+import { printable } from '../common/printable.ts';
+import { SIP_CLUSTERS } from '../kube/kinds.ts';
+import { conditionIn } from '../reconcile/status/status.ts';
+import { UsageError } from '../runtime/usage-error.ts';
+import { ANNOTATIONS } from '../schema/resources/annotations.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
+import { sipClusterStatusSchema } from '../schema/status/cluster-status-schema.ts';
+import type { Session, ConsoleContext } from './console-context.ts';
+import { OrderError } from './give-order.ts';
+import { WATCH_EVERY_MS } from './show-reports.ts';
+
+/** As `kubectl rollout restart` sets it, which deployment tools leave alone. */
+const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
+
+/** Has the operator replace the pods of a SipCluster, or of the only one in the namespace. Rejects with OrderError, UsageError and KubeError. */
+export async function restartSipCluster(
+  session: Session,
+  given: string | undefined,
+  context: ConsoleContext & { waits: boolean },
+): Promise<void> {
+  const { api, namespace } = session;
+  const ref = { namespace, name: given ?? (await onlyCluster(session)) };
+  const { metadata, spec } = await api.get(SIP_CLUSTERS, ref);
+  if (metadata.annotations?.[ANNOTATIONS.paused.key] !== undefined)
+    throw new OrderError(`the operator is paused for ${ref.name}, and replaces no pods`);
+  const { podTemplate = {} } = spec as { podTemplate?: { annotations?: object } };
+  const annotations = { ...podTemplate.annotations, [RESTARTED_AT]: new Date().toISOString() };
+  const patched = await api.patch(SIP_CLUSTERS, ref, [
+    { op: 'test', path: '/metadata/generation', value: metadata.generation },
+    { op: 'add', path: '/spec/podTemplate', value: { ...podTemplate, annotations } },
+  ]);
+  context.stdout.write(`sipcluster.sip.rehome.dev/${ref.name} restarts\n`);
+  if (context.waits)
+    await untilRolledOut(() => api.get(SIP_CLUSTERS, ref), patched.metadata.generation ?? 0, context);
+}
+
+async function onlyCluster({ api, namespace }: Session): Promise<string> {
+  const names = (await api.list(SIP_CLUSTERS, { namespace })).items.map(({ metadata }) => metadata.name);
+  const [name] = names;
+  if (name !== undefined && names.length === 1) return name;
+  throw new UsageError(`name a SIPCLUSTER; namespace ${namespace} has ${names.join(', ') || 'none'}`);
+}
+
+async function untilRolledOut(
+  read: () => Promise<SipCluster>,
+  generation: number,
+  { interrupted, pause, stdout }: ConsoleContext,
+): Promise<void> {
+  let shown = '';
+  while (!interrupted.aborted) {
+    const status = sipClusterStatusSchema.sanitise((await read()).status);
+    const conditions = (status?.observedGeneration ?? 0) >= generation ? status?.conditions : undefined;
+    const [stalled, ready, upToDate] = (['Stalled', 'Ready', 'UpToDate'] as const).map((type) =>
+      conditionIn(conditions, type),
+    );
+    if (stalled?.status === 'True') throw new OrderError(printable(stalled.message));
+    const awaited = [upToDate, ready].find((each) => each?.status === 'False') ?? upToDate;
+    const text = `${printable(awaited?.message ?? 'waiting for the operator')}\n`;
+    if (text !== shown) stdout.write((shown = text));
+    if (awaited?.status === 'True') return;
+    await pause(WATCH_EVERY_MS);
+  }
+  throw new OrderError('interrupted; the rollout goes on');
+}

@@ -1,0 +1,83 @@
+import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { Finding } from './problem-list.ts';
+
+type Settings = Pick<ProxyConfig, 'managed' | 'replication' | 'roster'>;
+
+/** What keeps the cluster from surviving a failure, as this pod sees it. */
+export function meshProblems(report: MeshReport, config: Settings): Finding[] {
+  return [
+    ...rosterProblems(report, config),
+    ...majorityProblems(report),
+    ...memberProblems(report, config),
+    ...shardProblems(report, config),
+  ];
+}
+
+function rosterProblems({ members, pod: self, roster }: MeshReport, config: Settings): Finding[] {
+  const number = String(roster.number);
+  if (roster.conflict)
+    return [{ kind: 'RosterDiffers', what: `another pod has other members in roster ${number}` }];
+  // A pod ignores the members of its config if their number has been used, for example by "rehome admit".
+  const known = new Set([self, ...members.map(({ pod }) => pod)]);
+  const isIgnored =
+    !config.managed &&
+    config.roster.number === roster.number &&
+    config.roster.members.some(({ pod }) => !known.has(pod));
+  return isIgnored
+    ? [{ kind: 'RosterDiffers', what: `the config has other members than roster ${number}` }]
+    : [];
+}
+
+function majorityProblems({ majorityAlive, members, roster, voter }: MeshReport): Finding[] {
+  const voting = members.filter((member) => member.alive && member.voter).length + Number(voter);
+  const counted = `${voting} of ${roster.members} voters are up and have a vote, and a majority is ${roster.majority}`;
+  if (roster.members === 0) return [];
+  if (!majorityAlive) return [{ kind: 'NoMajority', what: `no majority: ${counted}` }];
+  // Whoever runs a single pod has chosen to do without failover.
+  if (voting > roster.majority || roster.members === 1) return [];
+  return [{ kind: 'NoFailover', what: `no failover now: ${counted}` }];
+}
+
+/** An operator gives a proxy its vote back by itself. */
+function memberProblems(report: MeshReport, { managed }: Settings): Finding[] {
+  const self = { pod: report.pod, alive: true, voter: report.voter, role: 'proxy' };
+  const mayLackVote = (role: string): boolean => (report.lists ? role === 'witness' : !managed);
+  return [self, ...report.members].flatMap(({ alive, pod, role, voter }): Finding[] => {
+    const subject = podNameOf(pod);
+    if (!alive) return [{ kind: 'MemberDown', subject, what: `${subject} does not answer` }];
+    if (voter || !report.majorityAlive || !mayLackVote(role)) return [];
+    return [
+      { kind: 'NoVote', subject, what: `${subject} runs, but has no vote in roster ${report.roster.number}` },
+    ];
+  });
+}
+
+function shardProblems(
+  { members, roster, shards, wantsRemoteCopies }: MeshReport,
+  config: Settings,
+): Finding[] {
+  const owned = shards.filter(({ role }) => role === 'owner');
+  const wantsCopies =
+    config.replication.factor !== 0 && roster.members > 1 && members.some(({ role }) => role === 'proxy');
+  const of = (kind: Finding['kind'], what: string, found: readonly ShardReport[]): Finding[] =>
+    found.length === 0 ? [] : [{ kind, what: `${what}: ${found.map(({ shard }) => shard).join(', ')}` }];
+  return [
+    ...of(
+      'ShardsOutOfService',
+      'shards that no pod acts for',
+      shards.filter(({ owner, phase }) => owner === undefined || phase === 'isolated'),
+    ),
+    ...of(
+      'NoCopy',
+      'shards without a complete copy',
+      owned.filter(({ standbysInSync }) => wantsCopies && standbysInSync.length === 0),
+    ),
+    ...of(
+      'NoRemoteCopy',
+      'shards without a copy in another site',
+      owned.filter(({ remoteCopiesInSync }) => wantsRemoteCopies && remoteCopiesInSync === 0),
+    ),
+  ];
+}

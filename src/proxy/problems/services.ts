@@ -1,0 +1,75 @@
+import type { MeshNode } from '../../mesh/node/mesh-node.ts';
+import type { CheckedStore } from '../../mesh/node/voter-check.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { AskingServices } from '../asking/services.ts';
+import type { PodKeys } from '../base/keys.ts';
+import type { Core } from '../calls/core.ts';
+import type { CaptureServices } from '../capture/services.ts';
+import type { NumbersServices } from '../numbers/services.ts';
+import type { TakeoverServices } from '../takeover/services.ts';
+import type { PodNetwork } from '../transport/pod-network.ts';
+import { cdrProblems } from './cdr-problems.ts';
+import { FileProblems } from './file-problems.ts';
+import { meshProblems } from './mesh-problems.ts';
+import { tableProblems } from './setting-problems.ts';
+import { targetProblems } from './target-problems.ts';
+import { ProblemList, type Finding } from './problem-list.ts';
+
+/** What is wrong with the pod. */
+export interface ProblemServices {
+  readonly problems: ProblemList;
+  startLooking(): void;
+}
+
+/** What the process has beside its pod. */
+export interface WatchedProcess {
+  readonly keys: PodKeys;
+  readonly network: PodNetwork;
+  readonly node: MeshNode;
+  readonly numbers: NumbersServices;
+  readonly voterFile: CheckedStore;
+}
+
+export function buildProblems(
+  given: Core & AskingServices & CaptureServices & Pick<TakeoverServices, 'lastCalls'>,
+  { keys, network, node, numbers, voterFile }: WatchedProcess,
+): ProblemServices {
+  const { cdrQueue, live, runtime } = given;
+  const problems = new ProblemList(runtime);
+  const files = new FileProblems(runtime, live);
+  const ofTargets = { ...given, ...network };
+  problems.watch(
+    () => meshProblems(node.report(), live.current),
+    () => endedCalls(given.config.pod, given.lastCalls.ended),
+    () => cdrProblems(cdrQueue),
+    () => files.found,
+    () =>
+      [...keys.refused].map(([subject, why]) => ({
+        kind: 'FileUnusable',
+        subject,
+        what: `${subject}: ${why}`,
+      })),
+    () => tableProblems(numbers.tables.statuses),
+    () => targetProblems(ofTargets),
+    () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
+  );
+  return {
+    problems,
+    startLooking: () => {
+      files.start();
+      problems.start();
+    },
+  };
+}
+
+function endedCalls(pod: string, count: number): Finding[] {
+  const subject = podNameOf(pod);
+  const what = `${subject} had to stop while no other pod could take its calls; calls that it has ended: ${count}`;
+  return count === 0 ? [] : [{ kind: 'CallsEnded', subject, what }];
+}
+
+function diskProblem(subject: string, trouble: string): Finding[] {
+  return trouble === ''
+    ? []
+    : [{ kind: 'DiskFailing', subject, what: `the ${subject} is not written: ${trouble}` }];
+}

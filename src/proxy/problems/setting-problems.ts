@@ -1,0 +1,31 @@
+import type { ConfigFileStatus } from '../../schema/reports/pod-report.ts';
+import type { TableStatus } from '../../schema/routing/number-settings.ts';
+import type { Finding } from './problem-list.ts';
+
+/** The tables whose newest content is not in force. */
+export function tableProblems(statuses: readonly TableStatus[]): Finding[] {
+  return statuses.flatMap(({ digest, problem, source: subject }): Finding[] => {
+    if (digest === '')
+      return [{ kind: 'TableMissing', subject, what: `no table: ${problem ?? `waiting for ${subject}`}` }];
+    return problem === undefined
+      ? []
+      : [{ kind: 'TableRefused', subject, what: `table refused: ${problem}` }];
+  });
+}
+
+/** What the last reload of the config file has not put in force. */
+export function configProblems(status: ConfigFileStatus | undefined): Finding[] {
+  const { needsRestart = [], problems = [] } = status ?? {};
+  const waiting = needsRestart.map(({ path }): Finding => ({
+    kind: 'RestartNeeded',
+    subject: path,
+    what: `the change of ${path} needs a restart`,
+  }));
+  if (problems.length === 0) return waiting;
+  return [{ kind: 'ConfigRefused', what: `config file refused: ${problems.join('; ')}` }, ...waiting];
+}
+
+export const OPERATOR_SILENT: Finding = {
+  kind: 'OperatorSilent',
+  what: 'no operator asks for the state of the pod',
+};

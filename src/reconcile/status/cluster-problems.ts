@@ -1,0 +1,78 @@
+import { groupBy } from '../../common/group-by.ts';
+import {
+  withoutNumbers,
+  mergedProblems,
+  worstFirst,
+  type ClusterProblem,
+} from '../../schema/reports/listed-problem.ts';
+import type { KindOfProblem } from '../../schema/reports/problem-kinds.ts';
+import { CONDITION_REASONS, type ConditionReason } from '../../schema/status/reasons.ts';
+import { presentPods } from '../views/evidence.ts';
+import type { World } from '../views/world.ts';
+import { unmet, met, type Finding } from './status.ts';
+
+const MAX_LISTED = 20;
+
+const NOT_IN_FORCE = { severity: 'warning', cost: 'The change is not in force on all pods.' } as const;
+const FEWER_PODS = {
+  severity: 'warning',
+  cost: 'The cluster has less room for calls, and survives fewer failures.',
+} as const;
+const OBJECT = { severity: 'critical', cost: 'Calls that need the object may fail.' } as const;
+
+/** The reasons of conditions that name something which the pods cannot know. */
+const OF_OPERATOR: Partial<Record<ConditionReason, Pick<KindOfProblem, 'cost' | 'severity'>>> = {
+  NoPodReady: { severity: 'critical', cost: 'All new calls fail.' },
+  PodsSilent: { severity: 'critical', cost: 'The operator cannot steer the pods, which may be dead.' },
+  SpecInvalid: NOT_IN_FORCE,
+  RolloutStuck: NOT_IN_FORCE,
+  PodsTooOld: NOT_IN_FORCE,
+  NumberTableRefused: NOT_IN_FORCE,
+  ReferencesMissing: OBJECT,
+  NameTaken: OBJECT,
+  ObjectRejected: OBJECT,
+  ObjectContested: OBJECT,
+  LoadBalancerPending: OBJECT,
+  PodsMissing: FEWER_PODS,
+  PodsUnready: FEWER_PODS,
+  EvidenceDisagrees: FEWER_PODS,
+  NodeHasMajority: {
+    severity: 'warning',
+    cost: 'If that node fails, the other pods cannot take its calls over.',
+  },
+  OperatorPaused: { severity: 'warning', cost: 'No pod is created, drained or deleted.' },
+};
+
+/** `status.problems`: those of the pods, and those in the other conditions. */
+export function statusProblems(world: World, findings: readonly (Finding | undefined)[]): ClusterProblem[] {
+  const statuses = presentPods(world).flatMap(({ reachable, report }) =>
+    reachable && report ? [report.status] : [],
+  );
+  const own = operatorProblems(findings, world.observed.cluster.status?.problems, world.nowMs);
+  return worstFirst([...own, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
+}
+
+/** The problems in these conditions. Each keeps the time that it has in the former list. */
+export function operatorProblems(
+  findings: readonly (Finding | undefined)[],
+  before: readonly ClusterProblem[] | undefined,
+  nowMs: number,
+): ClusterProblem[] {
+  const own = new Map<string, ClusterProblem>();
+  for (const { message, reason } of findings.filter((each) => each !== undefined)) {
+    const known = OF_OPERATOR[reason];
+    if (known === undefined || own.has(reason)) continue;
+    const { since = new Date(nowMs).toISOString() } = before?.find(({ kind }) => kind === reason) ?? {};
+    const { action } = CONDITION_REASONS[reason];
+    own.set(reason, { kind: reason, subject: '', what: message, ...known, action, since, pods: [] });
+  }
+  return [...own.values()];
+}
+
+/** Whether nothing is wrong. */
+export function healthyFinding(problems: readonly ClusterProblem[]): Finding {
+  if (problems.length === 0) return met('no problem is known');
+  // Pods differ in their counts.
+  const distinct = groupBy(problems, ({ what }) => withoutNumbers(what));
+  return unmet('ProblemsFound', [...distinct.values()].map(([first]) => first?.what).join('; '));
+}

@@ -1,0 +1,63 @@
+import { sortedBy } from '../../common/order.ts';
+import { podNameOf } from '../base/member-id.ts';
+import { object, list, type ValueOf } from '../base/schema.ts';
+import { anyText, choice } from '../base/schema-value.ts';
+import { time } from '../status/status-schema.ts';
+import { PROBLEM_KINDS } from './problem-kinds.ts';
+
+const fields = {
+  kind: { schema: anyText, doc: 'Kind of the problem, such as CdrsWaiting.' },
+  severity: {
+    schema: choice('critical', 'warning'),
+    doc: 'A critical problem harms calls or bills now, or will with the next failure.',
+    default: 'warning',
+  },
+  subject: { schema: anyText, doc: 'The pod, target or file that it is about, if any.', default: '' },
+  what: { schema: anyText, doc: 'What is wrong.', default: '' },
+  cost: { schema: anyText, doc: 'What it costs.', default: '' },
+  action: { schema: anyText, doc: 'What to do.', default: '' },
+  since: { schema: time, doc: 'When it was first seen.' },
+} as const;
+
+/** An entry in the list of a pod. It has all its texts, so that readers of any release can show it. */
+export const podProblemSchema = object(fields);
+
+/** An entry in the list of a cluster. */
+export const clusterProblemSchema = object({
+  ...fields,
+  pods: { schema: list(anyText), doc: 'The pods that report it; empty if the operator does.', default: [] },
+});
+
+export type PodProblem = ValueOf<typeof podProblemSchema>;
+export type ClusterProblem = ValueOf<typeof clusterProblemSchema>;
+
+const RANKS: readonly string[] = Object.keys(PROBLEM_KINDS);
+
+/** Kinds of the operator or of a later release come first within their severity. */
+export function worstFirst<Entry extends PodProblem>(problems: readonly Entry[]): Entry[] {
+  return sortedBy(problems, ({ kind, severity, subject }) => [
+    severity !== 'critical',
+    RANKS.indexOf(kind),
+    subject,
+  ]);
+}
+
+/** The lists of several pods as one. What they say in the same words stands once, with its earliest time. */
+export function mergedProblems(
+  statuses: readonly { readonly pod: string; readonly problems?: readonly PodProblem[] }[],
+): ClusterProblem[] {
+  const merged = new Map<string, ClusterProblem>();
+  for (const { pod, problems = [] } of statuses)
+    for (const problem of problems) {
+      const key = JSON.stringify([problem.kind, problem.subject, problem.what]);
+      const { pods = [], since = problem.since } = merged.get(key) ?? {};
+      const earliest = since < problem.since ? since : problem.since;
+      merged.set(key, { ...problem, since: earliest, pods: [...pods, podNameOf(pod)] });
+    }
+  return worstFirst([...merged.values()]);
+}
+
+/** A text without its numbers. Two versions of a problem that differ only in these are no news. */
+export function withoutNumbers(text: string): string {
+  return text.replace(/\d+/g, '');
+}

@@ -1,0 +1,161 @@
+/** A critical problem harms calls or bills now, or will with the next failure. */
+export type Severity = 'critical' | 'warning';
+
+/** What all problems of a kind share. */
+export interface KindOfProblem {
+  readonly severity: Severity;
+  readonly cost: string;
+  readonly action: string;
+  /** It is listed only when it has lasted this long, since starts and moves cause it for a moment. */
+  readonly afterMs?: number;
+}
+
+const SETTLING_MS = 5_000;
+
+/** What a pod can find wrong, worst first. */
+export const PROBLEM_KINDS = {
+  NoMajority: {
+    severity: 'critical',
+    cost: 'No shard can fail over, and pods without a majority take no new calls.',
+    action: 'Start the missing members, or restore the network to them (TCP and UDP).',
+    afterMs: SETTLING_MS,
+  },
+  RosterDiffers: {
+    severity: 'critical',
+    cost: 'Whoever sees two lists of voters under one number elects no owner.',
+    action: 'Write the same members into all configs, with a roster.number above the one in force.',
+  },
+  ShardsOutOfService: {
+    severity: 'critical',
+    cost: 'Requests in their calls are held, and dropped after 32 s.',
+    action: 'Check that a majority of the voters runs, and the network between the pods.',
+    afterMs: SETTLING_MS,
+  },
+  CallsEnded: {
+    severity: 'critical',
+    cost: 'Both ends of these calls got a BYE.',
+    action:
+      'Use "rehome restart" instead of stopping all pods, and leave room in the quota for a further pod.',
+  },
+  CdrsDropped: {
+    severity: 'critical',
+    cost: 'The receiver will never get these CDRs.',
+    action: 'Save the log of the pod, which has them. Repair the receiver, or raise cdr.buffer.',
+  },
+  NoFailover: {
+    severity: 'critical',
+    cost: 'After the next failure, no pod takes calls over or accepts new ones.',
+    action: 'Stop no pod now. Restore the members without a vote, or add a third one.',
+    afterMs: SETTLING_MS,
+  },
+  NoCopy: {
+    severity: 'critical',
+    cost: 'Their calls end if this pod fails.',
+    action: 'Stop no pod now. Start the missing pods, and check TCP between the pods.',
+    afterMs: SETTLING_MS,
+  },
+  NoVote: {
+    severity: 'critical',
+    cost: 'It does not count towards the majority, and takes no calls.',
+    action:
+      'If it has a new disk, run "rehome admit POD". With spec.sites, raise sites.rosterNumber instead.',
+    afterMs: SETTLING_MS,
+  },
+  FileUnusable: {
+    severity: 'critical',
+    cost: 'What needs the file fails, or goes on with its last valid content until a restart.',
+    action: 'Create or correct the file, or the Secret that its folder is named after.',
+  },
+  TableMissing: {
+    severity: 'critical',
+    cost: 'The pod takes no new calls.',
+    action: 'Create the table, or correct the rows that are named.',
+    afterMs: SETTLING_MS,
+  },
+  ServiceFailing: {
+    severity: 'critical',
+    cost: "Calls take the route's own target or get 503, as onFailure says.",
+    action: 'Repair the hook or redirect server, or correct its address and token.',
+  },
+  TargetDown: {
+    severity: 'critical',
+    cost: 'Its calls go to the overflow of their route, or fail.',
+    action: 'Check its servers, and the firewall.',
+  },
+  TargetFailing: {
+    severity: 'critical',
+    cost: 'These calls fail, or go on to the next target.',
+    action: 'Read its responses with "rehome trace --since 5m", and ask whoever runs it.',
+  },
+  TargetUnregistered: {
+    severity: 'critical',
+    cost: 'No calls come in from this target.',
+    action: 'Correct its register and credentials, or check the way to it.',
+    afterMs: SETTLING_MS,
+  },
+  TlsFailing: {
+    severity: 'critical',
+    cost: 'This server gets no calls.',
+    action: 'Correct the port or the tls settings of the target.',
+  },
+  RelayDown: {
+    severity: 'critical',
+    cost: 'Its calls have moved to other relays. Without one, calls have no audio, and new ones fail.',
+    action: 'Start the media relay, or open its control port for the pods.',
+  },
+  DiskFailing: {
+    severity: 'critical',
+    cost: 'Without its voter file a pod cannot vote. Without its call file, calls end if all pods restart.',
+    action: 'Repair the full, slow or read-only disk of dataDir, or replace the pod.',
+  },
+  CdrsWaiting: {
+    severity: 'warning',
+    cost: 'Bills are late, and CDRs are dropped once cdr.buffer is full.',
+    action: 'Repair the receiver, or correct its address and credentials. What waits is then delivered.',
+  },
+  MemberDown: {
+    severity: 'warning',
+    cost: 'The cluster has less room for calls, and survives fewer failures.',
+    action: 'Start it again, or check its machine and the network to it.',
+    afterMs: SETTLING_MS,
+  },
+  NoRemoteCopy: {
+    severity: 'warning',
+    cost: 'Their calls end if this site fails.',
+    action: 'Check that another site has a running proxy, and the network to it.',
+    afterMs: 15_000,
+  },
+  ServerDown: {
+    severity: 'warning',
+    cost: 'The other servers of the target get its calls.',
+    action: 'Check the server, and its firewall.',
+  },
+  CertificateExpiring: {
+    severity: 'warning',
+    cost: 'From then on, new TLS connections fail.',
+    action: 'Renew it. Pods take the new one without a restart.',
+  },
+  TableRefused: {
+    severity: 'warning',
+    cost: 'Its last good content stays in force.',
+    action: 'Correct the rows that are named.',
+  },
+  ConfigRefused: {
+    severity: 'warning',
+    cost: 'The previous config stays in force, and the pod cannot start with this one.',
+    action: 'Correct the file.',
+  },
+  RestartNeeded: {
+    severity: 'warning',
+    cost: 'The pod still runs with the former value.',
+    action: 'Run "rehome restart", or undo the change.',
+  },
+  OperatorSilent: {
+    severity: 'warning',
+    cost: 'Failover works, but no pod is replaced, no change is applied, and the status of the SipCluster is old.',
+    action: "Check the operator's pods, and that they reach port 7947.",
+    afterMs: 30_000,
+  },
+} as const satisfies Record<string, KindOfProblem>;
+
+export type ProblemKind = keyof typeof PROBLEM_KINDS;
