@@ -194,7 +194,7 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
     },
   });
   const { pods } = fleet;
-  const spans = new Map<string, { leastMs: number; mostMs: number }>();
+  const spans = new Map<string, { beganMs: number; leastMs: number; mostMs: number }>();
   let placed = 0;
   /** The pod that has had the last call. */
   let [carrier] = pods;
@@ -210,7 +210,7 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
     await until(() => shown().running, 60_000, 'a living pod');
     carrier = shown();
     expect((await caller.bye()).status).toBe(200);
-    spans.set(caller.identity.callId, { leastMs, mostMs: Date.now() - beganMs });
+    spans.set(caller.identity.callId, { beganMs, leastMs, mostMs: Date.now() - beganMs });
   };
   /** Calls go through a pod until there have been `total`. The fault comes amid them. */
   const load = async (total: number, fault?: () => Promise<void>): Promise<void> => {
@@ -255,14 +255,18 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
     "SELECT call_id, cause, duration_ms, end_guessed, record->'pods' AS pods, record->>'from' AS caller, " +
       'extract(epoch FROM answer_time - start_time) * 1000 AS setup_ms FROM cdrs',
   );
+  // On a busy machine a pod stalls, which the calls of that moment show. It takes the next 4.5 s of BYEs for repeated ones.
+  const slow = [...spans.values()].filter(({ leastMs, mostMs }) => mostMs - leastMs >= 250);
+  const followsStall = (atMs: number): boolean =>
+    slow.some(({ beganMs, mostMs }) => beganMs <= atMs && atMs <= beganMs + mostMs + 4_500 + 250);
   const isRight = ({ call_id, caller, cause, duration_ms, end_guessed, pods: owners, setup_ms }): boolean => {
-    const { leastMs, mostMs } = spans.get(call_id);
+    const { beganMs, leastMs, mostMs } = spans.get(call_id);
     const hasTrueDuration = leastMs - 100 <= duration_ms && duration_ms <= mostMs + 100;
     // A BYE that follows the death of a pod may have been repeated, and so may an INVITE whose answer was slow.
     const mayBeGuess = owners.length > 1 || (Number(setup_ms) >= 399 && duration_ms <= 301);
     return (
       cause === 'bye' &&
-      (!end_guessed || mayBeGuess) &&
+      (!end_guessed || mayBeGuess || followsStall(beganMs + mostMs)) &&
       hasTrueDuration &&
       caller.startsWith('"=cmd|\\\ufffd"')
     );

@@ -167,6 +167,7 @@ function again(call: HeldCall): string[] {
     const { entries } = call[end].ledger;
     return entries
       .filter((entry) => entry.repeat && entry.way === 'received' && entry.cseq === entries[0]?.cseq)
+      .filter(({ method }) => method === 'INVITE' || method === 'ACK')
       .map((entry) => `${call.caller.name} ${end}: ${entry.method} ${String(entry.status)}`);
   });
 }

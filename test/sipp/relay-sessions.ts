@@ -12,6 +12,7 @@ import type { EndpointMedia } from '../../src/schema/config/proxy-config.ts';
 import type { MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
 import { Outbox } from '../../src/proxy/transactions/outbox.ts';
+import { EDIT } from '../../src/proxy/base/edit-key.ts';
 import { sampleRecord } from '../unit/dialog/sample-record.ts';
 import { fakeRuntime } from '../unit/proxy/fakes.ts';
 
@@ -120,7 +121,7 @@ export class RelaySessions {
   /** The callee is lost. */
   shutOut(record: DialogRecord): Promise<void> {
     record.media = { target: 'relays', relay: this.relay.at };
-    const call = { record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false };
+    const call = { record, [EDIT]: record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false };
     return new Promise((resolve) => {
       this.#newServers.shutOut(call, 1, `branch-${String(++record.version)}`, resolve);
     });
@@ -131,7 +132,7 @@ export class RelaySessions {
     record.media = { target: 'relays', relay: this.relay.at };
     return new Promise((resolve) => {
       this.#newServers.connect(
-        { record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false },
+        { record, [EDIT]: record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false },
         { given: answer, leg: 1 },
         resolve,
       );
