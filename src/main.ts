@@ -99,11 +99,17 @@ async function runProxy(line: CommandLine): Promise<number> {
     return (await import('./proxy/main.ts')).runProxy(config.value, watched);
   }
   const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
-  const { checkNamedFiles, setupWarnings } = await import('./cli/named-files-check.ts');
+  const { checkAccountFiles, checkNamedFiles, setupWarnings } = await import('./cli/named-files-check.ts');
   const tables = await (await import('./cli/offline-tables.ts')).tablesOfConfig(config.value, file);
-  for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...tables.warnings])
+  const accounts = await checkAccountFiles(config.value, file);
+  const ofFiles = [...tables.warnings, ...accounts.warnings];
+  for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...ofFiles])
     process.stderr.write(`${file}: warning: ${warning}\n`);
-  const problems = [...(await checkNamedFiles(config.value, Date.now())), ...tables.problems];
+  const problems = [
+    ...(await checkNamedFiles(config.value, Date.now())),
+    ...tables.problems,
+    ...accounts.problems,
+  ];
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
   return print(verdictLine(file, config.value));
 }

@@ -18,6 +18,10 @@ const COLUMNS: Columns<Cdr> = {
   END: endOf,
 };
 
+function columnsFor(calls: readonly Cdr[]): Columns<Cdr> {
+  return calls.some(({ account }) => account) ? { ...COLUMNS, ACCOUNT: ({ account }) => account } : COLUMNS;
+}
+
 /** The lines under a call in the wide list, which would not fit a screen as columns. */
 function detailsOf(cdr: Cdr): string[] {
   const packets = cdr.mediaRelay && `${cdr.callerPackets}/${cdr.calleePackets}`;
@@ -55,13 +59,13 @@ export function talkOf({ answer, durationMs, endGuessed }: Cdr): string {
 export function endedCallsText(reports: readonly CdrsReport[]): string {
   const calls = newestCdrs(reports);
   const notes = calls.map((cdr) => [reasonIn(cdr), audioFaultOf(cdr)].map((note) => note && `^ ${note}`));
-  return withNotes(tableOf(calls, COLUMNS, TERMINAL_COLUMNS), notes) + countsText(reports);
+  return withNotes(tableOf(calls, columnsFor(calls), TERMINAL_COLUMNS), notes) + countsText(reports);
 }
 
 /** The same with addresses and media. */
 export function wideEndedCallsText(reports: readonly CdrsReport[]): string {
   const calls = newestCdrs(reports);
-  return withNotes(tableOf(calls, COLUMNS), calls.map(detailsOf)) + countsText(reports);
+  return withNotes(tableOf(calls, columnsFor(calls)), calls.map(detailsOf)) + countsText(reports);
 }
 
 function countsText(reports: readonly CdrsReport[]): string {

@@ -57,7 +57,11 @@ export function callsText(reports: readonly DialogsReport[]): string {
   });
   const rows = reports.flatMap(rowsOf);
   const hasPackets = rows.some(({ packets }) => packets !== undefined);
-  const columns: Columns<Row> = { ...COLUMNS, ...(hasPackets && { PACKETS: ({ packets }) => packets }) };
+  const columns: Columns<Row> = {
+    ...COLUMNS,
+    ...accountColumn(rows),
+    ...(hasPackets && { PACKETS: ({ packets }) => packets }),
+  };
   return `${withNotes(
     tableOf(rows, columns, TERMINAL_COLUMNS),
     notes.map((own) => own.map((note) => note && `^ ${note}`)),
@@ -67,7 +71,11 @@ export function callsText(reports: readonly DialogsReport[]): string {
 /** A table of calls with all that pods report. */
 export function wideCallsText(reports: readonly DialogsReport[]): string {
   const rows = reports.flatMap(rowsOf);
-  return `${tableOf(rows, WIDE_COLUMNS)}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
+  return `${tableOf(rows, { ...WIDE_COLUMNS, ...accountColumn(rows) })}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
+}
+
+function accountColumn(rows: readonly Row[]): Columns<Row> {
+  return rows.some(({ call }) => call?.account) ? { ACCOUNT: ({ call }) => call?.account } : {};
 }
 
 /** What the packets of a call show to be wrong; '' for nothing. */

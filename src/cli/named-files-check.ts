@@ -1,5 +1,6 @@
 import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { accountsAt } from '../proxy/accounts/account-files.ts';
 import { readConnectionUri } from '../proxy/cdr/postgres-receiver.ts';
 import { openNamedFiles } from '../proxy/problems/named-files.ts';
 import { DocumentPosition } from '../schema/base/document-position.ts';
@@ -41,6 +42,25 @@ function whyUnwritable(folder: string): string | undefined {
   } catch (error) {
     return `${(error as NodeJS.ErrnoException).code ?? ''} in ${folder}`;
   }
+}
+
+/** What is wrong with the tables of accounts that the config in this file names. */
+export async function checkAccountFiles(
+  { listeners }: ProxyConfig,
+  configFile: string,
+): Promise<{ problems: Problem[]; warnings: string[] }> {
+  const problems: Problem[] = [];
+  const warnings: string[] = [];
+  for (const [index, { accounts, name, sources }] of listeners.entries()) {
+    if (!accounts) continue;
+    const path = `listeners[${index}].accounts.file`;
+    const read = await accountsAt(accounts, dirname(configFile));
+    for (const message of read.problems.lines) problems.push({ path, code: 'CONFIG_VALUE', message });
+    warnings.push(...read.warnings.lines);
+    if (sources?.includes('any') === true)
+      warnings.push(`listener ${name} has accounts, but its sources let everyone call without a password`);
+  }
+  return { problems, warnings };
 }
 
 /** The problems of the certificates, keys and credentials that a config names, each at its setting. */

@@ -44,6 +44,8 @@ export interface LegStart {
   connectedTo?: string;
   /** The address of record of a registered phone. */
   account?: string;
+  /** The account whose password the endpoint has proven. */
+  login?: string | undefined;
 }
 
 /** One address at which the callee is tried. */
@@ -144,6 +146,7 @@ function reachAt(leg: EditableLeg, start: LegStart): void {
   leg.gateway = '';
   leg.connectedTo = start.connectedTo ?? '';
   leg.account = start.account ?? '';
+  leg.login = start.login ?? '';
   leg.isDirect = start.isDirect === true;
   leg.firstPeer = undefined;
 }

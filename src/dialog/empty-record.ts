@@ -100,6 +100,7 @@ export function emptyLeg(): EditableLeg {
     listenerContact: '',
     connectedTo: '',
     account: '',
+    login: '',
     secret: '',
     lastInvite: undefined,
     aliveMs: 0,

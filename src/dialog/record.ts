@@ -82,6 +82,8 @@ export interface Leg extends RecordPart {
   readonly connectedTo: string;
   /** Address of record by which a phone was called that has registered through the pods; '' for all others. */
   readonly account: string;
+  /** The account whose password the endpoint has proven, in its request or its REGISTER; '' for none. */
+  readonly login: string;
   /** Whether the endpoint itself has sent from `peer`: no proxy added a Via to its last request. */
   readonly isDirect: boolean;
   /** Ends the token that stands for this endpoint, which only the other endpoint gets. */

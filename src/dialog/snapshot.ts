@@ -171,6 +171,7 @@ const legFields: Fields<Stored<Leg>> = {
   sdpOriginal: [30, text],
   connectedTo: [31, text],
   account: [32, text],
+  login: [59, text],
   secret: [33, text],
   skippedCSeqs: [34, uint],
   stableContact: [35, text],
@@ -276,6 +277,7 @@ const dialled = optional(
     rewrites: [3, rewrites],
     sentRequestUri: [4, text],
     call: [5, binary],
+    login: [6, optional(text)],
   }),
 );
 const mediaName = optional(struct<MediaName>({ id: [1, text], isTurned: [2, flag] }));

@@ -14,6 +14,8 @@ export interface DialledLeg {
   readonly target: string;
   readonly rewrites: readonly Rewrite[];
   readonly sentRequestUri: string;
+  /** The account of the referrer, towards whose limit the leg counts. */
+  readonly login?: string | undefined;
   /** The encoded record of the call to the new party, as it was answered: the source of its CDR. */
   readonly call: Uint8Array;
 }

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { maskSecrets } from '../dialog/mask-secrets.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
 import { TUNED_SECTIONS } from '../mesh/node/mesh-config.ts';
@@ -15,6 +15,7 @@ import { START_AGAIN } from '../runtime/start-again.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ControlState } from '../schema/reports/control.ts';
 import { followsLists, type ProxyConfig } from '../schema/config/proxy-config.ts';
+import { AccountFiles } from './accounts/account-files.ts';
 import { Restart } from './admin/restart.ts';
 import { buildAdmin, type AdminServices } from './admin/services.ts';
 import { newVoterStore } from './admin/voter-store.ts';
@@ -64,6 +65,7 @@ const EXIT_REMOVED = 3;
 
 /** What a proxy starts and stops. */
 interface ProxyProcess {
+  readonly accountFiles: AccountFiles;
   readonly admin: AdminServices;
   readonly assignment: AddressAssignment;
   readonly configWatch: FollowedFile;
@@ -151,6 +153,7 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await control?.stop();
   await saved.close();
   await numbers.stop();
+  await built.accountFiles.follow([]);
   await pod.stop();
   await pod.cdrQueue.delivery.stop();
   pod.cdrQueue.share();
@@ -178,7 +181,10 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const memory = new MemoryBudget(MEMORY_SHARES, PROCESS_MEMORY);
   const { targetHosts, targetTls, transports } = await openTransports(config, runtime, memory);
   const numbers = await openNumbers({ config, file, runtime, touchReport: feed.touch });
+  const accountFiles = new AccountFiles(runtime, dirname(file.path));
+  await accountFiles.follow(config.listeners);
   const pod: Pod = newPod({
+    accountTables: accountFiles.tables,
     config: numbers.tables.config,
     memory,
     mesh,
@@ -193,11 +199,11 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const listed: ListedShards | undefined = newListedShards(pod, node);
   const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, log);
   const network: PodNetwork = { assignment, targetTls, transports };
-  const problems = buildProblems(pod, { keys, network, node, numbers, voterFile });
+  const problems = buildProblems(pod, { accountFiles, keys, network, node, numbers, voterFile });
   const restart = new Restart(pod, () => file.read().then((read) => (read.ok ? [] : read.problems)));
   const admin = buildAdmin(pod, { network, node, numbers, problems: problems.problems, restart, voterFile });
   const hep = new HepExport(runtime, { config, events: pod.events });
-  followSettings(pod, { hep, keys, node });
+  followSettings(pod, { accountFiles, hep, keys, node });
   followNetworkSettings(network, pod.live);
   const control = buildControl(pod, { admin, feed, keys, network, node, numbers, saved });
   problems.problems.watch(
@@ -205,6 +211,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     () => (config.managed && control?.isWatched === false ? [OPERATOR_SILENT] : []),
   );
   return {
+    accountFiles,
     admin,
     assignment,
     configWatch: newConfigWatch(file, pod, admin),
@@ -269,8 +276,9 @@ function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: A
 /** Makes what surrounds the pod follow the config in force. */
 function followSettings(
   { cdrQueue, live }: Pod,
-  { hep, keys, node }: Pick<ProxyProcess, 'hep' | 'keys' | 'node'>,
+  { accountFiles, hep, keys, node }: Pick<ProxyProcess, 'accountFiles' | 'hep' | 'keys' | 'node'>,
 ): void {
+  live.onChange(['listeners'], ({ listeners }) => void accountFiles.follow(listeners));
   live.follow(['capture'], ({ capture }) => {
     hep.replace(capture?.hep);
   });

@@ -1,3 +1,4 @@
+import { buildAccounts, type AccountServices } from './accounts/services.ts';
 import { buildAdmission, type AdmissionServices } from './admission/services.ts';
 import type { HookClient } from './asking/hook-client.ts';
 import { buildAsking, type AskingServices } from './asking/services.ts';
@@ -45,7 +46,8 @@ export interface PodEnvironment extends PodBasics {
 }
 
 /** What stands side by side on the core. */
-type Features = AdmissionServices &
+type Features = AccountServices &
+  AdmissionServices &
   AskingServices &
   BalancingServices &
   CaptureServices &
@@ -99,7 +101,7 @@ function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
   const switching = buildSwitching({ ...core, ...rehoming });
   const replacement = buildReplacement({ ...core, ...balancing, ...switching });
   const admission = buildAdmission(core);
-  const asking = buildAsking(core, hookClient);
+  const asking = buildAccounts({ ...core, ...admission, ...buildAsking(core, hookClient) });
   const dialling = buildDialling({ ...core, ...admission, ...asking, ...balancing });
   const transfers = buildTransfers({ ...core, ...admission, ...asking, ...dialling, ...switching });
   const takers = { ...replacement, ...switching, ...transfers };
@@ -113,7 +115,7 @@ function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
     ...proxying,
     ...rehoming,
     ...takers,
-    ...buildInbound({ ...core, ...admission, ...dialling, ...proxying }),
+    ...buildInbound({ ...core, ...admission, ...asking, ...dialling, ...proxying }),
     ...buildRelayMoves({ ...core, ...rehoming }),
     ...buildServers(core),
     ...buildUpkeep({ ...core, ...rehoming }),

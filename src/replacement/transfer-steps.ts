@@ -55,6 +55,7 @@ export function attachParty(
       route,
       sentRequestUri,
       target,
+      login: legs[0].login || undefined,
       call: storedCall({ ...party, media: undefined, rewrites: [] }),
     },
     original: media ? legs[0].sdpOriginal : '',

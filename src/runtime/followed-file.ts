@@ -21,7 +21,7 @@ export type ReadFile = (isWanted: () => Promise<boolean>) => Promise<void>;
 
 /** Says when a large file is to be read: after a change that seems to be complete, and at SIGHUP. */
 export class FollowedFile {
-  readonly #path: string;
+  readonly #state: () => Promise<FileState>;
   readonly #read: ReadFile;
   readonly #clock: Clock;
   #lastRead: FileState | undefined;
@@ -31,8 +31,9 @@ export class FollowedFile {
   #isAsked = false;
   #stopListening: (() => void) | undefined;
 
-  constructor(path: string, read: ReadFile, clock: Clock) {
-    this.#path = path;
+  /** Instead of a path, a function may give the state of several files. */
+  constructor(path: string | (() => Promise<FileState>), read: ReadFile, clock: Clock) {
+    this.#state = typeof path === 'string' ? fileState.bind(undefined, path) : path;
     this.#read = read;
     this.#clock = clock;
   }
@@ -72,12 +73,11 @@ export class FollowedFile {
   async #look(): Promise<void> {
     const isAsked = this.#isAsked;
     this.#isAsked = false;
-    const state = await fileState(this.#path);
+    const state = await this.#state();
     if (!isAsked && !this.#isDue(state)) return;
     this.#lastRead = state;
     await this.#read(
-      async () =>
-        (await fileState(this.#path)).version === state.version && this.#stopListening !== undefined,
+      async () => (await this.#state()).version === state.version && this.#stopListening !== undefined,
     );
   }
 

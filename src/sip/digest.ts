@@ -96,6 +96,49 @@ function parametersOf(value: string): Map<string, string> {
   return named;
 }
 
+/** The credentials in Authorization or Proxy-Authorization (RFC 7616 §3.4). What they lack is ''. */
+export type DigestAnswer = Readonly<
+  Record<'algorithm' | 'cnonce' | 'nc' | 'nonce' | 'qop' | 'realm' | 'response' | 'uri' | 'username', string>
+>;
+
+export function parseDigestAnswer(authorization: string): DigestAnswer {
+  const named = parametersOf(authorization);
+  const valueOf = (name: string): string => named.get(name) ?? '';
+  return {
+    algorithm: valueOf('algorithm').toUpperCase() || 'MD5',
+    cnonce: valueOf('cnonce'),
+    nc: valueOf('nc'),
+    nonce: valueOf('nonce'),
+    qop: valueOf('qop'),
+    realm: valueOf('realm'),
+    response: valueOf('response').toLowerCase(),
+    uri: valueOf('uri'),
+    username: valueOf('username'),
+  };
+}
+
+/** The `response` that credentials must have, with `qop=auth` or none. `secret` is the hash of `username:realm:password`. */
+export function expectedResponse(
+  answer: DigestAnswer,
+  method: string,
+  secret: string,
+  hash: HexHash,
+): string {
+  const { cnonce, nc, nonce, qop, uri } = answer;
+  const counted = qop === '' ? [] : [nc, cnonce, qop];
+  return hash([secret, nonce, ...counted, hash(`${method}:${uri}`)].join(':'));
+}
+
+/** Writes the value of WWW-Authenticate or Proxy-Authenticate (RFC 7616 §3.3). */
+export function writeChallenge({
+  algorithm,
+  nonce,
+  realm,
+  stale,
+}: Pick<DigestChallenge, 'algorithm' | 'nonce' | 'realm' | 'stale'>): string {
+  return `Digest realm=${quote(realm)}, nonce="${nonce}", qop="auth", algorithm=${algorithm}${stale ? ', stale=true' : ''}`;
+}
+
 /** What the Authorization values of one user to one challenge have in common: user name, realm and nonce. */
 export function digestIdentity(authorization: string): string {
   const named = parametersOf(authorization);

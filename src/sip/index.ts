@@ -7,7 +7,11 @@ export { sdpOf, withDescription } from './description-body.ts';
 export {
   answerDigest,
   digestIdentity,
+  expectedResponse,
+  parseDigestAnswer,
   parseDigestChallenge,
+  writeChallenge,
+  type DigestAnswer,
   splitChallenges,
   type DigestChallenge,
   type DigestHashes,

@@ -58,6 +58,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           clients: { secretName: 'trunk-ca', names: ['trunk.example'], otherPurposes: ['serverAuth'] },
         },
         sources: ['any', '192.0.2.0/24', '2001:db8::1'],
+        accounts: { secretName: 'accounts', realm: 'sip.example', algorithms: ['MD5', 'SHA-256'] },
         trusted: false,
         dialing: DIALING,
         endpoints: { reach: 'Source', media: 'WebRTC', mediaInterface: 'public' },
@@ -91,6 +92,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         from: 'public',
         match: {
           methods: ['INVITE', 'PUBLISH'],
+          account: ['office', 'agent-*'],
           requestUri: '+49*@*',
           requestUris: ['0049*', '030*'],
           from: '*@carrier.example',
@@ -181,6 +183,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         maxCalls: 30,
         callsPerSecond: 5,
       },
+      { name: 'office', account: 'office', addresses: [] },
       {
         name: 'pbx',
         service: { name: 'pbx', namespace: 'office', port: 'sip' },

@@ -116,13 +116,13 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'a row of that file',
-      constant: ['numbers/csv-rows.ts', 'MAX_ROW_BYTES'],
+      constant: ['numbers/csv-file.ts', 'MAX_ROW_BYTES'],
       unit: 'bytes',
       beyond: 'The table is refused.',
     },
     {
       what: 'lines of that file, blank ones too',
-      constant: ['numbers/csv-rows.ts', 'MAX_LINES'],
+      constant: ['numbers/csv-file.ts', 'MAX_LINES'],
       beyond: 'The table is refused.',
     },
     {

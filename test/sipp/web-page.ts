@@ -26,6 +26,17 @@ window.call = (urls, target) => {
   });
   phone.start();
 };
+window.logIn = (urls, uri, password) => {
+  const sockets = urls.map((url) => new JsSIP.WebSocketInterface(url));
+  const recovery = { connection_recovery_min_interval: 1, connection_recovery_max_interval: 2 };
+  const media = { mediaConstraints: { audio: true, video: false }, pcConfig: { iceServers: [] } };
+  const phone = new JsSIP.UA({ sockets, uri, password, ...recovery });
+  phone.on('newRTCSession', ({ session, originator }) => {
+    if (originator === 'remote') session.answer(media);
+  });
+  window.dial = (target) => void phone.call(target, media);
+  phone.start();
+};
 window.renew = () => window.session.renegotiate({ rtcOfferConstraints: { iceRestart: true } });
 const listen = () => {
   const stream = new MediaStream([window.session.connection.getReceivers()[0].track]);
@@ -88,6 +99,16 @@ export class WebPage {
     await this.#page.evaluate(`call(${JSON.stringify(urls)}, ${JSON.stringify(target)})`);
     const isUp = (): Promise<boolean> => this.#page.evaluate('window.session?.isEstablished() === true');
     await until(isUp, WITHIN_MS, 'the call of the page');
+  }
+
+  /** Registers with a password, and answers all calls. */
+  async logIn(urls: readonly string[], uri: string, password: string): Promise<void> {
+    await this.#page.evaluate(`logIn(...${JSON.stringify([urls, uri, password])})`);
+  }
+
+  /** Calls with that account. */
+  async dial(target: string): Promise<void> {
+    await this.#page.evaluate(`dial(${JSON.stringify(target)})`);
   }
 
   /** The number of RTP packets so far. */

@@ -43,6 +43,7 @@ spec:
         variables.template.env.filter(each, has(each.valueFrom) && has(each.valueFrom.secretKeyRef) && has(each.valueFrom.secretKeyRef.name))
           .map(each, each.valueFrom.secretKeyRef.name) +
         object.spec.listeners.filter(each, has(each.tls) && has(each.tls.clients) && has(each.tls.clients.secretName)).map(each, each.tls.clients.secretName) +
+        object.spec.listeners.filter(each, has(each.accounts) && has(each.accounts.secretName)).map(each, each.accounts.secretName) +
         object.spec.targets.filter(each, has(each.tls) && has(each.tls.caSecretName)).map(each, each.tls.caSecretName) +
         object.spec.targets.filter(each, has(each.tls) && has(each.tls.secretName)).map(each, each.tls.secretName) +
         object.spec.targets.filter(each, has(each.credentials) && has(each.credentials.secretName)).map(each, each.credentials.secretName)

@@ -32,11 +32,12 @@ export async function reportBindings(
 }
 
 /** A phone is selected like the caller of its REGISTER. */
-function factsOf({ account, aor, callId, flow, shard }: Binding): CallFacts {
+function factsOf({ account, aor, callId, flow, own, shard }: Binding): CallFacts {
+  const host = own ? `@${flow.listener}` : '';
   return {
     shard,
     callIds: [callId],
-    from: [`sip:${account}`, `sip:${aor}`],
+    from: [`sip:${account}${host}`, `sip:${aor}${host}`],
     to: [],
     source: flow.address,
     endpoints: [flow.address],
@@ -46,7 +47,7 @@ function factsOf({ account, aor, callId, flow, shard }: Binding): CallFacts {
 }
 
 function reportOf(binding: Binding, nowMs: number): BindingReport {
-  const { account, aor, contact, flow, pod, shard, untilMs } = binding;
+  const { account, aor, contact, flow, own, pod, shard, untilMs } = binding;
   return {
     account: textOf(account || aor),
     contact: textOf(contact),
@@ -55,6 +56,6 @@ function reportOf(binding: Binding, nowMs: number): BindingReport {
     listener: flow.listener,
     pod,
     shard,
-    expiresSeconds: Math.max(0, Math.round((untilMs - GRACE_MS - nowMs) / SECOND_MS)),
+    expiresSeconds: Math.max(0, Math.round((untilMs - (own ? 0 : GRACE_MS) - nowMs) / SECOND_MS)),
   };
 }

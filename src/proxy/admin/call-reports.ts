@@ -1,5 +1,6 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { formatHostPort } from '../../common/host-port.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { boundSites } from '../../dialog/site-binding.ts';
@@ -19,6 +20,7 @@ import type { Sites } from '../base/sites.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
+import { unmaskedTextOf } from '../cdr/cdr-text.ts';
 import { audioOf } from '../cdr/cdr.ts';
 import { ageSeconds, factsOf, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -133,6 +135,7 @@ function reportDialog(
     ...audioOf(record, {}),
     relay: relayOf(record),
     target: record.target,
+    account: unmaskedTextOf(firstCallerOf(record).login) || undefined,
     server: call.servers[1]?.name,
     boundTo: unlessEmpty(boundSites(record, sites)),
     legs: [reportLeg(call, 0, absent, nowMs), reportLeg(call, 1, absent, nowMs)],

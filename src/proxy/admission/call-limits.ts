@@ -1,5 +1,6 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { limitKeyOf, type Accounts } from '../base/accounts.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { type MeterReason, CallMeter, BURST_MS } from '../routes/call-meter.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -16,9 +17,10 @@ const LIMITED: ReadonlySet<string> = new Set(['INVITE', 'MESSAGE']);
 const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
 
 /** The limit that a call would exceed. */
-type LimitReason = MeterReason | 'overload';
+type LimitReason = MeterReason | 'account_call_limit' | 'overload';
 
 export interface CallLimitsParts {
+  readonly accounts: Accounts;
   readonly config: ProxyConfig;
   readonly connections: SipConnections;
   readonly limitedCalls: LimitedCalls;
@@ -41,6 +43,7 @@ export class CallLimits {
    * limit that it would exceed.
    */
   enter(method: string, flow: Flow, ofRoute: readonly CallMeter[]): (() => void) | LimitReason {
+    if (!this.accountHasRoom(method, flow)) return 'account_call_limit';
     const nowMs = this.#parts.monotonicMs();
     const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? ofRoute : [])];
     const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs));
@@ -60,6 +63,15 @@ export class CallLimits {
     if (!this.hasRoomFurther(method, ofRoute)) return false;
     for (const meter of ofTarget(method, ofRoute)) meter.spend(this.#parts.monotonicMs());
     return true;
+  }
+
+  /** Whether the account of a sender may begin another call, on any pod. */
+  accountHasRoom(method: string, flow: Flow): boolean {
+    const { accounts, limitedCalls } = this.#parts;
+    const account = method === 'INVITE' ? accounts.of(flow) : undefined;
+    return (
+      account?.maxCalls === undefined || limitedCalls.countOf(limitKeyOf(account.name)) < account.maxCalls
+    );
   }
 
   /** Whether {@link enterFurther} would succeed now. */

@@ -1,7 +1,7 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
+import type { LimitReports, BanCause } from '../base/limit-reports.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import { SourceTable } from '../base/source-table.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
@@ -10,6 +10,9 @@ import type { CallSources } from './call-sources.ts';
 
 /** How long a source may exceed the rate, in ms: phones that share an address may all start at once. */
 const BURST_MS = 5_000;
+
+/** A source may send so many wrong passwords at once, and then one in ten seconds: a phone with an old password must not get its office banned. */
+const WRONG_PASSWORDS = { burst: 20, perSecond: 0.1 } as const;
 
 export interface FloodGuardParts {
   readonly addresses: ClusterAddresses;
@@ -25,6 +28,7 @@ export class FloodGuard {
   readonly #sources: CallSources;
   #scanners: readonly string[] = [];
   readonly #rates = new SourceTable<TokenBucket>();
+  readonly #guesses = new SourceTable<TokenBucket>();
   /** When each ban ends. */
   readonly #bans = new SourceTable<number>();
 
@@ -48,10 +52,27 @@ export class FloodGuard {
   admits(flow: Flow, userAgent = ''): boolean {
     if (this.#isBanned(flow)) return false;
     const cause = this.#causeOf(flow, userAgent.toLowerCase());
-    if (cause === undefined || this.#isExempt(flow)) return true;
+    return cause === undefined || !this.#ban(cause, flow);
+  }
+
+  /** Counts a wrong password. Its source has shown that it gets responses, so nobody can have another one banned. */
+  wrongPassword(flow: Flow): void {
+    const nowMs = this.#parts.monotonicMs();
+    const { burst, perSecond } = WRONG_PASSWORDS;
+    const guesses = this.#guesses.use(
+      flow.address,
+      () => new TokenBucket(perSecond, nowMs, (1_000 * burst) / perSecond),
+    );
+    if (guesses.has(nowMs)) guesses.take(nowMs);
+    else this.#ban('password', flow);
+  }
+
+  /** False if the source is exempt. */
+  #ban(cause: BanCause, flow: Flow): boolean {
+    if (this.#isExempt(flow)) return false;
     this.#bans.set(flow.address, this.#parts.monotonicMs() + this.#parts.config.bans.durationMs);
     this.#parts.limitReports.ban(cause, flow);
-    return false;
+    return true;
   }
 
   #causeOf({ address }: Flow, userAgent: string): 'flood' | 'scanner' | undefined {

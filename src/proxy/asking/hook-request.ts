@@ -23,6 +23,7 @@ export function hookRequest(route: Route, request: SipMessage, flow: Flow): Hook
     assertedIdentity: request.list(H.PAssertedIdentity).map(uriOf).map(addressOf),
     source: { address, port, transport },
     listener,
+    ...(flow.login !== undefined && { account: decoded(flow.login) }),
     target: route.target,
     headers: Object.fromEntries(headers),
   };

@@ -10,6 +10,9 @@ interface Rejections {
   loggedMs: number;
 }
 
+/** Why a source is banned. */
+export type BanCause = 'flood' | 'password' | 'scanner';
+
 /** Where a message came from. */
 interface Source {
   readonly address: string;
@@ -68,7 +71,7 @@ export class LimitReports {
   }
 
   /** A source is banned. */
-  ban(cause: 'flood' | 'scanner', { address: source, listener }: Source): void {
+  ban(cause: BanCause, { address: source, listener }: Source): void {
     this.#runtime.metrics.bans.inc({ cause });
     this.#warn(cause, 'source banned', { code: 'SOURCE_BANNED', cause, source, listener });
   }

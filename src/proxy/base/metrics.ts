@@ -61,8 +61,8 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly bans: Counter<'cause'> = this.counter(
     'rehome_bans_total',
-    'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`).',
-    { cause: ['flood', 'scanner'] },
+    'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`), password (too many wrong ones).',
+    { cause: ['flood', 'scanner', 'password'] },
   );
   readonly unprotectedAnswers: Counter<'reason'> = this.counter(
     'rehome_unprotected_answers_total',

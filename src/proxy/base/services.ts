@@ -1,6 +1,7 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { Accounts, type AccountTables } from './accounts.ts';
 import type { TokenKeys } from './keys.ts';
 import { LimitReports } from './limit-reports.ts';
 import { LiveConfig } from './live-config.ts';
@@ -9,6 +10,8 @@ import { Sites } from './sites.ts';
 
 /** What the process gives to every service. */
 export interface PodBasics {
+  /** If left out, the pod has none. */
+  readonly accountTables?: AccountTables | undefined;
   /** The config at the start. */
   readonly config: ProxyConfig;
   /** If left out, the pod has a budget of its own, as large as that of the process. */
@@ -21,6 +24,7 @@ export interface PodBasics {
 
 /** What every service may use. */
 export interface BaseServices extends PodBasics {
+  readonly accounts: Accounts;
   /** The config in force, `live.current`. Read its sections when they are needed, or follow them with `live`. */
   readonly config: ProxyConfig;
   readonly limitReports: LimitReports;
@@ -38,6 +42,7 @@ export function buildBase(basics: PodBasics): BaseServices {
     runtime.log.level = log.level;
   });
   return {
+    accounts: new Accounts(live, basics.accountTables),
     config: live.current,
     limitReports: new LimitReports(runtime),
     live,

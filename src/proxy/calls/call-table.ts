@@ -1,11 +1,14 @@
 import { Tally } from '../../common/tally.ts';
 import { TransientMap } from '../../common/transient-map.ts';
 import { endCall } from '../../dialog/apply.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import { isInDialog, type DialogId } from '../../dialog/in-dialog-check.ts';
 import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { DialledLeg } from '../../dialog/transfer-record.ts';
 import { isSameUri, parseReplaces, uriOf, uriParams, type SipMessage } from '../../sip/index.ts';
+import { limitKeyOf } from '../base/accounts.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Call, type CallEvents } from './call.ts';
@@ -256,21 +259,19 @@ export class CallTable {
   }
 }
 
-/** The routes and targets towards whose limits a call counts. */
-function limitKeysOf({
-  callerReplacement,
-  replacement,
-  route,
-  subscription,
-  target,
-}: DialogRecord): string[] {
+/** The routes, targets and accounts towards whose limits a call counts. */
+function limitKeysOf(record: DialogRecord): string[] {
+  const { callerReplacement, replacement, route, subscription, target } = record;
   if (subscription) return [];
-  const keys = replacement?.dialled
-    ? [route, replacement.dialled.route, replacement.dialled.target]
-    : [route, target];
-  if (callerReplacement?.dialled)
-    keys.push(callerReplacement.dialled.route, callerReplacement.dialled.target);
-  return keys.includes('') ? keys.filter((key) => key !== '') : keys;
+  const keys = [route, loginKey(firstCallerOf(record))];
+  if (!replacement?.dialled) keys.push(target);
+  for (const dialled of [replacement?.dialled, callerReplacement?.dialled])
+    if (dialled) keys.push(dialled.route, dialled.target, loginKey(dialled));
+  return keys.filter((key) => key !== '');
+}
+
+function loginKey({ login = '' }: Pick<DialledLeg, 'login'>): string {
+  return login && limitKeyOf(login);
 }
 
 /** The next owner of a call counts it, too. */

@@ -64,7 +64,8 @@ export class ServerCalls {
     const leg = record.legs[index];
     // Pods of 35dc2ae6 write the target of the callee only into the record itself.
     if (index === 1 && !record.replacement?.dialled) leg.target ||= record.target;
-    if (leg.target === '') return undefined;
+    // An account is no server: its address must not become a source that needs no password.
+    if (leg.target === '' || leg.login !== '') return undefined;
     const address = (leg.server ??= this.#find(record, index));
     if (!address) return undefined;
     const known = servers[index];

@@ -2,7 +2,6 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { printableJson } from '../../common/printable.ts';
 import { DAY_MS } from '../../common/time-units.ts';
 import { firstCallerOf } from '../../dialog/either-leg.ts';
-
 import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../schema/reports/cdr.ts';
@@ -131,13 +130,14 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     calleePackets,
     mos,
     lastAlive,
+    account: unmaskedTextOf(caller.login),
   };
 }
 
 /** The CDR of an INVITE that the pod refuses, or that its caller cancels before it has a target. */
 export function cdrOfRefusal(
   invite: SipMessage,
-  { address, listener, port, transport }: Flow,
+  { address, listener, login = '', port, transport }: Flow,
   { chosenBy = '', id, numbers, phrase = '', rule, status }: Refusal,
   { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
@@ -186,6 +186,7 @@ export function cdrOfRefusal(
     codec: '',
     ...mediaOf(undefined),
     lastAlive: now,
+    account: unmaskedTextOf(login),
   };
 }
 

@@ -211,8 +211,9 @@ export function forwardedFlow(from: string, flow: Flow, self: string): Flow {
 }
 
 /** The flow as the pod that has the socket knows it. */
-export function localFlow({ listener, transport, address, port, target, serverName }: Flow): Flow {
+export function localFlow({ listener, transport, address, port, target, serverName, login }: Flow): Flow {
   const flow: Flow = { listener, transport, address, port };
+  if (login !== undefined) flow.login = login;
   if (target !== undefined) flow.target = target;
   if (serverName !== undefined) flow.serverName = serverName;
   return flow;

@@ -56,6 +56,7 @@ export const flowType: FieldType<Flow> = struct<
   via: [5, optional(ownText)],
   target: [6, optional(ownText)],
   serverName: [7, optional(ownText)],
+  login: [8, optional(ownText)],
 });
 
 /** How a gateway sends a message of another site's pod. */
@@ -152,7 +153,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `catchUp`: the receiver answers `caughtUp` when it has handled all that is in its sockets.
  * - `addresses`: the host:port values at which the sender takes SIP messages, and `others`, at which other pods do or did. `clock` has just been read.
  *   `level` is the sender's {@link MESSAGE_LEVEL}.
- * - `limitedCalls`: how many calls the sender has of each route and target with a limit.
+ * - `limitedCalls`: how many calls the sender has of each route, target and account with a limit.
  * - `servers`: the servers at which the sender has calls, or which do not answer its probes, and the `shards` whose calls it counts.
  * - `drainQuestion`: drain requests wait at the sender. The receiver sends a `drainAnswer`.
  * - `turnQuestion`: the sender wants to choose servers for calls. The receiver sends `servers`, and then a `turnAnswer`.
@@ -165,6 +166,8 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
+ * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with those that it has. `isOwner`: it acts for `shard`.
+ * - `digestUsed`: the sender has accepted this digest response, in the request with this transaction `key`.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
@@ -243,6 +246,9 @@ const podMessage = union({
   carried: [52, { record: [1, bytes], mayHaveEnded: [2, flag] }],
   carriedTaken: [53, { id: [1, text] }],
   findPhone: [30, { aor: [1, text], contact: [2, text], flow: [3, flowType] }],
+  bindingsQuestion: [110, { question: [1, uint], account: [2, text], shard: [3, text] }],
+  bindings: [111, { question: [1, uint], bindings: [2, list(bytes)], isOwner: [3, flag] }],
+  digestUsed: [112, { response: [1, ownText], key: [2, uint] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
   registered: [
     32,

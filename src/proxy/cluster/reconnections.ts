@@ -86,7 +86,7 @@ export class Reconnections {
     const next = this.#known.get(key);
     if (next === undefined) return undefined;
     // Behind a NAT, another phone may have got the port of the old connection.
-    if (next.aor !== aorOf(leg) || next.to.listener !== leg.listener) return undefined;
+    if (!aorsOf(leg).includes(next.aor) || next.to.listener !== leg.listener) return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
     const isLost = leg.transport === 'UDP' && !this.#parts.mesh.isUp(next.to.via);
     return isThere || isLost ? undefined : next.to;
@@ -104,7 +104,9 @@ export function keyOf({ address, port, transport, via = '' }: Flow): string {
   return [transport === 'UDP' ? '' : via, transport, address, port].join(' ');
 }
 
-/** The address of record that a leg belongs to. */
-export function aorOf({ account, remote }: Leg): string {
-  return account || userAtHost(uriOf(remote)).toLowerCase();
+/** The addresses of record under which the endpoint of a leg may be registered: at the pods, and at a registrar. */
+export function aorsOf({ account, login, remote }: Leg): string[] {
+  if (account !== '') return [account];
+  const atRegistrar = userAtHost(uriOf(remote)).toLowerCase();
+  return login === '' ? [atRegistrar] : [login.toLowerCase(), atRegistrar];
 }

@@ -180,7 +180,7 @@ function withListenerSettings(
   running: ListenerConfig,
   wanted: PodSettings['listeners'][number],
 ): ListenerConfig {
-  const kept = without(running, 'contact', 'dialing', 'origins', 'proxyProtocol', 'sources');
+  const kept = without(running, 'accounts', 'contact', 'dialing', 'origins', 'proxyProtocol', 'sources');
   const { tls, ...others } = wanted;
   // Other certificates are mounted only in new pods.
   const isMounted = tls !== undefined && isDeepStrictEqual(directoriesOf(tls), directoriesOf(running.tls));

@@ -1,6 +1,7 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { Registrar } from '../accounts/registrar.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -46,9 +47,14 @@ export interface DispatcherParts {
   readonly offers: RequestOffers;
   readonly reception: Reception;
   readonly refreshes: Refreshes;
+  readonly registrar: Registrar;
   readonly responder: Responder;
   readonly transactions: Transactions;
 }
+
+type FinalLocation = RequestLocation & {
+  kind: 'challenge' | 'drop' | 'refuse' | 'register' | 'respond' | 'routeAnswer';
+};
 
 /** Requests are held under this name until every pod has said whether it knows them. */
 const UNKNOWN_SHARD = '';
@@ -87,9 +93,11 @@ export class Dispatcher {
   readonly receive = (text: string, flow: Flow): void => {
     this.#guard(() => {
       const { reception } = this.#parts;
-      const message = reception.read(text, flow);
-      if (!message) return;
-      const replyFlow = message.isRequest ? reception.replyFlow(message, flow) : flow;
+      const read = reception.read(text, flow);
+      if (!read) return;
+      const { request: message, flow: replyFlow } = read.isRequest
+        ? reception.accept(read, flow)
+        : { request: read, flow };
       if (this.#parts.backlog.isEmpty) this.#dispatch(message, replyFlow);
       else this.#dispatchInOrder(message, replyFlow);
     });
@@ -226,6 +234,20 @@ export class Dispatcher {
       case 'offer':
         this.#askOthers(location, request, flow);
         return;
+      default:
+        this.#finish(location, request, flow);
+    }
+  }
+
+  /** The request goes no further than this pod. */
+  #finish(location: FinalLocation, request: SipMessage, flow: Flow): void {
+    switch (location.kind) {
+      case 'challenge':
+        this.#parts.responder.challenge(request, flow, location.answer);
+        return;
+      case 'register':
+        this.#answer(request, flow, this.#parts.registrar.register({ ...location, request, flow }));
+        return;
       case 'respond':
         if (location.limit) this.#parts.limitReports.add(location.limit, flow.address);
         this.#parts.refreshes.flowFailed(location.failed);
@@ -320,7 +342,7 @@ export class Dispatcher {
     if (entered === false) return;
     const { addressee, left } = entered;
     const routed = { ...location, addressee };
-    this.#parts.notes.routed(routed, request);
+    this.#parts.notes.routed(routed, request, flow);
     const server = transactions.openServer(request, flow);
     // A call counts until it ends, any other request only towards the rate.
     if (!server || location.kind === 'standalone') left();

@@ -1,30 +1,35 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
-import type { SipMessage } from '../../sip/index.ts';
+import { uriOf, type SipMessage } from '../../sip/index.ts';
+import { accountKeyIn } from '../base/accounts.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
+import { NO_GROUP, type ShardTable } from '../cluster/placement.ts';
 import type { Reachability } from '../cluster/reachability.ts';
+import { shardOfAccount } from '../phones/account-shards.ts';
 import { accountOf, type Binding } from '../phones/binding.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import { isForFlow, lacksOutboundHop } from '../phones/outbound.ts';
-import type { Phones } from '../phones/phones.ts';
+import type { Phones, PhoneLocation } from '../phones/phones.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
 import { ALL_PHONES, registeredContacts, type RegisteredContact } from '../phones/registered-contact.ts';
 import type { RegistrationRoom } from '../phones/registration-room.ts';
 import { bindingKey, type Registrations } from '../phones/registrations.ts';
+import { calledAccount } from '../routes/account-targets.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
+import { OTHER_ACCOUNT, type EntryRules } from './entry-rules.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { UNKNOWN_FOR_NOW, type PodLocator } from './locate-pod.ts';
 import { beyond, NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 export interface PhoneLocatorParts {
+  readonly entry: EntryRules;
   readonly held: HeldRequests;
   readonly mesh: MeshView;
   readonly phones: Phones;
@@ -79,17 +84,14 @@ export class PhoneLocator {
    * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
    */
   register(request: SipMessage, flow: Flow): RequestLocation {
-    const { mesh, registrations } = this.#parts;
+    const { registrations } = this.#parts;
     const route = this.#parts.routes.find(request, flow);
-    if (!route) return NOT_ALLOWED;
+    if (!route) return this.#registerAccount(request, flow);
     if ('status' in route) return { kind: 'routeAnswer', answer: route };
     const account = accountOf(request);
+    const shard = this.#ownShardFor(request, flow, account, route.group);
+    if (typeof shard !== 'string') return shard;
     const contacts = registeredContacts(request);
-    if (!areAcceptable(contacts, MAX_NAMES - request.callId.length - account.length)) return BAD_CONTACT;
-    if (lacksOutboundHop(request, contacts)) return NO_OUTBOUND;
-    const shard = this.#shardOf(request, account, route.group);
-    if (shard === undefined) return UNAVAILABLE;
-    if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
     const known = contacts
       .filter(({ seconds }) => seconds > 0)
       .map((each) => registrations.find(shard, account, each));
@@ -100,16 +102,34 @@ export class PhoneLocator {
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
   }
 
+  /** To must be the account, or one customer could take the calls of another. */
+  #registerAccount(request: SipMessage, flow: Flow): RequestLocation {
+    const { login: account } = flow;
+    if (account === undefined) return this.#parts.entry.unrouted(request, flow);
+    if (accountKeyIn(uriOf(request.to)) !== account.toLowerCase()) return OTHER_ACCOUNT;
+    const shard = this.#ownShardFor(request, flow, account, NO_GROUP);
+    return typeof shard === 'string' ? { kind: 'register', account, shard } : shard;
+  }
+
+  /** The shard for the bindings of a REGISTER if this pod acts for it, or else what becomes of the request. */
+  #ownShardFor(request: SipMessage, flow: Flow, account: string, group: string): RequestLocation | string {
+    const contacts = registeredContacts(request);
+    if (!areAcceptable(contacts, MAX_NAMES - request.callId.length - account.length)) return BAD_CONTACT;
+    if (lacksOutboundHop(request, contacts)) return NO_OUTBOUND;
+    const shard = this.#shardOf(request, account, group);
+    if (shard === undefined) return UNAVAILABLE;
+    return this.#parts.mesh.isReady(shard) ? shard : this.#pods.atOwner(request, flow, shard);
+  }
+
   /** If no pod takes over a shard beyond a lasting network partition, a local one stands in (protocol §11). */
   #shardOf(request: SipMessage, account: string, group: string): string | undefined {
     const { held, mesh, shards, reachability } = this.#parts;
-    const hash = fnv1a(account.toLowerCase());
-    const all = shards.inGroup(group).sort();
-    const usual = all[hash % all.length];
+    const all = shards.inGroup(group);
+    const usual = shardOfAccount(account, all);
     if (usual === undefined || !reachability.isGone(reachability.placeOf(usual))) return usual;
     if (mesh.hearsMajority() && held.waitedMs(request, this.#monotonicMs()) < TAKEOVER_WAIT_MS) return usual;
     const local = all.filter((shard) => reachability.isAt(reachability.placeOf(shard)));
-    return local[hash % local.length] ?? usual;
+    return shardOfAccount(account, local) ?? usual;
   }
 
   /** A phone whose token has lost its key needs another one, which the registrar has to know. */
@@ -136,17 +156,8 @@ export class PhoneLocator {
       case 'here':
         return this.#atPhone(request, flow, location.binding);
       case 'pod':
-        return {
-          kind: 'pod',
-          pod: location.binding.pod,
-          call: undefined,
-          binding: location.binding,
-          otherwise: { kind: 'hold', shard },
-        };
-      case 'owner': {
-        const owner = this.#pods.atOwner(request, flow, shard);
-        return owner.kind === 'pod' ? { ...owner, binding: location.ended } : owner;
-      }
+      case 'owner':
+        return this.#elsewhere(request, flow, shard, location);
       case 'lost':
         return this.#afterLoss(request, shard, location.binding);
       case 'gone':
@@ -156,6 +167,38 @@ export class PhoneLocator {
           this.#pods.untilGiven(request, shard, bindingKey({ id }), SENDER_TIMEOUT_MS) ?? unreachable(request)
         );
     }
+  }
+
+  #elsewhere(
+    request: SipMessage,
+    flow: Flow,
+    shard: string,
+    location: PhoneLocation & { kind: 'owner' | 'pod' },
+  ): RequestLocation {
+    if (location.kind === 'pod') {
+      const { binding } = location;
+      return { kind: 'pod', pod: binding.pod, call: undefined, binding, otherwise: { kind: 'hold', shard } };
+    }
+    const owner = this.#pods.atOwner(request, flow, shard);
+    return owner.kind === 'pod' ? { ...owner, binding: location.ended } : owner;
+  }
+
+  /**
+   * A call whose first target is an account begins at the pod with the newest flow of that account, so that it does not depend on a second
+   * pod while it rings. If that flow is lost, it waits like a call to a phone. Undefined for any other call.
+   */
+  callToAccount(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation | undefined {
+    const { held, phones } = this.#parts;
+    const isPlaced = addressee.kind === 'route' && addressee.route.group === NO_GROUP;
+    const account = isPlaced ? calledAccount(addressee.route, request) : undefined;
+    const shard = account && this.#shardOf(request, account, NO_GROUP);
+    if (!account || !shard) return undefined;
+    const location = phones.find(request, phones.ofAccount(account)[0]?.id ?? '', shard);
+    if (location.kind === 'owner' || location.kind === 'pod')
+      return this.#elsewhere(request, flow, shard, location);
+    const mayWait = held.waitedMs(request, this.#monotonicMs()) < PHONE_WAIT_MS;
+    if (location.kind === 'lost' && mayWait && needsItsFlow(location.binding)) return { kind: 'hold', shard, lost: location.binding };
+    return this.#pods.newCallHere(flow, addressee);
   }
 
   /** The request waits for the phone to register again, unless the registrar may have another flow to try. */
@@ -176,6 +219,11 @@ export class PhoneLocator {
       return this.#pods.newCallHere(flow, addressee);
     return TO_PHONES.has(request.method) ? { kind: 'standalone', addressee } : NOT_ALLOWED;
   }
+}
+
+/** Any pod can send to an endpoint over UDP that is behind no NAT. */
+function needsItsFlow({ flow, isBehindNat }: Binding): boolean {
+  return flow.transport !== 'UDP' || isBehindNat;
 }
 
 /** RFC 5626 §5.3.1: only after a 430 does a registrar try the other flows of a phone. */

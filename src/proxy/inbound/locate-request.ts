@@ -34,6 +34,7 @@ import { rewritesFor, type Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { EntryRules } from './entry-rules.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { PhoneLocator } from './locate-phone.ts';
 import type { PodLocator } from './locate-pod.ts';
@@ -51,6 +52,7 @@ export interface LocatorParts {
   readonly addresses: ClusterAddresses;
   readonly calls: Calls;
   readonly config: ProxyConfig;
+  readonly entry: EntryRules;
   readonly held: HeldRequests;
   readonly lateByes: LateByes;
   readonly mesh: MeshView;
@@ -61,7 +63,7 @@ export interface LocatorParts {
   readonly room: CallRoom;
   readonly routes: RouteTable;
   readonly shards: ShardTable;
-  readonly sources: CallSources;
+
   readonly stalled: StalledPods;
   readonly tokens: TokenKeys;
   readonly transactions: Transactions;
@@ -96,11 +98,7 @@ const STRANGER: RequestLocation = {
   reason: 'unknown_source',
   answer: { status: 481, rule: 'unknown_source' },
 };
-const FORBIDDEN: RequestLocation = {
-  kind: 'refuse',
-  reason: 'forbidden_source',
-  answer: { status: 403, rule: 'forbidden_source' },
-};
+
 const OFFER: RequestLocation = { kind: 'offer' };
 const UNKNOWN_FORWARDED: RequestLocation = { kind: 'drop', reason: 'unknown_forwarded' };
 const STRAY_ACK: RequestLocation = { kind: 'drop', reason: 'stray_ack' };
@@ -151,7 +149,8 @@ export class RequestLocator {
       return { kind: 'refuse', reason: 'invalid_request', answer: { ...verdict, rule: 'invalid_request' } };
     if (WITH_CONTACT.has(request.method) && this.#leadsBack(request)) return LOOP;
     if (request.method === 'CANCEL') return this.#cancel(request, flow);
-    if (!this.#mayBegin(request, flow)) return FORBIDDEN;
+    const refusal = this.#parts.entry.refusalOf(request, flow);
+    if (refusal) return refusal;
     const phone = request.toTag === '' ? phoneToken(request) : undefined;
     if (phone) return this.#phones.locate(request, flow, phone);
     return unlessUnrewritable(this.#byDialog(request, flow, tokenOfUri(request.requestUri)), request);
@@ -163,12 +162,6 @@ export class RequestLocator {
     if (invite) return { kind: 'cancel', invite };
     if (ringing.inherited.has(cancelKey(request) ?? '')) return { kind: 'hold', shard: '' };
     return held.hasCall(UNTIL_TABLE.shard, request.callId) ? UNTIL_TABLE : this.#unknownHere(request, flow);
-  }
-
-  /** Whether the source may begin calls. The pod that received the request has checked this already for a forwarded one. A token proves nothing: everyone who was ever called has one. */
-  #mayBegin({ method, toTag }: SipMessage, flow: Flow): boolean {
-    if (toTag !== '' || method === 'OPTIONS' || flow.via !== undefined) return true;
-    return this.#parts.sources.admits(flow);
   }
 
   #rulesFor({ method, toTag }: SipMessage): RequestRules {
@@ -303,7 +296,11 @@ export class RequestLocator {
     const route = addressee.kind === 'route' ? addressee.route.key : '';
     if (this.#parts.calls.isRinging(request, route)) return LOOP_DETECTED;
     const transfer = endpoint ? undefined : this.#transfers.locate(request, flow);
-    return transfer ?? this.#pods.newCall(request, flow, addressee);
+    return (
+      transfer ??
+      this.#phones.callToAccount(request, flow, addressee) ??
+      this.#pods.newCall(request, flow, addressee)
+    );
   }
 
   /** A REFER can make a phone call any number, and a NOTIFY can restart it, so the token of an earlier call is not enough. */
@@ -330,10 +327,10 @@ export class RequestLocator {
    * OPTIONS for anyone else is relayed if it has a hop left and comes from a source that may begin calls.
    */
   #options(request: SipMessage, flow: Flow): RequestLocation {
-    const { addresses, placement, sources } = this.#parts;
+    const { addresses, entry, placement } = this.#parts;
     const { maxForwards, target } = request;
     const isForPod = target?.user === '' && addresses.isNamedBy(target);
-    const isRelayed = !isForPod && maxForwards !== 0 && sources.admits(flow);
+    const isRelayed = !isForPod && maxForwards !== 0 && entry.admits(flow);
     const own = placement.turnsAway() ? UNAVAILABLE : CAPABILITIES;
     return isRelayed ? this.#standalone(this.#routed(request, flow), own) : own;
   }

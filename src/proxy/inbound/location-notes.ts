@@ -3,6 +3,7 @@ import { callIdIn, type SipMessage } from '../../sip/index.ts';
 import type { Decisions } from '../base/decisions.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
 import { readingSteps } from '../routes/number-steps.ts';
+import type { Flow } from '../transport/flow.ts';
 import { UNTIL_TABLE, type RequestLocation } from './request-location.ts';
 
 /** What requests wait for that are not held for a shard. */
@@ -15,6 +16,7 @@ const DROPS: Readonly<Record<(RequestLocation & { kind: 'drop' })['reason'], str
   pod_stalled: 'the pod that had it first does not respond',
   stray_ack: 'no pod knows its call',
   unknown_forwarded: 'its call is not here',
+  used_credentials: 'a pod has had it before, with the same credentials',
 };
 
 /** Tells traces what the dispatcher does with a message. */
@@ -25,7 +27,13 @@ export class LocationNotes {
     this.#decisions = decisions;
   }
 
-  routed(location: NewRequest, request: SipMessage): void {
+  routed(location: NewRequest, request: SipMessage, { login }: Flow): void {
+    if (login)
+      this.#decisions.aboutRequest(
+        request,
+        'login',
+        `the sender has proven the password of account ${login}`,
+      );
     const read = location.addressee.kind === 'route' && location.addressee.route.origin.request;
     if (read) for (const step of readingSteps(read)) this.#decisions.aboutRequest(request, 'route', step);
     this.#decisions.aboutRequest(request, 'route', routeText(location));

@@ -1,4 +1,5 @@
 import { H, identifyingPart, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Logins } from '../accounts/logins.ts';
 import type { FloodGuard } from '../admission/flood-guard.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -8,6 +9,7 @@ import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { LocationNotes } from './location-notes.ts';
+import type { PendingRequest } from './pending-request.ts';
 import type { StunKeepAlives } from './stun-keep-alives.ts';
 
 export interface ReceptionParts {
@@ -15,6 +17,7 @@ export interface ReceptionParts {
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
   readonly listeners: Listeners;
+  readonly logins: Logins;
   readonly notes: LocationNotes;
   readonly runtime: Runtime;
   readonly sharedConnections: SharedConnections;
@@ -60,9 +63,11 @@ export class Reception {
     return part instanceof SipMessage ? part : undefined;
   }
 
-  /** Where the responses to a request go that has come along `flow`. */
-  replyFlow(request: SipMessage, flow: Flow): Flow {
-    return responseFlow(request, flow, this.#parts.listeners.reachOf(flow.listener));
+  /** A request that has come along `flow` as the pod handles it, with the flow for its responses. */
+  accept(request: SipMessage, flow: Flow): PendingRequest {
+    const { listeners, logins } = this.#parts;
+    const replyFlow = responseFlow(request, flow, listeners.reachOf(flow.listener));
+    return logins.isOfferedAt(flow.listener) ? logins.read(request, replyFlow) : { request, flow: replyFlow };
   }
 
   /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */

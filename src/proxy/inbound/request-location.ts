@@ -39,13 +39,17 @@ export type RequestLocation =
   /** `limit`: the reason under which a refusal for lack of room is counted and logged. `failed`: the binding that a 430 is about. */
   | { kind: 'respond'; answer: Answer; limit?: string; failed?: Binding | undefined }
   | RouteAnswered
+  /** The sender has to prove the password of an account. Nothing is kept of the request. */
+  | { kind: 'challenge'; answer: Answer }
+  /** A REGISTER whose registrar this pod is. */
+  | { kind: 'register'; account: string; shard: string }
   /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
   | {
       kind: 'refuse';
       reason: 'forbidden_source' | 'forged_token' | 'invalid_request' | 'unknown_source' | 'unrewritable';
       answer: Answer;
     }
-  | { kind: 'drop'; reason: 'pod_stalled' | 'stray_ack' | 'unknown_forwarded' };
+  | { kind: 'drop'; reason: 'pod_stalled' | 'stray_ack' | 'unknown_forwarded' | 'used_credentials' };
 
 /** The response to a request for which the pod has no room now. */
 export function overloaded(rule: RefusalRule): Answer {

@@ -1,9 +1,11 @@
+import type { AccountServices } from '../accounts/services.ts';
 import type { AdmissionServices } from '../admission/services.ts';
 import type { Core } from '../calls/core.ts';
 import type { DiallingServices, ProxyingServices } from '../proxying/services.ts';
 import { CallRequests } from './call-requests.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { emit } from './emit.ts';
+import { EntryRules } from './entry-rules.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
 import { Forwarder } from './forwarder.ts';
 import { HeldRequests } from './held-requests.ts';
@@ -25,7 +27,7 @@ export interface InboundServices {
   readonly held: HeldRequests;
 }
 
-type Given = Core & AdmissionServices & DiallingServices & ProxyingServices;
+type Given = Core & AccountServices & AdmissionServices & DiallingServices & ProxyingServices;
 
 export function buildInbound(given: Given): InboundServices {
   const { config, live, memory, monotonicMs, remote, runtime } = given;
@@ -66,9 +68,11 @@ export function buildLocator(
 ): RequestLocator {
   const parts = { ...given, ...waiting };
   const podLocator = new PodLocator(parts, given.monotonicMs);
+  const entry = new EntryRules(parts);
   return new RequestLocator({
     ...parts,
-    phoneLocator: new PhoneLocator(parts, given.monotonicMs, podLocator),
+    entry,
+    phoneLocator: new PhoneLocator({ ...parts, entry }, given.monotonicMs, podLocator),
     podLocator,
     transferLocator: new TransferLocator(parts, podLocator),
   });

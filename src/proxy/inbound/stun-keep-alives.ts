@@ -1,6 +1,7 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { FloodGuard } from '../admission/flood-guard.ts';
+import type { Accounts } from '../base/accounts.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { SourceTable } from '../base/source-table.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -12,6 +13,7 @@ const MAX_PER_SECOND = 100;
 const BURST_MS = 1_000;
 
 export interface StunKeepAlivesParts {
+  readonly accounts: Accounts;
   readonly floodGuard: FloodGuard;
   readonly limitReports: LimitReports;
   readonly sources: CallSources;
@@ -32,9 +34,9 @@ export class StunKeepAlives {
   /** False if the message is no such keep-alive. */
   receive(text: string, flow: Flow): boolean {
     if (flow.transport !== 'UDP' || !isBindingRequest(text)) return false;
-    const { floodGuard, limitReports, sources } = this.#parts;
+    const { accounts, floodGuard, limitReports, sources } = this.#parts;
     if (!floodGuard.admits(flow)) limitReports.drop('banned_source');
-    else if (!sources.admits(flow)) limitReports.forbid(flow);
+    else if (!sources.admits(flow) && !accounts.settingsAt(flow.listener)) limitReports.forbid(flow);
     else this.#answer(text, flow);
     return true;
   }

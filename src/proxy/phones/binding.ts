@@ -11,6 +11,7 @@ import {
   type MessageType,
 } from '../../common/codec.ts';
 import { fnv1a } from '../../common/fnv.ts';
+import { sortedBy } from '../../common/order.ts';
 import { digestIdentity, flat, H, uriOf, userAtHost, type SipMessage } from '../../sip/index.ts';
 import { flowType } from '../cluster/pod-message.ts';
 import { keyOf } from '../cluster/reconnections.ts';
@@ -52,6 +53,8 @@ export interface Binding extends PhoneName {
   untilMs: number;
   /** Present if the pod may answer refreshes. */
   accepted: AcceptedRegister | undefined;
+  /** Present if the pods themselves are its registrar. `account` is then a name in a table of accounts, and `untilMs` has no grace. */
+  own?: { cseq: number; seconds: number } | undefined;
   /** The clock by which its times count; undefined for the system clock. */
   clock: ClockReading | undefined;
 }
@@ -101,6 +104,7 @@ const binding: MessageType<Binding> = record<Binding>({
   account: [15, text],
   pathId: [16, text],
   isBehindNat: [17, flag],
+  own: [18, optional(struct<NonNullable<Binding['own']>>({ cseq: [1, uint], seconds: [2, uint] }))],
 });
 
 /** Encodes a binding for other pods. */
@@ -142,6 +146,12 @@ export function loginOf(register: SipMessage): number {
 export function isSamePhone(one: NewBinding, other: NewBinding): boolean {
   const hasInstance = instanceOf(one) !== undefined && instanceOf(other) !== undefined;
   return hasInstance ? isSameBinding(one, other) : one.callId === other.callId;
+}
+
+/** Of some bindings, those whose registrar the pods are; the one that was registered or refreshed last comes first. */
+export function ownNewestFirst(bindings: readonly Binding[], nowMs: number): Binding[] {
+  const current = bindings.filter(({ own, untilMs }) => own !== undefined && untilMs > nowMs);
+  return sortedBy(current.reverse(), ({ own, untilMs }) => [(own?.seconds ?? 0) * 1000 - untilMs]);
 }
 
 /** The flow of a binding, as every pod can use it. */

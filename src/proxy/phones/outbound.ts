@@ -38,7 +38,7 @@ export function setFlowTimer(edit: MessageEdit, success: SipMessage, { transport
   if (given === 0 || given > own) edit.setNamed('Flow-Timer', String(own));
 }
 
-function hasOutbound(optionTags: readonly string[]): boolean {
+export function hasOutbound(optionTags: readonly string[]): boolean {
   return optionTags.some((tag) => tag.toLowerCase() === 'outbound');
 }
 

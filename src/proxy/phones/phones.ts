@@ -1,10 +1,11 @@
 import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import type { Accounts } from '../base/accounts.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { SipConnections } from '../transport/sockets.ts';
-import { decodeBinding, type Binding } from './binding.ts';
+import { flowOf, ownNewestFirst, decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -23,6 +24,7 @@ export type PhoneLocation =
   | { kind: 'unregistered' };
 
 export interface PhoneParts {
+  readonly accounts: Accounts;
   readonly connections: SipConnections;
   readonly keepAlive: NatKeepAlive;
   readonly mesh: MeshView;
@@ -56,6 +58,23 @@ export class Phones {
       return canTake ? { kind: 'here', binding: forwarded } : { kind: 'owner' };
     }
     return mesh.isReady(shard) ? this.#findAsOwner(id, shard) : { kind: 'owner', ended: forwarded };
+  }
+
+  /** The bindings of an account on this pod, the newest first, without those that have stopped answering or left their table. */
+  ofAccount(key: string): Binding[] {
+    const { accounts, keepAlive, registrations, runtime } = this.#parts;
+    return ownNewestFirst(registrations.ofAor(key), runtime.wallMs()).filter((binding) => {
+      const isListed = accounts.tableAt(binding.flow.listener)?.has(key) ?? true;
+      return isListed && !keepAlive.isGone(binding);
+    });
+  }
+
+  /** A binding with the flow over which this pod reaches it; undefined if its connection has ended. Over UDP, any pod may try. */
+  reach(binding: Binding): Binding | undefined {
+    const { mesh } = this.#parts;
+    if (binding.pod !== mesh.pod && mesh.isAlive(binding.pod)) return { ...binding, flow: flowOf(binding) };
+    const isOpen = binding.pod === mesh.pod ? this.#isOpen(binding) : binding.flow.transport === 'UDP';
+    return isOpen ? binding : undefined;
   }
 
   #findAsOwner(id: string, shard: string): PhoneLocation {

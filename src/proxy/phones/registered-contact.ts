@@ -7,6 +7,7 @@ import {
   uriOf,
   type SipMessage,
 } from '../../sip/index.ts';
+import { quote } from '../../sip/quoted-string.ts';
 
 /** The Contact that stands for all phones of an address of record. */
 export const ALL_PHONES = '*';
@@ -50,6 +51,14 @@ export function nameOf(value: string): PhoneName {
 /** The `+sip.instance` of a phone in lower case, which all its flows share; undefined if it has none. */
 export function instanceOf({ contact, phone }: PhoneName): string | undefined {
   return phone === contact ? undefined : phone.slice(0, phone.lastIndexOf(' ')).toLowerCase();
+}
+
+/** The header parameters by which a Contact names its instance and flow. */
+export function instanceParameters({ contact, phone }: PhoneName): string {
+  if (phone === contact) return '';
+  const at = phone.lastIndexOf(' ');
+  const [instance, regId] = [phone.slice(0, at), phone.slice(at + 1)];
+  return `;+sip.instance=${instance.startsWith('"') ? instance : quote(instance)}${regId && `;reg-id=${regId}`}`;
 }
 
 /** Whether two Contacts name one binding: by instance and flow (RFC 5626 §6), or else by equivalent URIs (RFC 3261 §10.3, step 7). */

@@ -1,6 +1,7 @@
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { AccountFiles } from '../accounts/account-files.ts';
 import type { AskingServices } from '../asking/services.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { Core } from '../calls/core.ts';
@@ -23,6 +24,7 @@ export interface ProblemServices {
 
 /** What the process has beside its pod. */
 export interface WatchedProcess {
+  readonly accountFiles: AccountFiles;
   readonly keys: PodKeys;
   readonly network: PodNetwork;
   readonly node: MeshNode;
@@ -32,7 +34,7 @@ export interface WatchedProcess {
 
 export function buildProblems(
   given: Core & AskingServices & CaptureServices & Pick<TakeoverServices, 'lastCalls'>,
-  { keys, network, node, numbers, voterFile }: WatchedProcess,
+  { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
 ): ProblemServices {
   const { cdrQueue, live, runtime } = given;
   const problems = new ProblemList(runtime);
@@ -49,6 +51,7 @@ export function buildProblems(
         subject,
         what: `${subject}: ${why}`,
       })),
+    () => accountProblems(accountFiles),
     () => tableProblems(numbers.tables.statuses),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
@@ -60,6 +63,14 @@ export function buildProblems(
       problems.start();
     },
   };
+}
+
+function accountProblems({ refused }: AccountFiles): Finding[] {
+  return refused.map(({ file, isOutdated, why }) => ({
+    kind: 'FileUnusable',
+    subject: file,
+    what: `${isOutdated ? 'the former accounts stay in force' : 'no account can log in'}: ${why}`,
+  }));
 }
 
 function endedCalls(pod: string, count: number): Finding[] {

@@ -10,6 +10,7 @@ export const CREDENTIALS_REJECTED: CallEnd = {
   rule: 'credentials_rejected',
 };
 export const NO_MEDIA_RELAY: CallEnd = { status: 503, cause: 'refused', rule: 'no_media_relay' };
+export const UNREGISTERED_ACCOUNT: CallEnd = { status: 480, cause: 'refused', rule: 'unregistered' };
 export const SERVERS_FULL: CallEnd = { status: 503, cause: 'refused', rule: 'server_call_limit' };
 
 /** No address has taken the call. */
@@ -18,7 +19,8 @@ export function unanswered(status: number): CallEnd {
 }
 
 /** How a call ends if its target has no address to try. */
-export function withoutAddress({ refusal }: Destination): CallEnd {
+export function withoutAddress({ isAccount, refusal }: Destination): CallEnd {
+  if (isAccount) return UNREGISTERED_ACCOUNT;
   if (refusal === undefined) return { status: 503, cause: 'unanswered', rule: 'no_address' };
   return { status: refusal, cause: 'refused', rule: refusal === 400 ? 'unrewritable' : 'insecure_target' };
 }

@@ -29,6 +29,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import {
+  UNREGISTERED_ACCOUNT,
   CANCELLED,
   CREDENTIALS_REJECTED,
   SERVERS_FULL,
@@ -337,7 +338,8 @@ export class CalleeSearch {
     attempt.isAbandoned ||= cause === 'unusable';
     if (cause === 'timeout') this.#notes.silent(attempt.start.address, false);
     else this.#notes.unreachable(attempt.start.address);
-    this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));
+    if (cause === 'transport' && this.#start.targets.current.isAccount) this.#tryNext(UNREGISTERED_ACCOUNT);
+    else this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));
   }
 }
 

@@ -61,6 +61,7 @@ function dialogState(leg: Leg): Partial<Leg> {
     isDirect: leg.isDirect,
     connectedTo: leg.connectedTo,
     account: leg.account,
+    login: leg.login,
     rehomeResult: leg.rehomeResult,
   };
 }

@@ -131,6 +131,11 @@ export class Responder {
     this.#parts.send(flow, writeAnswer(request, answer, requestHash));
   }
 
+  /** Asks for credentials. The request is no call yet, so it leaves no transaction and no CDR. */
+  challenge(request: SipMessage, flow: Flow, answer: Answer): void {
+    this.#parts.send(flow, writeAnswer(request, answer, requestHash));
+  }
+
   /** Tells the trace and the CDRs why a request gets this answer. */
   #noteRefusal(request: SipMessage, flow: Flow, answer: Answer): void {
     const { refusedCalls, routes, runtime } = this.#parts;

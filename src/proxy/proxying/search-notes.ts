@@ -66,8 +66,10 @@ export class SearchNotes {
     this.#failed(`${nameOf(address)} ${failure}`);
   }
 
-  noAddress({ refusal = 503, target }: Destination): void {
-    const why = NO_ADDRESS[refusal] ?? 'has no usable address';
+  noAddress({ isAccount, refusal = 503, target }: Destination): void {
+    const why = isAccount
+      ? 'has an account that is not registered'
+      : (NO_ADDRESS[refusal] ?? 'has no usable address');
     this.#failed(`${target === '' ? 'the endpoint' : `target ${target}`} ${why}`);
   }
 

@@ -10,10 +10,12 @@ import type { Route } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { RequestMarks } from './request-marks.ts';
-import type { Responder } from './responder.ts';
+import type { Responder, Answer } from './responder.ts';
 
 /** How long a choice may take, in ms: more than a hook and a redirect server together, and less than the transaction of the sender. */
 export const CHOICE_LIMIT_MS: number = 2.5 * MAX_SERVICE_TIMEOUT_MS;
+
+const ACCOUNT_FULL: Answer = { status: 503, rule: 'account_call_limit' };
 
 export interface TargetChoiceParts {
   readonly callLimits: CallLimits;
@@ -110,7 +112,11 @@ export class TargetChoices {
       this.#parts.responder.refuse(server, choice.answer);
       return undefined;
     }
-    const outcome = this.withRoom(server.request, route, choice.route);
+    const { callLimits, marks } = this.#parts;
+    const { flow, request } = server;
+    // Other calls may have begun while the request waited.
+    const hasRoom = callLimits.accountHasRoom(request.method, flow) || marks.formerRecords.has(request);
+    const outcome = hasRoom ? this.withRoom(request, route, choice.route) : ACCOUNT_FULL;
     if (!('status' in outcome)) return outcome;
     if (outcome.rule === 'route_reject')
       this.#runtime.metrics.routeAnswers.inc({ status: String(outcome.status) });

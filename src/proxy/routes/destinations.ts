@@ -10,6 +10,7 @@ import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
 import { legAt } from '../transport/flow.ts';
+import { hopsAtBindings, hopAtBinding } from './account-targets.ts';
 import { dependsOnCalls, ownKeyOf, sharedKeyOf } from './balance-key.ts';
 import { reasonText } from './balance-reasons.ts';
 import type { Balancer } from './balancer.ts';
@@ -44,10 +45,8 @@ export function rewritesFor(addressee: Addressee): readonly Rewrite[] {
 }
 
 function atPhone(binding: Binding, request: SipMessage): Destination {
-  const { aor, flow, media, pod } = binding;
-  const requestUri = uriAtPhone(binding, request.requestUri);
-  const leg = { ...legAt(flow, pod), ...(flow.via && { connectedTo: flow.via }) };
-  return { target: '', media, rewrites: [], hops: [{ ...leg, isDirect: true, account: aor, requestUri }] };
+  const hop = hopAtBinding(binding, uriAtPhone(binding, request.requestUri));
+  return { target: '', media: binding.media, rewrites: [], hops: [hop] };
 }
 
 /** The servers of a target that a request may go to. */
@@ -187,6 +186,8 @@ export class Destinations {
     };
     // A further target of the route may have stricter rules than the first.
     if (unrewritablePart(request, rewrites) !== undefined) return { ...destination, hops: [], refusal: 400 };
+    if (route.account !== undefined)
+      return { ...destination, hops: hopsAtBindings(route, request), refusal: 480, isAccount: true };
     if (isInsecure) return { ...destination, refusal: 480 };
     const isBalanced =
       request.method === 'INVITE' && (reach.hashKey !== undefined || dependsOnCalls(route.balancing));

@@ -14,7 +14,7 @@ import type { DigestIdentity } from './credential-files.ts';
 const MAX_NONCES = 1_000;
 const CNONCE_DIGITS = 16;
 
-const HASHES: DigestHashes = {
+export const HASHES: DigestHashes = {
   MD5: hashOfBytes('md5'),
   'SHA-256': hashOfBytes('sha256'),
   'SHA-512-256': hashOfBytes('sha512-256'),

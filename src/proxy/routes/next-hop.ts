@@ -62,6 +62,8 @@ export interface Destination extends TargetStart {
   isDown?: boolean;
   /** Response to the request if there is no address to try; 503 by default. */
   refusal?: number;
+  /** The addresses are the bindings of an account. */
+  isAccount?: true;
   /** Set if there is none because the routes block the Request-URI. */
   block?: RouteAnswer;
   /** Value of Replaces as the endpoint there knows that dialog, if the INVITE has the header. */
@@ -283,9 +285,9 @@ export class NextHops {
   }
 
   /** Whether the URI of the next hop is surely not that of a phone, which may have put the address of its NAT there (RFC 5626 §5.4). */
-  #leadsToServer({ account, listener, peer, remoteTarget, routeSet, target }: Leg): boolean {
+  #leadsToServer({ account, listener, login, peer, remoteTarget, routeSet, target }: Leg): boolean {
     if (routeSet.length > 0) return true;
-    const isPhone = account !== '' || uriParam(remoteTarget, 'ob') !== undefined;
+    const isPhone = account !== '' || login !== '' || uriParam(remoteTarget, 'ob') !== undefined;
     return !isPhone && (target !== '' || this.#parts.named.has({ listener, address: peer.address }));
   }
 

@@ -14,6 +14,7 @@ export function routeKey({
   // Records of earlier releases have the keys of routes without these.
   if (further.some((each) => each !== undefined)) conditions.push(JSON.stringify(further));
   if (numbers) conditions.push(tableKey(numbers));
+  if (match.account !== undefined) conditions.push(JSON.stringify({ account: match.account }));
   return `#${fnv1a(JSON.stringify(conditions)).toString(36)}`;
 }
 

@@ -15,6 +15,7 @@ import type {
   TargetConfig,
 } from '../../schema/config/proxy-config.ts';
 import type { SipMessage, SipUri } from '../../sip/index.ts';
+import type { Binding } from '../phones/binding.ts';
 import type { Flow } from '../transport/flow.ts';
 import { Blocks, judgedRoutes } from './blocks.ts';
 import { boundRewrites, dependsOnRequest, withFormats } from './bound-rewrites.ts';
@@ -58,6 +59,9 @@ export interface Route {
   /** New calls get a shard of this group; '' for the shards that take any call. */
   group: string;
   addresses: readonly TargetAddress[];
+  /** `account` of the target, and the bindings that have been found for one request. */
+  account: string | undefined;
+  bindings?: readonly Binding[];
   /** Name of the target with the media relays of its calls; '' for none. */
   media: string;
   /** Rules of the route, of the answers of its services and of the target, in this order. */
@@ -126,7 +130,14 @@ export class RouteTable {
   /** By what they limit. */
   #meters: ReadonlyMap<string, CallMeter> = new Map();
 
-  constructor(config: Routing, senderOf?: SenderOf) {
+  readonly #hasAccounts: (listener: string) => boolean;
+
+  constructor(
+    config: Routing,
+    senderOf?: SenderOf,
+    hasAccounts: (listener: string) => boolean = () => false,
+  ) {
+    this.#hasAccounts = hasAccounts;
     this.dialings = new Dialings(config, senderOf);
     this.replace(config);
   }
@@ -180,9 +191,9 @@ export class RouteTable {
     this.dialings.replace(targets);
   }
 
-  /** Whether a route takes REGISTER from this listener. */
+  /** Whether endpoints may register at this listener: through a route, or with an account. */
   takesRegister(listener: string): boolean {
-    return this.#forPhones.has(listener);
+    return this.#forPhones.has(listener) || this.#hasAccounts(listener);
   }
 
   /** Name of the target with the media relays of a route, by the key of the route; '' for none. */
@@ -314,6 +325,7 @@ export class RouteTable {
       chosenBy: chooser,
       ...forAllTargets(origin),
       addresses,
+      account: settings.account,
       balancing: settings,
       mayRepeat: mayRepeatAt(target?.config, further),
       redirects: redirects?.to ?? [],

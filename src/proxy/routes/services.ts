@@ -46,7 +46,11 @@ export function buildRoutes(given: Given): RoutesServices {
     ...parts,
     challenges: new Challenges(peers, monotonicMs),
     destinations: new Destinations(parts),
-    routes: new RouteTable(config, (request, flow) => given.knownTargets.senderOf(request, flow)),
+    routes: new RouteTable(
+      config,
+      (request, flow) => given.knownTargets.senderOf(request, flow),
+      (listener) => given.accounts.settingsAt(listener) !== undefined,
+    ),
     targetRegistrations: new TargetRegistrations(runtime, parts),
   };
   inbox.on('challenged', (_from, { key, tried }) => {

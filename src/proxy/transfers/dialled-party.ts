@@ -139,6 +139,8 @@ export class DialledParty implements Party, SearchUser, Setup {
     });
     // The transferred call counts at the server of the remaining party.
     record.legs[0].target = '';
+    // The referrer pays for the new leg.
+    record.legs[0].login = legs[this.#running.transfer.leg].login;
     record.legs[0].sdpOriginal = sdpOf(this.#invite);
     // The referrer may know more of it than the INVITE shows, and put that into other headers.
     record.legs[0].aliases = flat(

@@ -24,6 +24,8 @@ export interface Flow {
   target?: string;
   /** Host of the URI that led there, if it was a name: a new TLS connection needs a certificate for it. */
   serverName?: string;
+  /** The account whose password the request on this flow has proven. */
+  login?: string;
   /** Set for a new TCP connection: if it is refused, a request may go there over UDP. */
   orUdp?: true;
   /** Set over UDP for a server that a dialog names: a large request may go there over TCP. */
@@ -99,6 +101,7 @@ export function flowTo(leg: LegStart): Flow {
   const flow: Flow = { listener, transport, address: peer.address, port: peer.port };
   if (connectedTo !== '') flow.via = connectedTo;
   if (site !== '') flow.site = site;
+  if (leg.login) flow.login = leg.login;
   if (target !== '') flow.target = target;
   if (serverName !== '') flow.serverName = serverName;
   return flow;
@@ -106,8 +109,8 @@ export function flowTo(leg: LegStart): Flow {
 
 /** The side of a call whose endpoint has sent a message over this flow of pod `self`. */
 export function legAt(flow: Flow, self: string): LegStart & { connectedTo: string } {
-  const { address, listener, port, transport, via = self } = flow;
-  return { listener, transport, peer: { address, port }, connectedTo: transport === 'UDP' ? '' : via };
+  const { address, listener, login, port, transport, via = self } = flow;
+  return { listener, login, transport, peer: { address, port }, connectedTo: transport === 'UDP' ? '' : via };
 }
 
 /** The source of a request that this pod has got over a flow, as the leg of its sender stores it. */

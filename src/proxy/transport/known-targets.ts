@@ -3,8 +3,10 @@ import { plainAddress } from '../../common/ip-address.ts';
 import { SetMap } from '../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
+import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
 import { ownTargets, type RouteConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import { accountKey } from '../base/accounts.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import type { Flow } from './flow.ts';
 
@@ -23,6 +25,8 @@ export class KnownTargets {
   /** The listeners that send to each target. */
   #senders = new SetMap<string>();
   #contacts: ReadonlySet<string> = new Set();
+  /** By the key of their account; of several, the first. */
+  #byAccount: ReadonlyMap<string, TargetConfig> = new Map();
 
   constructor(hosts: TargetHosts, routing: Routing = { targets: [] }) {
     this.#hosts = hosts;
@@ -34,6 +38,11 @@ export class KnownTargets {
     this.#byName = byName(targets);
     this.#contacts = new Set(targets.flatMap(({ contact }) => contact ?? []));
     this.#byHost = new SetMap();
+    this.#byAccount = new Map(
+      targets
+        .toReversed()
+        .flatMap((target) => (target.account ? [[accountKey(target.account), target]] : [])),
+    );
     this.#senders = new SetMap();
     for (const target of targets) {
       const reached = target.addresses.filter((each) => this.#hosts.reaches(each));
@@ -94,10 +103,12 @@ export class KnownTargets {
     );
   }
 
-  /** The target that has sent a request outside dialogs, by its source; undefined for anybody else. */
+  /** The target that has sent a request outside dialogs, by its account or its source; undefined for anybody else. */
   senderOf(request: SipMessage, flow: Flow): TargetConfig | undefined {
     const named = this.named(flow.target);
     if (named) return named;
+    if (flow.login !== undefined)
+      return this.#byAccount.get(flow.login.toLowerCase()) ?? this.#byAccount.get(DIALLED_ACCOUNT);
     const there = this.at(flow.address);
     if (there.length < 2) return there[0];
     const server = { address: flow.address, port: portOf(request, flow.transport) };

@@ -1,7 +1,7 @@
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import { aorOf } from '../cluster/reconnections.ts';
+import { aorsOf } from '../cluster/reconnections.ts';
 import type { FlowSearch } from '../phones/flow-search.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import { flowTo } from '../transport/flow.ts';
@@ -50,6 +50,7 @@ export class PhoneLegs {
     const last = known?.connectedTo === connectedTo ? known : undefined;
     if (last && atMs < last.atMs + last.waitMs) return;
     this.#asked.set(leg, { connectedTo, atMs, waitMs: last ? 2 * last.waitMs : FIRST_WAIT_MS });
-    this.#parts.flowSearch.ask({ aor: aorOf(leg), contact: remoteTarget, flow: flowTo(leg) });
+    for (const aor of aorsOf(leg))
+      this.#parts.flowSearch.ask({ aor, contact: remoteTarget, flow: flowTo(leg) });
   }
 }

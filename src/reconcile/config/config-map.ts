@@ -1,5 +1,6 @@
 import { memoised } from '../../common/memoised.ts';
 import { parseHostPort, type AddressAndPort } from '../../schema/base/address.ts';
+import type { ClusterAccountSettings, AccountSettings } from '../../schema/config/account-settings.ts';
 import type { CdrSettings, ClusterCdrSettings } from '../../schema/config/cdr-settings.ts';
 import { keyFileText } from '../../schema/config/proxy-config-keys.ts';
 import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
@@ -134,7 +135,9 @@ interface Fleet {
  */
 function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
   // The operator sends the addresses of the other targets later.
-  const targets = spec.targets.filter(({ addresses }) => addresses.length > 0);
+  const targets = spec.targets.filter(
+    ({ account, addresses }) => addresses.length > 0 || account !== undefined,
+  );
   const names = new Set(targets.map(({ name }) => name));
   const isKnown = (target: string): boolean => names.has(target);
   const document: Draft<ProxyDocument> = {
@@ -209,6 +212,7 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
     advertise: advertised(advertise, pod),
     ...(formerNames && { formerNames }),
     ...(listener.contact !== undefined && { contact: listener.contact }),
+    ...(listener.accounts && { accounts: accountsOfPods(listener.accounts) }),
     ...(listener.dialing && { dialing: listener.dialing }),
     ...(listener.proxyProtocol && { proxyProtocol: listener.proxyProtocol }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),
@@ -217,6 +221,11 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
 
 function onPodAddress(port: number): AddressAndPort {
   return { address: POD_IP, port };
+}
+
+/** The accounts of a listener as the pods get them. */
+export function accountsOfPods({ secretName, ...others }: ClusterAccountSettings): AccountSettings {
+  return { ...others, file: credentialsDirectory(secretName) };
 }
 
 /** Credentials as the pods get them. */

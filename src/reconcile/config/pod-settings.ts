@@ -3,12 +3,13 @@ import { DocumentPosition } from '../../schema/base/document-position.ts';
 import { OWN_SERVICE } from '../../schema/config/contact-settings.ts';
 import { podSettings, type PodSettings } from '../../schema/config/pod-settings.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
-import { cdrOfPods, listenerTlsOfPods } from './config-map.ts';
+import { accountsOfPods, cdrOfPods, listenerTlsOfPods } from './config-map.ts';
 
 /** The settings of a spec as running pods get them. Each has its default if the spec has none, so that a removed one returns to it. */
 export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((spec) => {
-  const listeners = spec.listeners.map(({ tls, ...listener }) => ({
+  const listeners = spec.listeners.map(({ accounts, tls, ...listener }) => ({
     ...listener,
+    ...(accounts && { accounts: accountsOfPods(accounts) }),
     // Enough to tell which fields a pod must know. The pods get the result of `withListenerContacts`.
     ...(listener.contact === OWN_SERVICE && { contact: `service.invalid:${listener.port}` }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),

@@ -80,12 +80,14 @@ export function tlsSecrets({
   return [...new Set(names.filter((name) => name !== undefined))].sort();
 }
 
-/** Names of the Secrets with credentials of targets, hooks and the receiver of CDRs, without duplicates. */
+/** Names of the Secrets with credentials of accounts, targets, hooks and the receiver of CDRs, without duplicates. */
 export function credentialSecrets({
+  listeners,
   targets,
   ...spec
-}: Pick<SipClusterSpec, 'cdr' | 'routes' | 'targets'>): string[] {
+}: Pick<SipClusterSpec, 'cdr' | 'listeners' | 'routes' | 'targets'>): string[] {
   const names = [
+    ...listeners.map(({ accounts }) => accounts?.secretName),
     ...targets.map(({ credentials }) => credentials?.secretName),
     ...servicesOf(spec).map(({ secretName }) => secretName),
   ];

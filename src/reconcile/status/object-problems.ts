@@ -71,14 +71,14 @@ function certificateProblems(world: World): string[] {
     });
 }
 
-/** The Secrets of hooks and of the CDR receiver. */
+/** The Secrets of accounts, of hooks and of the CDR receiver. */
 function serviceSecretProblems(world: World): string[] {
-  const { cdr, routes } = world.spec;
+  const { cdr, listeners, routes } = world.spec;
   const unusable = mountingPods(world)
     .flatMap(({ report }) => report?.status.problems ?? [])
     .filter(({ kind }) => kind === 'FileUnusable');
   const problemOf = (name: string | undefined, directoryOf: (name: string) => string): string[] => {
-    const found = name && unusable.find(({ subject }) => subject.startsWith(`${directoryOf(name)}/`));
+    const found = name && unusable.find(({ subject }) => `${subject}/`.startsWith(`${directoryOf(name)}/`));
     return found ? [`Secret ${name} does not exist, or cannot be used: ${found.what}`] : [];
   };
   const services = [...routes.map(({ hook }) => hook), cdr?.http, cdr?.postgres].filter(
@@ -88,7 +88,10 @@ function serviceSecretProblems(world: World): string[] {
     ...problemOf(secretName, credentialsDirectory),
     ...problemOf(caSecretName, tlsDirectory),
   ]);
-  return [...new Set(found)];
+  const ofAccounts = listeners.flatMap(({ accounts }) =>
+    problemOf(accounts?.secretName, credentialsDirectory),
+  );
+  return [...new Set([...ofAccounts, ...found])];
 }
 
 /** Pods of older versions report no cause. */

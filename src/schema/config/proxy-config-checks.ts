@@ -2,6 +2,7 @@ import { byName } from '../../common/by-name.ts';
 import { MAX_PORT } from '../../common/host-port.ts';
 import { MAX_LEASE_SHARE } from '../../common/mesh-limits.ts';
 import { ipFamily, isWildcard, parseAdvertised } from '../base/address.ts';
+import { checkAccounts } from '../routing/account-checks.ts';
 import { calledTargets } from '../routing/called-targets.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from '../routing/checks.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
@@ -33,6 +34,8 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   checkListeners(document, root);
   checkOffset(document, root.key('portOffset'));
   checkRouting(document, root);
+  checkAccounts(document, root);
+  checkAddresses(document, root.key('targets'));
   checkNumbers(document.routes, document.managed === true ? 'configMaps' : 'file', root);
   checkRelays(document, root);
   checkRequestUriPatterns(document.routes, root);
@@ -42,6 +45,12 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   if (document.managed !== true) checkTransports(document, root);
   checkFamilies(document, root);
   checkSitesOfTargets(document, root.key('targets'));
+}
+
+function checkAddresses({ targets }: DraftDocument, list: DocumentPosition): void {
+  for (const [{ account, addresses }, at] of list.each(targets))
+    if (addresses?.length === 0 && account === undefined && !at.key('account').hasProblem())
+      at.key('addresses').missing('a target needs addresses or an account');
 }
 
 /** A managed pod knows only its own site; the operator checks its targets. */

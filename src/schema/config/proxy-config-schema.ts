@@ -129,8 +129,9 @@ const listener = object({
 const target = object({
   ...targetFields,
   addresses: {
-    schema: list(longTargetAddress, { minItems: 1 }),
-    doc: targetAddressDoc,
+    schema: list(longTargetAddress),
+    doc: `${targetAddressDoc} A target has either addresses or an account.`,
+    default: [],
   },
   credentials: targetCredentials,
   tls: targetTls,

@@ -4,6 +4,7 @@ import { HOUR_MS, HOUR_SECONDS, MINUTE_MS } from '../../common/time-units.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
 import { dialing } from '../routing/dialing-settings.ts';
 import { headerNames } from '../routing/service-settings.ts';
+import { targetAccount, listenerAccounts } from './account-settings.ts';
 import { capture } from './capture-settings.ts';
 import { duration, seconds } from '../base/duration-schema.ts';
 import { bans, limits, targetLimits } from './limit-settings.ts';
@@ -73,7 +74,7 @@ export const endpoints = {
 /** Who may begin calls at a listener. */
 export const sources = {
   schema: list(source, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
-  doc: 'Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403. A name stands for all its addresses, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS.',
+  doc: 'Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS.',
   optional: true,
 } as const;
 
@@ -107,6 +108,7 @@ export const trusted = {
 export const liveListenerFields = {
   contact: listenerContact,
   sources,
+  accounts: listenerAccounts,
   trusted,
   dialing,
   endpoints,
@@ -253,6 +255,7 @@ export const DEFAULT_PROBE = {
 /** Fields that the targets of a SipCluster and of a config file have in common. */
 export const targetFields = {
   name: { schema: name, doc: 'Name of the target; routes refer to it.' },
+  account: targetAccount,
   mediaRelays: {
     schema: object({
       engine: {

@@ -161,6 +161,10 @@ export const cdrSchema = object({
     schema: anyText,
     doc: 'When an answered call was last known to be up: `end`, unless that is a guess. The time from `answer` until then is safe to bill.',
   },
+  account: {
+    schema: anyText,
+    doc: 'The account whose password the caller has proven, or for a leg that a transfer has dialled, that of the referrer; empty if there is none.',
+  },
 });
 
 /** A call detail record. */

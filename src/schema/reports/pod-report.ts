@@ -325,6 +325,8 @@ export interface DialogReport extends Partial<CallAudio> {
   packets?: Packets;
   /** Name of the target; empty for the endpoint of another call. Pods of earlier releases leave it out. */
   target?: string;
+  /** The account whose password the caller has proven; absent if there is none. */
+  account?: string;
   /** host:port of the server of the callee; absent if it is none. */
   server?: string;
   /** The sites in which an endpoint has an address that no other site reaches; absent if there are none. */

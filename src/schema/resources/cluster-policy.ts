@@ -110,7 +110,8 @@ function secretUses({ listeners, podTemplate, targets }: SipClusterSpec): Use[] 
     podTemplate.env.map(({ valueFrom }, index) =>
       secret(`podTemplate.env[${index}].valueFrom.secretKeyRef`, nameIn(valueFrom?.['secretKeyRef'])),
     ),
-    listeners.flatMap(({ tls }, index) => [
+    listeners.flatMap(({ accounts, tls }, index) => [
+      secret(`listeners[${index}].accounts.secretName`, accounts?.secretName),
       ...(tls?.secretNames ?? []).map((name, at) =>
         secret(`listeners[${index}].tls.secretNames[${at}]`, name),
       ),

@@ -238,8 +238,8 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['targets'],
-    rule: 'has(self.service) != (size(self.addresses) > 0)',
-    message: 'a target needs either addresses or a service',
+    rule: 'size(self.addresses) > 0 ? !has(self.service) && !has(self.account) : has(self.service) != has(self.account)',
+    message: 'a target needs either addresses, a service or an account',
   },
   {
     path: ['rehoming'],

@@ -1,5 +1,6 @@
 import { MAX_PORT } from '../../common/host-port.ts';
 import { checkCdr } from '../config/cdr-settings.ts';
+import { checkAccounts } from '../routing/account-checks.ts';
 import { checkRehoming, checkRouting, checkUnique } from '../routing/checks.ts';
 import { checkSites } from './cluster-sites.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
@@ -40,6 +41,7 @@ export function checkSipClusterSpec(
   checkPortStep(spec, at.key('portStep'));
   checkListeners(spec, at.key('listeners'));
   checkRouting(spec, at);
+  checkAccounts(spec, at);
   checkNumbers(spec.routes, 'configMaps', at);
   checkRelays(spec, at);
   checkRehoming(spec.rehoming, at.key('rehoming'));
@@ -201,13 +203,13 @@ function checkMap(
 
 function checkTargets({ targets }: DraftSpec, list: DocumentPosition): void {
   for (const [index, target] of (targets ?? []).entries()) {
-    if (target?.addresses === undefined) continue;
+    if (target?.addresses === undefined || target.account !== undefined) continue;
     const at = list.index(index).key('addresses');
     const hasService = target.service !== undefined || list.index(index).key('service').hasProblem();
     if (hasService && target.addresses.length > 0)
       at.problem('CONFIG_CONFLICT', 'cannot be combined with service: remove one of them');
     else if (!hasService && target.addresses.length === 0)
-      at.problem('CONFIG_REQUIRED', 'is missing: a target needs addresses or a service');
+      at.problem('CONFIG_REQUIRED', 'is missing: a target needs addresses, a service or an account');
   }
 }
 

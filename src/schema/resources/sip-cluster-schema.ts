@@ -1,6 +1,7 @@
 import { HOUR_MS, MINUTE_MS, YEAR_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { parsePeer, PEER } from '../base/address.ts';
+import { clusterListenerAccounts } from '../config/account-settings.ts';
 import { clusterCdr } from '../config/cdr-settings.ts';
 import { dialing } from '../routing/dialing-settings.ts';
 import { clusterSites } from './cluster-sites.ts';
@@ -86,6 +87,7 @@ const listener = object({
   },
   transports,
   sources,
+  accounts: clusterListenerAccounts,
   trusted,
   dialing,
   endpoints,
@@ -164,7 +166,7 @@ const target = object({
   ...targetFields,
   addresses: {
     schema: list(withoutRule(targetAddress), { maxItems: MAX_TARGET_ADDRESSES }),
-    doc: `${targetAddressDoc} A target has either addresses or a service.`,
+    doc: `${targetAddressDoc} A target has either addresses, a service or an account.`,
     default: [],
   },
   service: {

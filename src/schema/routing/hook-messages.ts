@@ -59,6 +59,11 @@ export const hookRequestSchema = object({
     doc: 'Where the request came from.',
   },
   listener: { schema: listenerName, doc: 'Name of the listener that received it.' },
+  account: {
+    schema: anyText,
+    doc: 'The account whose password the sender has proven; absent if there is none.',
+    optional: true,
+  },
   target: { schema: targetName, doc: 'The target that gets it unless the answer names others.' },
   headers: {
     schema: record(list(anyText)),

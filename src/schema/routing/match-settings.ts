@@ -63,6 +63,11 @@ export const match = object({
     doc: 'The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at a listener with `trusted: false`.',
     optional: true,
   },
+  account: {
+    schema: patterns,
+    doc: "Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without one.",
+    optional: true,
+  },
   headers: {
     // The API server would drop a header without a pattern, and the route would take more requests.
     schema: record({ ...patterns, json: { ...EITHER, nullable: true } }, MAX_HEADERS),

@@ -10,6 +10,7 @@ import type { TargetAddress } from './target-address.ts';
 export type DraftListener = Draft<{
   name: string;
   bind: string;
+  accounts: object;
   dialing: object;
   endpoints: { media: string };
   proxyProtocol: object;
@@ -19,7 +20,9 @@ export type DraftListener = Draft<{
 
 interface Target extends BalanceSettings {
   name: string;
+  account: string;
   addresses: readonly TargetAddress[];
+  probe: object;
   contact: string;
   dialing: object;
   mediaRelays: { engine: string; flags: readonly string[] };

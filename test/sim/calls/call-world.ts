@@ -9,7 +9,7 @@ import { World, type WorldOptions } from '../world.ts';
 import { People, type CallEnds, type CallWishes } from './endpoints/people.ts';
 import type { Habits, PhoneDialog } from './endpoints/phone-dialog.ts';
 import { judge, type CdrSummary, type Violation } from './judge.ts';
-import { SimProxy } from './sim-proxy.ts';
+import { SimProxy, type SimProxyParts } from './sim-proxy.ts';
 import { addressOf, PBX, PHONES, podAt, SERVICE, SipNetwork } from './sip-network.ts';
 import { firstCallerOf } from '../../../src/dialog/either-leg.ts';
 
@@ -32,6 +32,9 @@ export interface Layout extends Pick<
   readonly askRelay?: (pod: string, text: string, relay: string) => string | undefined;
   readonly hookClientOf?: (pod: string) => HookClient;
   readonly onPodMessage?: (to: string, payload: Uint8Array) => void;
+  /** Further settings of the listener `public`. */
+  readonly forPhones?: object;
+  readonly accountTables?: SimProxyParts['accountTables'];
   /** The `contact` of a listener. */
   readonly contactOf?: (pod: string, listener: string) => string | undefined;
   /** Adds to the config of a pod what no document has, such as number tables. */
@@ -190,6 +193,7 @@ export class CallWorld {
       askRelay: this.#layout.askRelay?.bind(undefined, node.name),
       hookClient: this.#layout.hookClientOf?.(node.name),
       onPodMessage: this.#layout.onPodMessage,
+      accountTables: this.#layout.accountTables,
       writeCdr: (line) => this.cdrs.push(JSON.parse(line) as CdrSummary),
       logError: (text) => this.#errors.push(`${node.name} has logged: ${text}`),
     });
@@ -220,7 +224,7 @@ export class CallWorld {
       ...(sites && {
         placement: Object.fromEntries(this.world.shards.map((shard) => [shard, shard.charAt(0)])),
       }),
-      listeners: [listener('public', PHONES), listener('trunk', PBX)],
+      listeners: [{ ...listener('public', PHONES), ...this.#layout.forPhones }, listener('trunk', PBX)],
       routes: [{ from: 'public', to: 'pbx', via: 'trunk', match: { methods: ['INVITE', 'REGISTER'] } }],
       targets: [{ name: 'pbx', addresses: [PBX] }],
       replication: {},

@@ -17,6 +17,7 @@ import { EventLoop } from './event-loop.ts';
 
 /** What all processes of a pod have. */
 export interface SimProxyParts {
+  readonly accountTables?: Pod['accountTables'];
   readonly network: Network;
   /** Returns the random numbers of a part of the process. */
   readonly streamOf: (part: string) => () => number;
@@ -54,6 +55,7 @@ export class SimProxy implements Program {
     this.pod = newPod({
       config: parts.config,
       hookClient: parts.hookClient,
+      accountTables: parts.accountTables,
       runtime,
       mesh: new MeshView(node.name, viewedMesh(node, this.loop, parts)),
       relayChannel: this.#newRelayChannel(parts),

@@ -64,6 +64,7 @@ export class TestPod {
     findServers: FindServers = NO_SERVERS,
     resolve: ResolveAll = () => Promise.resolve([]),
     hookClient?: HookClient,
+    accountTables?: Pod['accountTables'],
   ) {
     this.config = config;
     this.pod = newPod({
@@ -81,6 +82,7 @@ export class TestPod {
       },
       tokens: this.tokens,
       hookClient,
+      accountTables,
       targetHosts: new TargetHosts(this.runtime, resolve, findServers),
       touchReport: () => undefined,
       sockets: {

@@ -335,7 +335,7 @@ spec:
                             - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS', 'WS', 'WSS']
                               message: must be one of UDP, TCP, TLS, WS, WSS
                       sources:
-                        description: "Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403. A name stands for all its addresses, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
+                        description: "Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
                         minItems: 1
                         maxItems: 10000
                         type: array
@@ -343,6 +343,38 @@ spec:
                           pattern: ^([0-9A-Fa-f:.]+(/[0-9]{1,3})?|[A-Za-z0-9][A-Za-z0-9.-]*)$
                           maxLength: 253
                           type: string
+                      accounts:
+                        description: Lets endpoints outside `sources` in with a user name and password, and accepts their REGISTER unless a route takes it.
+                        required:
+                          - secretName
+                        nullable: true
+                        type: object
+                        properties:
+                          secretName:
+                            description: Name of a Secret in the same namespace. Each of its keys is a CSV table with the columns `username`, either `password` or `ha1`, and optionally `maxCalls`. Changes need no restart. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
+                                message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
+                            maxLength: 253
+                            type: string
+                          realm:
+                            description: "Realm of the challenges. A column `ha1` must have been computed with it. Default: rehome."
+                            x-kubernetes-validations:
+                              - rule: self.matches(r"^[^\r\n]+$")
+                                message: must be a single line of text
+                            maxLength: 1024
+                            type: string
+                          algorithms:
+                            description: "The algorithms that are offered, in this order. Many clients read only the first challenge, and know only MD5. SHA-256 needs a column `password` or `ha1_sha256`, and is always accepted. Default: MD5. Values: MD5, SHA-256."
+                            minItems: 1
+                            maxItems: 2
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: self.upperAscii() in ['MD5', 'SHA-256']
+                                  message: must be one of MD5, SHA-256
                       trusted:
                         description: "Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: true."
                         default: true
@@ -602,6 +634,9 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           assertedIdentity:
                             description: "The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at a listener with `trusted: false`."
+                            x-kubernetes-preserve-unknown-fields: true
+                          account:
+                            description: Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without one.
                             x-kubernetes-preserve-unknown-fields: true
                           headers:
                             description: Headers that the request has, by name, each with a pattern for its value or a list of which one matches. The only wildcard is `*`, so `'*'` asks only for the header. Letter case does not count. Each field of a repeated header, and each element of a comma list, is a value.
@@ -1412,6 +1447,14 @@ spec:
                             message: must be a name of letters, digits, ".", "-" and "_"
                         maxLength: 63
                         type: string
+                      account:
+                        description: "Instead of addresses: the account whose bindings get the requests, the newest first, with the dialled number. With `'*'`, the dialled user names the account. Without a binding, the target fails with 480."
+                        x-kubernetes-validations:
+                          - rule: type(self) in [string]
+                            message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                        pattern: ^[^\r\n]+$
+                        maxLength: 1024
+                        x-kubernetes-int-or-string: true
                       mediaRelays:
                         description: "Makes the target a group of media relays: its addresses are their UDP ports for commands, `--listen-ng` of rtpengine or `-s` of RTPProxy. Routes name it in `media`, not in `to`."
                         nullable: true
@@ -2223,7 +2266,7 @@ spec:
                         maximum: 1000000
                         type: integer
                       addresses:
-                        description: "host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); one with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses or a service."
+                        description: "host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); one with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses, a service or an account."
                         maxItems: 32
                         default: []
                         type: array
@@ -2304,8 +2347,8 @@ spec:
                             maxLength: 1024
                             type: string
                     x-kubernetes-validations:
-                      - rule: has(self.service) != (size(self.addresses) > 0)
-                        message: a target needs either addresses or a service
+                      - rule: "size(self.addresses) > 0 ? !has(self.service) && !has(self.account) : has(self.service) != has(self.account)"
+                        message: a target needs either addresses, a service or an account
                 service:
                   description: The Service for new calls. It has the name of the cluster and leads to any pod. Later messages of a call go to the address that its pod advertises, or to the `contact` of the listener.
                   default: {}

@@ -2,6 +2,7 @@ import { networkBits } from '../../../common/network-bits.ts';
 import type { Steps } from '../../../common/steps.ts';
 import { NetworkList } from '../../../runtime/network-list.ts';
 import { patternsIn, type RouteMatch } from '../../../schema/routing/match-settings.ts';
+import { accountKey } from '../../base/accounts.ts';
 import { RequestUriMatch, type UriFields } from './request-uri-match.ts';
 import type { Clue, Condition, Field, NamedCondition } from './clue.ts';
 import { ClueIndex } from './clue-index.ts';
@@ -12,6 +13,7 @@ import { plainHeaderName, type Party } from './routed-request.ts';
 const MAX_SCANNED = 8;
 
 const SOURCE: Field = { name: 'source', valuesIn: ({ sourceBits }) => sourceBits };
+const ACCOUNT: Field = { name: 'account', valuesIn: ({ login }) => (login ? [login.toLowerCase()] : []) };
 const HEADER_NAMES: Field = { name: 'header names', valuesIn: ({ headerNames }) => headerNames };
 
 const URI_FIELDS: Readonly<Record<Party, UriFields>> = {
@@ -29,6 +31,12 @@ export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
       ...(yield* sourceIn(match.source)),
       setting: 'source',
       seenIn: ({ source }) => [source],
+    });
+  if (match.account !== undefined)
+    conditions.push({
+      ...(yield* anyOf(patternsIn(match.account), accountLike)),
+      setting: 'account',
+      seenIn: ({ login }) => [login ?? 'a sender without an account'],
     });
   const uris: [Party, readonly string[]][] = [
     ['requestUri', [match.requestUri ?? [], match.requestUris ?? []].flat()],
@@ -84,6 +92,14 @@ function uriLike(party: Party, pattern: string): Condition {
   return {
     reachability: match.waysIn(URI_FIELDS[party]),
     holds: (request) => request.uris(party).some((uri) => match.matches(uri)),
+  };
+}
+
+function accountLike(pattern: string): Condition {
+  const glob = new Glob(accountKey(pattern).split('*'));
+  return {
+    reachability: [glob.cluesIn(ACCOUNT)],
+    holds: (request) => ACCOUNT.valuesIn(request).some((value) => glob.matches(value)),
   };
 }
 

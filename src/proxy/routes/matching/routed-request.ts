@@ -25,6 +25,8 @@ export class RoutedRequest {
   readonly message: SipMessage;
   readonly source: string;
   readonly listener: string;
+  /** The account of its sender. */
+  readonly login: string | undefined;
   /** How its sender writes numbers. */
   readonly dialing: Dialing | undefined;
   /** The name of a header that was asked for, and that has too many values or bytes to be compared; '' for none. */
@@ -40,7 +42,7 @@ export class RoutedRequest {
   /** `isTrusted`: whether its sender may assert an identity (RFC 3325 §5). */
   constructor(
     message: SipMessage,
-    { address, listener }: Pick<Flow, 'address' | 'listener'>,
+    { address, listener, login }: Pick<Flow, 'address' | 'listener'> & { login?: string | undefined },
     isTrusted: boolean,
     dialing?: Dialing,
   ) {
@@ -48,6 +50,7 @@ export class RoutedRequest {
     this.message = message;
     this.source = address;
     this.listener = listener;
+    this.login = login;
     this.#isTrusted = isTrusted;
   }
 
@@ -68,7 +71,7 @@ export class RoutedRequest {
 
   /** The same request, if its Request-URI were read like this. */
   calling(called: Called): RoutedRequest {
-    const flow = { address: this.source, listener: this.listener };
+    const flow = { address: this.source, listener: this.listener, login: this.login };
     const other = new RoutedRequest(this.message, flow, this.#isTrusted, this.dialing);
     other.#uris.requestUri = [called];
     return other;

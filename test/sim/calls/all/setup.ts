@@ -3,6 +3,7 @@ import { ATTEMPT } from '../rules/history.ts';
 import { PCMA, PCMU, strictSessions } from '../servers/strict-session.ts';
 import { INNER_SERVICE, PHONES } from '../sip-network.ts';
 import type { Scenario } from './scenario.ts';
+import { LOGIN } from '../endpoints/login.ts';
 
 /** The third site has the fifth pod, or the witness. */
 export const SITE_OF: Readonly<Record<string, string>> = {
@@ -64,7 +65,7 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     routes: [
       ...routesOfServers(scenario, route.via),
       calls,
-      { ...route, to: 'pbx', match: { methods: ['REGISTER'] } },
+      { ...route, to: 'pbx', match: { methods: ['REGISTER'], requestUri: 'callee.test' } },
     ],
     targets: [...targetsOf(scenario, drained), ...targetsOfServers(scenario)],
     ...(traits.has('maskedCallIds') && { topologyHiding: { callId: 'mask' } }),
@@ -76,7 +77,9 @@ function targetsOfServers({ traits }: Scenario): object[] {
   const desk = { name: 'desk', addresses: [DESK] };
   const carrier = {
     name: 'carrier',
-    addresses: [PHONES + (traits.has('tcpPhones') ? ';transport=tcp' : '')],
+    ...(traits.has('accounts')
+      ? { account: LOGIN.username }
+      : { addresses: [PHONES + (traits.has('tcpPhones') ? ';transport=tcp' : '')] }),
   };
   return [...(traits.has('transfers') ? [desk] : []), ...(traits.has('outbound') ? [carrier] : [])];
 }

@@ -15,6 +15,7 @@ import { CallMemory } from './call-memory.ts';
 import type { Outage, Scenario, Trouble } from './scenario.ts';
 import { habitsOf, RELAYS, settingsOf, SITE_OF, sitesOf } from './setup.ts';
 import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
+import { ACCOUNT_TABLE, WITH_ACCOUNTS } from './accounts.ts';
 
 const REQUEST_ID_LINE = new RegExp(`${REQUEST_ID}: (.*)`);
 const TABLE = {
@@ -189,6 +190,7 @@ export class Stage {
       habits: { ...habitsOf(this.scenario, PHONES), fieldsFor: () => [] },
       askRelay: (pod, text, host) => this.relays.get(this.siteOf(pod) + host)?.answer(text),
       hookClientOf: this.#hookClientOf.bind(this),
+      ...(traits.has('accounts') && { forPhones: WITH_ACCOUNTS, accountTables: () => ACCOUNT_TABLE }),
       onPodMessage: (to, payload) => {
         const id = REQUEST_ID_LINE.exec(Buffer.from(payload).toString('latin1'))?.[1];
         if (id) this.forwards.set(id, (this.forwards.get(id) ?? new Set()).add(to));

@@ -1,6 +1,7 @@
 import { PhoneDialog, tagIn, writeRequest, type DialogParts } from './phone-dialog.ts';
 import { SESSION_SECONDS } from './session-timer.ts';
 import { addressIn, uriIn, writeHopByHop, type Field, type SipText } from './sip-text.ts';
+import { loginFor } from './login.ts';
 
 /** A caller answers so many challenges in one call. */
 export const MAX_CHALLENGES = 6;
@@ -33,6 +34,9 @@ export class OutgoingCall {
   #isImpatient = false;
   #cseq = 0;
   #challenges = 0;
+  #logins = 0;
+  /** The answer to the last challenge of a server. */
+  #forServer: Field[] = [];
 
   constructor(parts: DialogParts, plan: CallerPlan, dialogs: Map<string, PhoneDialog>) {
     this.#parts = parts;
@@ -51,7 +55,7 @@ export class OutgoingCall {
 
   #send(credentials: readonly Field[]): void {
     const { habits, transactions } = this.#parts;
-    const uri = `sip:${this.#plan.call}@${this.#plan.domain ?? 'callee.test'}`;
+    const uri = this.#uri;
     const fields = [...(this.#plan.fields ?? []), ...credentials];
     const supported = [habits.usesPrack && '100rel', habits.usesTimer && 'timer'].filter(Boolean);
     if (supported.length > 0) fields.push(['Supported', supported.join(', ')]);
@@ -71,9 +75,20 @@ export class OutgoingCall {
     }
     if (response?.isSuccess) this.#confirm(response);
     this.#state = 'over';
-    if (response?.status !== 401 || this.#isImpatient || ++this.#challenges > MAX_CHALLENGES) return;
+    if (response && !this.#isImpatient) this.#answerChallenge(response);
+  }
+
+  #answerChallenge(response: SipText): void {
+    const login = loginFor(response, this.#uri);
+    if (login && ++this.#logins <= 2 * MAX_CHALLENGES) this.#send([...this.#forServer, login]);
+    if (response.status !== 401 || ++this.#challenges > MAX_CHALLENGES) return;
     const proof = 'username="phone", uri="sip:callee.test", response="0"';
-    this.#send([['Authorization', `${response.get('WWW-Authenticate')}, ${proof}`]]);
+    this.#forServer = [['Authorization', `${response.get('WWW-Authenticate')}, ${proof}`]];
+    this.#send(this.#forServer);
+  }
+
+  get #uri(): string {
+    return `sip:${this.#plan.call}@${this.#plan.domain ?? 'callee.test'}`;
   }
 
   #prack(response: SipText): void {

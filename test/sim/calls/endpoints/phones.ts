@@ -10,6 +10,7 @@ import {
 import { PhoneTransactions, type PhoneSurroundings } from './phone-transactions.ts';
 import { OutgoingCall, type CallerPlan } from './outgoing-call.ts';
 import { addressIn, uriIn, writeResponse, type Field, type SipText } from './sip-text.ts';
+import { loginFor } from './login.ts';
 
 const RELIABLY: readonly Field[] = [
   ['Require', '100rel'],
@@ -79,16 +80,18 @@ export class Phones {
   }
 
   /** Does nothing while the last REGISTER of the account has no final response (RFC 3261 §10.2). */
-  register(account: string, to: string): void {
+  register(account: string, to: string, domain = 'callee.test', credentials: readonly Field[] = []): void {
     if (this.#registering.has(account)) return;
     this.#registering.add(account);
-    const party = `<sip:${account}@callee.test>`;
+    const party = `<sip:${account}@${domain}>`;
     const local = `${party};tag=${this.#parts.newId()}`;
     const start = { callId: account, cseq: ++this.#serial, local, remote: party };
-    const request = writeRequest(this.#parts, 'REGISTER sip:callee.test', start, {});
+    const request = writeRequest(this.#parts, `REGISTER sip:${domain}`, start, { fields: credentials });
     this.registered.delete(account);
     this.#parts.transactions.request(request, to, (response) => {
+      const login = loginFor(response, `sip:${domain}`);
       if (response === undefined || response.status >= 200) this.#registering.delete(account);
+      if (login) this.register(account, to, domain, [login]);
       if (response?.isSuccess) this.registered.add(account);
     });
   }

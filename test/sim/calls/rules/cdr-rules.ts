@@ -39,7 +39,7 @@ function* missingCdrs(history: History): Generator<Finding> {
   const { invite, tap } = history;
   if (!invite) return;
   const cdrs = cdrsOf(history);
-  const isChallenged = finalTo(invite, tap)?.message.status === 401;
+  const isChallenged = [401, 407].includes(finalTo(invite, tap)?.message.status ?? 0);
   // A pod may have died as it read the INVITE.
   const hasTrace = tap.some(
     (each) => !each.isSent && (isSameTransaction(each, invite) || idOf(each) === idOf(invite)),

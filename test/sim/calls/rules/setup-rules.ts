@@ -165,8 +165,10 @@ function* refusedCancels({ received, rings, sent }: History): Generator<Finding>
       yield [entry, 'came while the callee rang, or before'];
 }
 
-function* endlessChallenges({ invites, outcome }: History): Generator<Finding> {
-  if (outcome?.message.status === 401 && invites.length > MAX_CHALLENGES)
+function* endlessChallenges({ invites, outcome, tap }: History): Generator<Finding> {
+  const challenged = (status: number): number =>
+    invites.filter((invite) => finalTo(invite, tap)?.message.status === status).length;
+  if (outcome && (challenged(401) > MAX_CHALLENGES || challenged(407) > 2 * MAX_CHALLENGES))
     yield [outcome, 'was one challenge too many'];
 }
 

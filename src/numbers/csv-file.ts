@@ -1,0 +1,200 @@
+import { isUtf8 } from 'node:buffer';
+import { pipeline } from 'node:stream/promises';
+import { setImmediate } from 'node:timers/promises';
+import { CsvError, parse, type Info, type Options } from 'csv-parse';
+import { parse as parseAtOnce } from 'csv-parse/sync';
+import { plainCell } from './number-cell.ts';
+import { Pace } from './pace.ts';
+
+/** The parser gets this much at a time, so that it returns within milliseconds even if each byte is a row. */
+const PIECE_BYTES = 512;
+/** The header must be within this many bytes and rows. */
+const HEAD = { bytes: 32 * 1024, rows: 100 } as const;
+const MAX_ROW_BYTES = 64 * 1024;
+/** With the blank ones, of which a spreadsheet may save a million. */
+const MAX_LINES = 2_000_000;
+const DELIMITERS = [',', ';', '\t', '|'];
+const LINE_BREAK = /\r\n?|\n/g;
+
+const CSV: Options = {
+  ltrim: true,
+  max_record_size: MAX_ROW_BYTES,
+  record_delimiter: ['\r\n', '\n', '\r'],
+  relax_column_count: true,
+  relax_quotes: true,
+};
+
+const OPEN_QUOTE = 'a quotation mark is not closed: the file is incomplete, or the mark is a mistake';
+const LONG_ROW = `the row is longer than 64 KiB, or ${OPEN_QUOTE}`;
+
+/** How the header of one kind of table is recognised. */
+export interface CsvFormat<Columns> {
+  /** The columns that these names stand for; undefined unless they are a header. */
+  columnsIn(names: readonly string[]): Columns | undefined;
+  /** Whether a later row is the header instead, since a title may have the same words. */
+  isBetter?(later: Columns, earlier: Columns): boolean;
+  /** The positions of the columns whose names must be unique. */
+  unique(columns: Columns): readonly number[];
+  /** What a header has to name, for the message about a file without one. */
+  readonly needed: string;
+}
+
+export interface CsvHeader<Columns> {
+  readonly delimiter: string;
+  readonly names: readonly string[];
+  readonly columns: Columns;
+  readonly line: number;
+  /** Where it begins in the text, in bytes of UTF-8. */
+  readonly offset: number;
+}
+
+/** Takes the rows of a file in order, from its header on. */
+export interface CsvSink {
+  row(cells: readonly string[], line: number): void;
+  /** Line 0 stands for the whole file. */
+  problem(line: number, message: string): void;
+  /** Whether the rest of the file is of no interest. */
+  hasEnough(): boolean;
+}
+
+/** A file whose header has been found. */
+export interface CsvFile<Columns> extends CsvHeader<Columns> {
+  /** Reads piece by piece; it can be called once. */
+  read(sink: CsvSink): Promise<void>;
+}
+
+/** Finds the encoding, delimiter and header of a file. A text says why it has none, in words that follow its name. */
+export async function openCsv<Columns>(
+  bytes: Uint8Array,
+  format: CsvFormat<Columns>,
+): Promise<CsvFile<Columns> | string> {
+  const decoder = new TextDecoder(encodingOf(bytes));
+  const head = Buffer.from(decoder.decode(bytes.subarray(0, HEAD.bytes), { stream: true }));
+  const header = whyNoText(head) ?? (await findHeader(head, format));
+  if (typeof header === 'string') return header;
+  async function* pieces(offset: number): AsyncGenerator<Uint8Array | string> {
+    yield* piecesOf(head.subarray(offset));
+    for await (const piece of piecesOf(bytes.subarray(HEAD.bytes)))
+      yield decoder.decode(piece, { stream: true });
+    yield decoder.decode();
+  }
+  return { ...header, read: (sink) => parseRows(pieces(header.offset), header, sink) };
+}
+
+async function parseRows(
+  text: AsyncIterable<Uint8Array | string>,
+  header: CsvHeader<unknown>,
+  sink: CsvSink,
+): Promise<void> {
+  /** The line of the next row, but for the empty lines that the parser has skipped. */
+  let next = header.line;
+  const take = (cells: string[], info: Info): undefined => {
+    const line = next + info.empty_lines;
+    const lines = linesOf(cells);
+    // The parser leaves the first mark in a cell whose second one is out of place. The rows between them would be lost.
+    if (lines > 1 && cells.some((cell) => /^"[^"]*[\r\n]/.test(cell))) sink.problem(line, OPEN_QUOTE);
+    else if (cells[0]?.startsWith('# ') !== true) sink.row(cells, line);
+    next += lines;
+  };
+  const parser = parse({ ...CSV, delimiter: header.delimiter, on_record: take, skip_empty_lines: true });
+  const currentLine = (): number => next + parser.info.empty_lines;
+  try {
+    await pipeline(bounded(text, currentLine, sink), parser.resume());
+  } catch (error) {
+    if (error instanceof RangeError) sink.problem(currentLine(), error.message);
+    else if (!(error instanceof CsvError)) throw error;
+    else sink.problem(currentLine(), error.code === 'CSV_QUOTE_NOT_CLOSED' ? OPEN_QUOTE : LONG_ROW);
+  }
+}
+
+/** Passes pieces on to the parser, whose own limit counts only the text in cells. Throws RangeError. */
+async function* bounded(
+  text: AsyncIterable<Uint8Array | string>,
+  currentLine: () => number,
+  sink: CsvSink,
+): AsyncGenerator<Uint8Array | string> {
+  let rowBytes = 0;
+  for await (const piece of text) {
+    const line = currentLine();
+    yield piece;
+    rowBytes = currentLine() === line ? rowBytes + Buffer.byteLength(piece) : 0;
+    if (rowBytes > MAX_ROW_BYTES) throw new RangeError(LONG_ROW);
+    if (currentLine() > MAX_LINES + 1) throw new RangeError(`the file has more than ${MAX_LINES} lines`);
+    if (sink.hasEnough()) return;
+  }
+}
+
+/** Returns the problem if there is none. Rows before it, such as a title or `sep=;`, are skipped. */
+async function findHeader<Columns>(
+  head: Buffer,
+  format: CsvFormat<Columns>,
+): Promise<CsvHeader<Columns> | string> {
+  for (const delimiter of DELIMITERS) {
+    await setImmediate();
+    const header = headerWith(delimiter, head, format);
+    if (header === undefined) continue;
+    const { columns, names } = header;
+    const twice = format
+      .unique(columns)
+      .map((at) => names[at])
+      .find((name) => name !== undefined && names.indexOf(name) !== names.lastIndexOf(name));
+    return twice === undefined ? header : `has two columns named ${twice}`;
+  }
+  return `has no header: one of the first ${HEAD.rows} rows must name ${format.needed}`;
+}
+
+function headerWith<Columns>(
+  delimiter: string,
+  head: Buffer,
+  format: CsvFormat<Columns>,
+): CsvHeader<Columns> | undefined {
+  let header: CsvHeader<Columns> | undefined;
+  let next = { line: 1, offset: 0 };
+  parseAtOnce(head, {
+    ...CSV,
+    delimiter,
+    skip_records_with_error: true,
+    to: HEAD.rows,
+    on_record: (cells, { bytes }): undefined => {
+      const names = cells.map(nameOf);
+      const columns = format.columnsIn(names);
+      if (columns && (!header || format.isBetter?.(columns, header.columns) === true))
+        header = { ...next, delimiter, names, columns };
+      next = { line: next.line + linesOf(cells), offset: bytes };
+    },
+  });
+  return header;
+}
+
+/** A cell as the name of a column. */
+export function nameOf(cell: string): string {
+  return plainCell(cell).toLowerCase();
+}
+
+/** A cell in quotation marks may have line breaks. */
+function linesOf(cells: readonly string[]): number {
+  return cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAK)?.length ?? 0), 1);
+}
+
+async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  const pace = new Pace();
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+    await pace.rest();
+    yield bytes.subarray(at, at + PIECE_BYTES);
+  }
+}
+
+/** UTF-16 without a byte order mark is recognised by its first character, which is ASCII. */
+function encodingOf(bytes: Uint8Array): string {
+  const [first, second] = bytes;
+  if ((first === 0xff && second === 0xfe) || second === 0) return 'utf-16le';
+  if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
+  return (first === 0xef && second === 0xbb) || isUtf8(bytes) ? 'utf-8' : 'windows-1252';
+}
+
+function whyNoText(head: Buffer): string | undefined {
+  if (head.toString().trim() === '') return 'is empty';
+  // The files of Excel, LibreOffice and Numbers are ZIP archives, and older ones have zeros at their beginning.
+  const isBinary = head.includes(0) || head.indexOf('PK\u{3}\u{4}') === 0;
+  return isBinary ? 'is not text, but perhaps a workbook (xlsx, xls, ods): save the sheet as CSV' : undefined;
+}

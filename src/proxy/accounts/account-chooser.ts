@@ -1,0 +1,57 @@
+import type { SipMessage } from '../../sip/index.ts';
+import type { Binding } from '../phones/binding.ts';
+import type { Phones } from '../phones/phones.ts';
+import { calledAccount } from '../routes/account-targets.ts';
+import type { Route } from '../routes/routes.ts';
+import type { FailingService, StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { BindingSearch } from './binding-search.ts';
+
+/** Adds the bindings of accounts to the targets that another chooser has chosen. */
+export class AccountChooser implements TargetChooser {
+  readonly #first: TargetChooser;
+  readonly #phones: Phones;
+  readonly #search: BindingSearch;
+
+  constructor(first: TargetChooser, phones: Phones, search: BindingSearch) {
+    this.#first = first;
+    this.#phones = phones;
+    this.#search = search;
+  }
+
+  get failing(): readonly FailingService[] {
+    return this.#first.failing;
+  }
+
+  choose(
+    route: Route,
+    request: SipMessage,
+    flow: Flow,
+    use: (choice: TargetChoice) => void,
+  ): StopChoice | undefined {
+    return this.#first.choose(route, request, flow, (choice) => {
+      if (choice.kind === 'refusal' || !leadsToAccount(choice.route)) use(choice);
+      else
+        this.#complete(choice.route, request, (completed) => {
+          use({ kind: 'route', route: completed });
+        });
+    });
+  }
+
+  #complete(route: Route, request: SipMessage, use: (route: Route) => void): void {
+    const account = calledAccount(route, request);
+    const goOn = (found: readonly Binding[]): void => {
+      const withNext = (next?: Route): void => {
+        use({ ...route, bindings: found.flatMap((each) => this.#phones.reach(each) ?? []), next });
+      };
+      if (route.next) this.#complete(route.next, request, withNext);
+      else withNext();
+    };
+    if (account === undefined) goOn([]);
+    else this.#search.find(account, goOn);
+  }
+}
+
+function leadsToAccount({ account, next }: Route): boolean {
+  return account !== undefined || (next !== undefined && leadsToAccount(next));
+}

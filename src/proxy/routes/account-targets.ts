@@ -1,0 +1,41 @@
+import { isSecure } from '../../common/transport.ts';
+import type { CalleeStart } from '../../dialog/call-start.ts';
+import { rewriteUri } from '../../dialog/rewrite.ts';
+import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
+import { asRequestUri, isSips, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
+import { accountKey, accountKeyIn } from '../base/accounts.ts';
+import type { Binding } from '../phones/binding.ts';
+import { legAt } from '../transport/flow.ts';
+import type { Route } from './routes.ts';
+
+/** The key of the account that gets a request on this route; undefined if its target has addresses. */
+export function calledAccount(route: Route, request: SipMessage): string | undefined {
+  if (route.account === undefined) return undefined;
+  return route.account === DIALLED_ACCOUNT
+    ? accountKeyIn(calledUri(route, request))
+    : accountKey(route.account);
+}
+
+/** The bindings of a route's account as addresses. A PBX gets the dialled number, and an endpoint that is called by its name gets its own Contact. */
+export function hopsAtBindings(route: Route, request: SipMessage): CalleeStart[] {
+  const called = calledUri(route, request);
+  const user = parseUri(called)?.user ?? '';
+  const usable = (route.bindings ?? []).filter(
+    ({ flow }) => isSecure(flow.transport) || !isSips(request.requestUri),
+  );
+  return usable.map((binding) => {
+    const isByName = user === '' || accountKeyIn(called) === binding.aor;
+    const requestUri = asRequestUri(isByName ? binding.contact : withUser(binding.contact, user));
+    return { ...hopAtBinding(binding, requestUri), target: route.target };
+  });
+}
+
+/** The way to a registered endpoint, from the pod that has its flow or sends through `flow.via`. */
+export function hopAtBinding({ aor, flow, pod }: Binding, requestUri: string): CalleeStart {
+  const leg = { ...legAt(flow, pod), ...(flow.via && { connectedTo: flow.via }) };
+  return { ...leg, isDirect: true, account: aor, requestUri };
+}
+
+function calledUri({ rewrites }: Route, { requestUri }: SipMessage): string {
+  return rewriteUri(requestUri, rewrites, 'requestUri') ?? requestUri;
+}

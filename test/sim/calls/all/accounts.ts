@@ -1,0 +1,24 @@
+import { LOGIN } from '../endpoints/login.ts';
+import { SERVICE } from '../sip-network.ts';
+import type { Stage } from './stage.ts';
+
+/** So often the phones register, in ms. That also stands for the new connection that they open when theirs has ended. */
+const REGISTER_MS = 4_000;
+
+/** The settings of the phones' listener. Servers with a public address send there, too. */
+export const WITH_ACCOUNTS = { sources: ['198.51.100.0/24'], accounts: { file: 'accounts.csv' } };
+
+export const ACCOUNT_TABLE = new Map([
+  [
+    LOGIN.username,
+    { name: LOGIN.username, password: LOGIN.password, ha1: '', ha1b: '', sha256: '', maxCalls: 1_000 },
+  ],
+]);
+
+/** Keeps the phones registered at the pods, where servers call them, until the people fall silent. */
+export function keepRegistered(stage: Stage): void {
+  const { network, run } = stage;
+  if (run.people.areSilent) return;
+  run.people.phones.register(LOGIN.username, SERVICE, 'pods.test');
+  network.after(REGISTER_MS, () => keepRegistered(stage));
+}

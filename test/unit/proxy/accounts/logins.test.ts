@@ -1,0 +1,174 @@
+import { createHash } from 'node:crypto';
+import { beforeAll, expect, test } from '@jest/globals';
+import type { AccountTable } from '../../../../src/proxy/base/accounts.ts';
+import { H, type SipMessage } from '../../../../src/sip/index.ts';
+import { CALLER } from '../test-pod.ts';
+import { AccountPod, AGENT, CARRIER, OFFICE, TABLE, tableOf, textOf } from './account-pod.ts';
+
+const STRANGER = { ...CALLER, address: '192.0.2.66' };
+
+let table: AccountTable;
+
+beforeAll(async () => {
+  table = await tableOf(TABLE);
+});
+
+function isStale(response: SipMessage | undefined): boolean {
+  return response?.get(H.ProxyAuthenticate)?.includes('stale=true') === true;
+}
+
+test('a challenge is one short response, without a transaction or a CDR', () => {
+  const pod = new AccountPod(table);
+  const text = textOf({});
+  const response = pod.sendText(text);
+  pod.clock.advance(40_000);
+  expect(response?.all(H.ProxyAuthenticate)).toEqual([
+    expect.stringMatching(/^Digest realm="rehome", nonce="[\w-]+", qop="auth", algorithm=MD5$/),
+  ]);
+  expect(response?.text.length).toBeLessThan(1.5 * text.length);
+  expect([pod.lines.length, pod.cdrs]).toEqual([1, []]);
+});
+
+test('a source passes without a challenge', () => {
+  const pod = new AccountPod(table, {}, { sources: [CALLER.address] });
+  pod.send({});
+  expect(pod.invites).toHaveLength(1);
+});
+
+test.each([
+  ['MD5', {}, OFFICE, 1],
+  ['no qop', {}, OFFICE, 0],
+  ['SHA-256', { algorithms: ['MD5', 'SHA-256'] }, OFFICE, 1],
+  ['a password in UTF-8', {}, AGENT, 1],
+  ['a domain after the name', {}, { ...OFFICE, username: 'office@sip.example' }, 1],
+])(
+  'a call with %s leaves without its credentials, and its CDR has the account',
+  (_name, settings, login, nc) => {
+    const pod = new AccountPod(table, {}, { accounts: { file: 'accounts.csv', ...settings } });
+    const foreign = 'Digest username="a", realm="carrier", nonce="1", uri="sip:a", response="0"';
+    pod.send(pod.authorised({ lines: [`Proxy-Authorization: ${foreign}`] }, login, nc));
+    const [invite] = pod.sentTo(CARRIER.address, 'INVITE');
+    pod.answer(invite, 486);
+    expect(invite.all(H.ProxyAuthorization)).toEqual([foreign]);
+    expect(pod.cdrs.map(({ account }) => account)).toEqual([login.username.split('@')[0]]);
+  },
+);
+
+test('an ha1 is enough', async () => {
+  const ha1 = createHash('md5').update('office:rehome:secret').digest('hex');
+  const pod = new AccountPod(await tableOf(`username,ha1\noffice,${ha1.toUpperCase()}`));
+  pod.send(pod.authorised({}));
+  expect(pod.invites).toHaveLength(1);
+});
+
+test('another pod accepts the answer, unless it hears that a pod has had it', () => {
+  const [first, second, third] = [1, 2, 3].map(() => new AccountPod(table));
+  const request = first.authorised({});
+  second.mesh.setAlive('other');
+  second.send(request);
+  const used = second.mesh.sent.find(({ message }) => message.kind === 'digestUsed');
+  third.pod.inbox.deliver('other', used.message);
+  expect(isStale(third.send(request))).toBe(true);
+  expect([second.invites.length, third.invites.length]).toEqual([1, 0]);
+});
+
+test.each([
+  ['from another address', { flow: STRANGER, contact: '<sip:pbx@192.0.2.1:5060>' }],
+  ['to another number', { user: '0900' }],
+  ['in another call', { callId: 'other' }],
+  ['with another Contact', { contact: '<sip:thief@192.0.2.1>' }],
+  ['with another From', { from: '110' }],
+])('credentials place no call %s', (_name, change) => {
+  const pod = new AccountPod(table);
+  expect(isStale(pod.send({ ...pod.authorised({}), ...change }))).toBe(true);
+  expect(pod.invites).toEqual([]);
+});
+
+test('credentials place one call, although their request is repeated', () => {
+  const pod = new AccountPod(table);
+  const request = pod.authorised({});
+  const text = textOf(request);
+  pod.sendText(text);
+  expect(pod.sendText(text)).toBeUndefined();
+  pod.answer(pod.sentTo(CARRIER.address, 'INVITE')[0], 486);
+  expect(isStale(pod.send({ ...request, cseq: 2 }))).toBe(true);
+  pod.clock.advance(40_000);
+  pod.sendText(text);
+  expect(pod.invites).toHaveLength(1);
+});
+
+test('a challenge expires', () => {
+  const pod = new AccountPod(table);
+  const request = pod.authorised({});
+  pod.clock.advance(31_000);
+  expect(isStale(pod.send(request))).toBe(true);
+});
+
+test('an unknown name, a wrong password and an account without one get the same response', () => {
+  const pod = new AccountPod(table);
+  const logins = [
+    { username: 'nobody', password: '' },
+    { username: 'office', password: 'wrong' },
+    { username: 'locked', password: '' },
+  ];
+  const responses = logins.map((login) => pod.send(pod.authorised({}, login)));
+  const shown = responses.map(
+    (each) => `${each?.status} ${each?.get(H.ProxyAuthenticate)?.replace(/nonce="[^"]*"/, '')}`,
+  );
+  expect(new Set(shown)).toEqual(new Set(['407 Digest realm="rehome", , qop="auth", algorithm=MD5']));
+});
+
+test('guessing bans the source, and leaves the account open', async () => {
+  const pod = new AccountPod(table);
+  for (let guess = 0; guess <= 20; guess++)
+    pod.send(pod.authorised({ flow: STRANGER }, { ...OFFICE, password: String(guess) }));
+  expect(pod.send({ flow: STRANGER })).toBeUndefined();
+  expect(await pod.metric('rehome_bans_total{cause="password"}')).toBe(1);
+  pod.send(pod.authorised({}));
+  expect(pod.invites).toHaveLength(1);
+});
+
+test('a forged source gets nobody banned', () => {
+  const pod = new AccountPod(table);
+  for (let guess = 0; guess < 30; guess++)
+    pod.send({ ...pod.authorised({ flow: STRANGER }, { ...OFFICE, password: 'wrong' }), flow: CALLER });
+  expect(pod.send({})?.status).toBe(407);
+});
+
+test.each([
+  [false, 'AGENT', 403],
+  [false, '%61gent', 403],
+  [false, 'office', undefined],
+  [true, 'agent', undefined],
+])('with trusted: %s, a call of office from %s gets %s', (trusted, from, status) => {
+  const pod = new AccountPod(table, {}, { trusted });
+  expect(pod.send(pod.authorised({ from }))?.status).toBe(status);
+});
+
+test('match.account chooses the route', () => {
+  const routes = [
+    { from: 'public', match: { account: 'AG*' }, reject: { status: 402 } },
+    { from: 'public', match: { account: ['office'] }, reject: { status: 603 } },
+  ];
+  const pod = new AccountPod(table, { routes }, { sources: [STRANGER.address] });
+  const requests = [pod.authorised({}, AGENT), pod.authorised({}), { flow: STRANGER }];
+  expect(requests.map((each) => pod.send(each)?.status)).toEqual([402, 603, 404]);
+});
+
+test('maxCalls counts the calls of an account on all pods', () => {
+  const pod = new AccountPod(table);
+  const call = (): number | undefined => pod.send(pod.authorised({}, AGENT))?.status;
+  pod.mesh.setAlive('other');
+  expect([call(), call()]).toEqual([undefined, 503]);
+  pod.clock.advance(200);
+  const told = pod.mesh.sent.find(({ message }) => message.kind === 'limitedCalls');
+  pod.answer(pod.sentTo(CARRIER.address, 'INVITE')[0], 486);
+  pod.pod.inbox.deliver('other', told.message);
+  expect(call()).toBe(503);
+  pod.pod.inbox.deliver('other', { kind: 'limitedCalls', counts: [] });
+  expect(call()).toBeUndefined();
+});
+
+test('without a table, a stranger gets 503', () => {
+  expect(new AccountPod(undefined).send({})?.status).toBe(503);
+});
