@@ -1,3 +1,4 @@
+import { LOGIN } from '../endpoints/login.ts';
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Phones } from '../endpoints/phones.ts';
 import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
@@ -58,6 +59,8 @@ export class Servers {
     const [agent, pod] = [stage.pick(this.agents), stage.pick(run.pods)];
     const { site = stage.siteOf(pod) } = serversOf(scenario)[this.agents.indexOf(agent)];
     if (!agent.phones || !stage.isReady(pod) || site !== stage.siteOf(pod)) return;
+    // As with a registrar behind the pods, nobody calls an account that knows it is not registered.
+    if (scenario.traits.has('accounts') && !run.people.phones.registered.has(LOGIN.username)) return;
     const fields = scenario.traits.has('replacement') ? [[STATE, agent.newKey()] as const] : [];
     const ends = run.people.call(
       { to: addressOf(pod, agent.address), domain: 'carrier.test', fields },

@@ -1,3 +1,4 @@
+import { loginFor } from '../endpoints/login.ts';
 import { GAVE_UP } from '../endpoints/phone-dialog.ts';
 import { EXPIRED } from '../endpoints/session-timer.ts';
 import { STATE } from '../servers/agent.ts';
@@ -110,10 +111,16 @@ function isAwaited(history: History, request: WireEntry): boolean {
   return request.message.method === 'BYE' || !(history.isOverAt(untilMs) || history.endOf(request) < untilMs);
 }
 
+/** The password is right, so credentials are refused only when they are stale. */
+function isSecondChallenge({ message: request }: WireEntry, { message: final }: WireEntry): boolean {
+  return request.get('Authorization') + request.get('Proxy-Authorization') !== '' && !final.text.includes('stale=true');
+}
+
 function isRightStatus(history: History, request: WireEntry, final: WireEntry): boolean {
   const { isSuccess, method, status } = final.message;
   if (isSuccess || (status === 491 && (['INVITE', 'UPDATE'].includes(method) || isReferral(request))))
     return true;
+  if (method === 'REGISTER' && loginFor(final.message, '')) return !isSecondChallenge(request, final);
   if (history.isBetweenServers(request.atMs, final.atMs)) return true;
   if (method === 'BYE')
     return status === 481 && (hasCrossed(history, final) || metRestart(history, request, final));
