@@ -682,6 +682,40 @@ spec:
                               pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                               maxLength: 253
                               type: string
+                          decks:
+                            description: "Instead of `file` or `configMaps`: the rate deck of each carrier, which needs no column for the target. `order` is then Rate by default."
+                            minItems: 1
+                            maxItems: 16
+                            type: array
+                            items:
+                              required:
+                                - target
+                              type: object
+                              properties:
+                                target:
+                                  description: The target of all its rows.
+                                  pattern: ^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$
+                                  maxLength: 63
+                                  type: string
+                                file:
+                                  description: "In a config file: path of the CSV file."
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r"^[^\r\n]+$")
+                                      message: must be a single line of text
+                                  maxLength: 1024
+                                  type: string
+                                configMap:
+                                  description: "In a SipCluster: name of the ConfigMap with its files."
+                                  pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  maxLength: 253
+                                  type: string
+                          order:
+                            description: "Which rows count, and in which order. Longest: those of the longest match, by `priority`. Priority: the longest row of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without them. Values: Longest, Priority, Rate."
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['LONGEST', 'PRIORITY', 'RATE']
+                                message: must be one of Longest, Priority, Rate
                           lookUp:
                             description: "The field whose number is looked up. Default: RequestUri. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
                             type: string
@@ -690,11 +724,11 @@ spec:
                               - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
                                 message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
                           international:
-                            description: Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written.
+                            description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`."
                             type: boolean
                         x-kubernetes-validations:
-                          - rule: has(self.configMaps) && !has(self.file)
-                            message: "numbers needs configMaps: file is only for a config file"
+                          - rule: has(self.configMaps) != has(self.decks) && !has(self.file)
+                            message: "numbers needs configMaps or decks: file is only for a config file"
                       reject:
                         description: The pod refuses the request with this response.
                         required:
@@ -765,6 +799,13 @@ spec:
                             minimum: 0.1
                             maximum: 3600
                             x-kubernetes-preserve-unknown-fields: true
+                      maxDuration:
+                        description: Maximum duration of its answered calls, which then get a BYE. The shortest of this, that of a hook and `calls.maxDuration` holds. A duration from 1s to 720h.
+                        pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                        maxLength: 40
+                        minimum: 1
+                        maximum: 2592000
+                        x-kubernetes-preserve-unknown-fields: true
                       via:
                         description: Name of the listener that sends the request. This leg of the call stays on it. Only a route with `reject` or `redirect` needs none.
                         x-kubernetes-validations:
@@ -787,7 +828,7 @@ spec:
                         maxLength: 63
                         type: string
                       rewrite:
-                        description: "Changes to what is sent to the target. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
+                        description: "Changes to what is sent to the target in calls to it, not in those from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
                         type: object
                         properties:
                           requestUri:
@@ -818,13 +859,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -838,7 +879,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -888,13 +929,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -908,7 +949,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -958,13 +999,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -978,7 +1019,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1028,13 +1069,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1048,7 +1089,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1098,13 +1139,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1118,7 +1159,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1168,13 +1209,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1188,7 +1229,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1211,7 +1252,7 @@ spec:
                                   maxLength: 256
                                   type: string
                           identities:
-                            description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By.
+                            description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By, and its `domain` for Referred-By.
                             type: object
                             properties:
                               copyFrom:
@@ -1238,13 +1279,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1258,7 +1299,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1309,7 +1350,7 @@ spec:
                                   maxLength: 128
                                   type: string
                                 value:
-                                  description: Its value.
+                                  description: Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If that lacks one, or withholds it, the header is removed.
                                   x-kubernetes-validations:
                                     - rule: type(self) in [string]
                                       message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1726,7 +1767,7 @@ spec:
                             maximum: 86400
                             x-kubernetes-int-or-string: true
                       rewrite:
-                        description: "Changes to what is sent to the target. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
+                        description: "Changes to what is sent to the target in calls to it, not in those from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
                         type: object
                         properties:
                           requestUri:
@@ -1757,13 +1798,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1777,7 +1818,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1827,13 +1868,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1847,7 +1888,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1897,13 +1938,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1917,7 +1958,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -1967,13 +2008,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -1987,7 +2028,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -2037,13 +2078,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -2057,7 +2098,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -2107,13 +2148,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -2127,7 +2168,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -2150,7 +2191,7 @@ spec:
                                   maxLength: 256
                                   type: string
                           identities:
-                            description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By.
+                            description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By, and its `domain` for Referred-By.
                             type: object
                             properties:
                               copyFrom:
@@ -2177,13 +2218,13 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
-                                      pattern: ^[+*0-9]*$
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes.
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
@@ -2197,7 +2238,7 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
                               domain:
@@ -2248,7 +2289,7 @@ spec:
                                   maxLength: 128
                                   type: string
                                 value:
-                                  description: Its value.
+                                  description: Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If that lacks one, or withholds it, the header is removed.
                                   x-kubernetes-validations:
                                     - rule: type(self) in [string]
                                       message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2929,6 +2970,13 @@ spec:
                       minimum: 0
                       maximum: 2592000
                       x-kubernetes-preserve-unknown-fields: true
+                    mediaTimeout:
+                      description: "Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never. A duration from 2s to 1h."
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 2
+                      maximum: 3600
+                      x-kubernetes-preserve-unknown-fields: true
                     keepAlive:
                       description: Checks with OPTIONS whether the endpoints of each call are still there. Without it, only session timers and `maxDuration` end a call whose endpoints have vanished.
                       nullable: true
@@ -3295,6 +3343,14 @@ spec:
                       minimum: 0
                       maximum: 0
                       x-kubernetes-int-or-string: true
+                    headers:
+                      description: "Headers of the INVITE that each CDR keeps, such as P-Charge-Info, with up to 256 bytes each. This needs no receiver. A listener with `trusted: false` has removed `P-*` and `X-*` by then."
+                      maxItems: 8
+                      type: array
+                      items:
+                        pattern: ^[A-Za-z0-9.!%_+`'~-]+$
+                        maxLength: 128
+                        type: string
               x-kubernetes-validations:
                 - rule: self.replicas <= self.shards
                   message: "replicas must be at most shards: each pod needs a shard"

@@ -32,7 +32,8 @@ routes:
     match: { requestUri: '+49900*' }
     reject: { status: 403 }
   - from: internal
-    numbers: { file: rates.csv, international: true }
+    numbers:
+      decks: [{ target: budget, file: budget.csv }, { target: standard, file: standard.csv }]
     overflow: [premium]
     timeouts: { ringing: 8s }
     rewrite:

@@ -13,8 +13,16 @@ export function endedCallsCsv(reports: readonly CdrsReport[]): string {
     caller: userOf(cdr.from),
     callee: userOf(cdr.to),
     ...cdr,
+    attempts: jsonOf(cdr.attempts),
+    headers: jsonOf(cdr.headers),
+    fields: jsonOf(cdr.fields),
   }));
   return csv(['caller', 'callee', ...Object.keys(cdrSchema.json.properties ?? {})], rows);
+}
+
+/** CDRs of earlier releases lack such fields. */
+function jsonOf(value: object | undefined): string {
+  return Object.keys(value ?? {}).length === 0 ? '' : JSON.stringify(value);
 }
 
 /** Live calls as CSV. */
@@ -29,7 +37,7 @@ export function liveCallsCsv(reports: readonly DialogsReport[]): string {
     destination: callee.address,
   }));
   const header =
-    'caller,callee,state,ageSeconds,target,callId,source,destination,callerMedia,calleeMedia,codec,relay,owner,callerPackets,calleePackets';
+    'caller,callee,state,ageSeconds,target,callId,source,destination,callerMedia,calleeMedia,codec,relay,owner,callerPackets,calleePackets,account';
   return csv(header.split(','), rows);
 }
 

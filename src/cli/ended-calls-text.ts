@@ -31,8 +31,14 @@ function detailsOf(cdr: Cdr): string[] {
     { 'Call-ID': cdr.callId, pods: cdr.pods.join(','), codec: cdr.codec },
     { relay: cdr.mediaRelay, packets, MOS: cdr.mos },
     { 'callee said': cdr.calleeStatusLine, Reason: cdr.reason },
+    { tried: triedIn(cdr), row: cdr.row, rate: cdr.rate },
+    { ...cdr.headers, ...cdr.fields },
   ];
   return lines.map((facts) => namedFacts(facts).join('  '));
+}
+
+function triedIn({ attempts = [] }: Partial<Cdr>): string {
+  return attempts.length < 2 ? '' : attempts.map(({ status, target }) => `${target} ${status}`).join(', ');
 }
 
 /** The last revision of each CDR, by its start. Two pods may have written the CDR of one call. */

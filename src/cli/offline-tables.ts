@@ -2,10 +2,10 @@ import { dirname, resolve } from 'node:path';
 import type { NumberTable } from '../numbers/number-table.ts';
 import { readTable, type TableFile } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn, type TableRouting } from '../numbers/table-check.ts';
-import { fileAt } from '../numbers/table-files.ts';
+import { filesOf, fileAt } from '../numbers/table-files.ts';
 import { tableWarnings } from '../numbers/table-warnings.ts';
 import { withTables } from '../proxy/numbers/numbered-routing.ts';
-import type { NumbersConfig } from '../schema/routing/number-settings.ts';
+import { orderOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import type { RouteConfig } from '../schema/config/proxy-config.ts';
 
@@ -22,27 +22,25 @@ export interface OfflineTables {
 
 /** Reads and checks the files that the routes of a config file name. */
 export function tablesOfConfig(config: Routing, configPath: string): Promise<OfflineTables> {
-  return readTables(config, '', async ({ file = '' }) => [
-    await fileAt(resolve(dirname(configPath), file), file),
-  ]);
+  return readTables(config, '', (numbers) => filesOf(numbers, dirname(configPath)));
 }
 
 /** Reads and checks the tables of a routing. `root` is the path of the routing in its document. A table without files is skipped. */
 export async function readTables(
   routing: Routing,
   root: string,
-  filesOf: (numbers: NumbersConfig) => Promise<TableFile[]> | TableFile[],
+  read: (numbers: NumbersConfig) => Promise<TableFile[]> | TableFile[],
 ): Promise<OfflineTables> {
   const tables = new Map<string, NumberTable>();
   const problems: Problem[] = [];
   const warnings: string[] = [];
   for (const [source, numbers] of tablesIn(routing)) {
-    const files = await filesOf(numbers);
+    const files = await read(numbers);
     if (files.length === 0) continue;
-    const read = await readTable(files);
-    const { isEmpty, lines } = checkTable(source, read, routing);
-    if (isEmpty) tables.set(source, read.table);
-    warnings.push(...tableWarnings(source, read.table, routing).lines);
+    const content = await readTable(files, orderOf(numbers));
+    const { isEmpty, lines } = checkTable(source, content, routing);
+    if (isEmpty) tables.set(source, content.table);
+    warnings.push(...tableWarnings(source, content.table, routing).lines);
     problems.push(...atRoutes(source, lines, routing, root));
   }
   return { routes: withTables(routing.routes, (source) => tables.get(source)), problems, warnings };

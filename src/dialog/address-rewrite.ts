@@ -59,6 +59,7 @@ export type Rewritten =
   | 'from'
   | 'history'
   | 'preferredIdentity'
+  | 'referrer'
   | 'remoteParty'
   | 'requestUri'
   | 'to';
@@ -145,7 +146,12 @@ function withCopiedUser(uri: UriParts, { copied }: AddressRewrite): UriParts {
 }
 
 function userOf(uri: UriParts): string {
-  return globalNumberIn(uri) ?? (splitUser(uri.user)[0] ?? '').replaceAll('#', '%23');
+  return globalNumberIn(uri) ?? withoutHash(splitUser(uri.user)[0] ?? '');
+}
+
+/** RFC 3261 §25.1 */
+function withoutHash(user: string): string {
+  return user.replaceAll('#', '%23');
 }
 
 function withFormat(uri: UriParts, { formatted }: AddressRewrite): UriParts {
@@ -191,13 +197,13 @@ function names(pattern: string, parameter: string): boolean {
 function withUserOf(uri: UriParts, { prefixes, user }: AddressRewrite): string {
   const { scheme, text } = uri;
   // The parameters of a tel URI belong to its number, and would become part of the user in a SIP URI.
-  if (user !== undefined && scheme === 'tel') return TEL + user;
+  if (user !== undefined && scheme === 'tel') return TEL + withoutHash(user);
   // `verstat` says whether the former number was verified.
-  if (user !== undefined) return withoutUriParam(withUser(text, user), 'verstat');
+  if (user !== undefined) return withoutUriParam(withUser(text, withoutHash(user)), 'verstat');
   const given = numberIn(uri) ?? '';
-  const prefix = isTelephoneNumber(given) ? prefixOf(given, prefixes) : undefined;
+  const prefix = /^\+?[*#\d]+$/.test(given) ? prefixOf(given, prefixes) : undefined;
   if (prefix === undefined || prefix.strip === prefix.add) return withClearNumber(uri);
-  return withNumber(uri, prefix.add, given.slice(prefix.strip.length));
+  return withNumber(uri, withoutHash(prefix.add), given.slice(prefix.strip.length));
 }
 
 function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefined {
@@ -213,7 +219,7 @@ function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefi
 function otherUriAfter(uri: string, rule: AddressRewrite, which: Rewritten): string | undefined {
   const { domain, user } = rule;
   if (user !== undefined && domain !== undefined)
-    return withParametersOf(`sip:${user}@${bracketed(domain)}`, rule);
+    return withParametersOf(`sip:${withoutHash(user)}@${bracketed(domain)}`, rule);
   const isService = (which === 'requestUri' || which === 'to') && SERVICE_URN.test(uri);
   return isService || (user === undefined && domain === undefined) ? uri : undefined;
 }

@@ -131,6 +131,11 @@ function userOf(address: string): string {
   return uri ? (numberIn(uri) ?? unescaped(uri.user)) : '';
 }
 
+/** Whether a text shows the user of one of these addresses. */
+export function showsParty(text: string, addresses: readonly string[]): boolean {
+  return showsAny(text, usersOf(addresses), true);
+}
+
 /** A name or an extension counts as the user of a URI, and in free text as a word. */
 function showsAny(value: string, users: readonly string[], isFreeText: boolean): boolean {
   const text = unescaped(value);

@@ -1,5 +1,6 @@
 import type { Transport } from '../common/transport.ts';
 import { flat, H, uriOf, withoutParam, type SipMessage } from '../sip/index.ts';
+import type { CallTerms } from './billing.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
 import { emptyLeg, emptyRecord } from './empty-record.ts';
 import type { CallNumbers, EditableLeg, EditableRecord, PeerAddress } from './record.ts';
@@ -15,6 +16,7 @@ export interface TargetStart {
   /** What chose the target, for the CDR. */
   chosenBy?: string;
   numbers?: CallNumbers | undefined;
+  terms?: CallTerms | undefined;
   /** Set if the server is chosen by the calls that the servers have. */
   balancing?: { readonly key: string } | undefined;
   /** The pod may have to send the request again, with credentials or after a redirect. */
@@ -115,6 +117,7 @@ export function retargetCall(record: EditableRecord, start: TargetStart, calleeL
   const { rewrites, target } = start;
   record.target = target;
   record.chosenBy = start.chosenBy ?? '';
+  record.terms = start.terms;
   record.balanceKey = start.balancing?.key ?? '';
   record.rewrites = rewrites;
   callee.local = rewriteAddress(caller.remote, rewrites, 'from');

@@ -19,7 +19,15 @@ export function recordBytes(record: DialogRecord): number {
   if (record.callerReplacement) bytes += replacementBytes(record.callerReplacement);
   if (record.transfer) bytes += transferBytes(record.transfer);
   if (record.operation) bytes += record.operation.state.length;
+  bytes += billingBytes(record);
   return subscription ? bytes + subscription.event.length + subscription.accept.length : bytes;
+}
+
+function billingBytes({ attempts, cdrHeaders, terms }: DialogRecord): number {
+  if (!attempts && !cdrHeaders && !terms) return 0;
+  return (
+    headerBytes(cdrHeaders) + headerBytes(terms?.fields) + 4 * VALUE_BYTES * (1 + (attempts?.length ?? 0))
+  );
 }
 
 /** By how much an encoded record is smaller than `recordBytes`: it has no objects, and a session description of both legs only once. */

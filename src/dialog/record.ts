@@ -1,5 +1,6 @@
 import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
+import type { CallTerms, FailedAttempt } from './billing.ts';
 import type { Rewrite } from './rewrite.ts';
 import type { DialledLeg, KeptHeader, MediaName, Transfer } from './transfer-record.ts';
 import type { Editable, RecordPart } from './editable.ts';
@@ -353,6 +354,12 @@ export interface DialogRecord extends RecordPart {
   readonly route: string;
   /** What chose the target: the route, and the row or answer that decided; '' for none. */
   readonly chosenBy: string;
+  readonly terms: CallTerms | undefined;
+  /** Those of the caller's INVITE that `cdr.headers` names. */
+  readonly cdrHeaders: readonly KeptHeader[] | undefined;
+  /** The addresses that have not taken the call, and whether the last INVITE is among them. */
+  readonly attempts: readonly FailedAttempt[] | undefined;
+  readonly isBetweenAttempts: boolean;
   /** Calls with the same key go to the same server of the target; '' if its choice does not depend on other calls. */
   readonly balanceKey: string;
   /** How messages to the callee are changed, as the route and the target had it at the start of the call. */

@@ -18,6 +18,7 @@ import {
   type Rewritten,
 } from './address-rewrite.ts';
 import { isOwnHeader } from './own-headers.ts';
+import { hasPlaceholder } from './placeholders.ts';
 
 /** How requests are changed on their way to a target. */
 export interface Rewrite {
@@ -46,7 +47,7 @@ const IN_HEADERS: readonly (readonly [HeaderId, Rewritten])[] = [
   [H.RemotePartyId, 'remoteParty'],
   [H.Diversion, 'diversion'],
   [H.HistoryInfo, 'history'],
-  [H.ReferredBy, 'history'],
+  [H.ReferredBy, 'referrer'],
 ];
 
 /** The fields of a rewrite that have the rules for an address. */
@@ -101,7 +102,7 @@ export function unrewritablePart(given: SipMessage, rewrites: readonly Rewrite[]
   if (fails('to', [request.to])) return 'To';
   const found = IN_HEADERS.find(
     ([header, which]) =>
-      which !== 'history' && request.has(header) && fails(which, request.list(header).filter(mayHaveUri)),
+      !isOfOthers(which) && request.has(header) && fails(which, request.list(header).filter(mayHaveUri)),
   );
   return found && headerName(found[0]);
 }
@@ -132,23 +133,35 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
     if (rules.length > 0)
       edit.setAll(
         header,
-        values.flatMap((value) => addressAfter(value, rules, which) ?? (which === 'history' ? value : [])),
+        values.flatMap((value) => addressAfter(value, rules, which) ?? (isOfOthers(which) ? value : [])),
       );
   }
   if (!message.isRequest) return;
   for (const { firstHeaders, setHeaders } of rewrites) {
-    for (const { name, value } of setHeaders) if (!isOwnHeader(name)) edit.setNamed(name, value);
+    // A probe belongs to no call that could fill in a placeholder.
+    for (const { name, value } of setHeaders)
+      if (!isOwnHeader(name) && (firstHeaders || !hasPlaceholder(value))) edit.setNamed(name, value);
     if (firstHeaders && message.toTag === '') setLines(edit, firstHeaders);
   }
 }
 
-/** The value of a header that a first request lacks, if a rule copies its user from elsewhere. `identities` creates only P-Asserted-Identity. */
+/** These have no rules of their own. */
+function isOfOthers(which: Rewritten): which is 'history' | 'referrer' {
+  return which === 'history' || which === 'referrer';
+}
+
+/**
+ * The value of a header that a first request lacks, if a rule copies its user from elsewhere. `identities` creates only P-Asserted-Identity,
+ * which each later offer has, too.
+ */
 function createdIn(
-  { isRequest, toTag }: SipMessage,
+  { isRequest, method, toTag }: SipMessage,
   which: Rewritten,
   rewrites: readonly Rewrite[],
 ): string[] {
-  if (!isRequest || toTag !== '' || which === 'history' || which === 'remoteParty') return [];
+  const isDue =
+    toTag === '' || (which === 'assertedIdentity' && (method === 'INVITE' || method === 'UPDATE'));
+  if (!isRequest || !isDue || isOfOthers(which) || which === 'remoteParty') return [];
   const rules =
     which === 'assertedIdentity' ? rulesFor(which, rewrites) : rewrites.map((rewrite) => rewrite[which]);
   const uri = rules.findLast((rule) => rule?.copied !== undefined)?.copied;
@@ -185,11 +198,12 @@ export function rulesFor(which: Rewritten, rewrites: readonly Rewrite[]): Addres
 }
 
 function ruleFor(which: Rewritten, rewrite: Rewrite): AddressRewrite | undefined {
-  const own = which === 'history' || which === 'remoteParty' ? undefined : rewrite[which];
+  const own = isOfOthers(which) || which === 'remoteParty' ? undefined : rewrite[which];
   const { identities } = rewrite;
   if (!identities || which === 'requestUri' || which === 'to') return own;
   // These name other parties, whose numbers get only the same form.
-  const { formatted, prefixes } = identities;
+  const { domain, formatted, prefixes } = identities;
+  if (which === 'referrer') return { domain, formatted, prefixes };
   const shared = which === 'diversion' || which === 'history' ? { formatted, prefixes } : identities;
   return own ? merged(shared, own) : shared;
 }

@@ -18,6 +18,7 @@ import {
 } from '../common/codec.ts';
 import type { Dialing } from '../common/phone-number.ts';
 import { TRANSPORTS } from '../common/transport.ts';
+import { ATTEMPT_FAILURES, type CallTerms, type RoutedRow, type FailedAttempt } from './billing.ts';
 import {
   emptyHome,
   emptyLeg,
@@ -339,6 +340,20 @@ const replacement: FieldType<Replacement> = struct<Stored<Replacement>>({
   otherFormats: [16, optional(struct<Formats>({ received: [1, text], original: [2, text] }))],
 });
 
+const terms = struct<CallTerms>({
+  row: [1, optional(struct<RoutedRow>({ place: [1, text], pattern: [2, text], rate: [3, text] }))],
+  fields: [2, keptHeaders],
+  maxDurationMs: [3, uint],
+});
+
+const failedAttempt = struct<FailedAttempt>({
+  target: [1, text],
+  address: [2, text],
+  status: [3, uint],
+  outcome: [4, oneOf(...ATTEMPT_FAILURES)],
+  afterMs: [5, uint],
+});
+
 const recordFields: Fields<Stored<DialogRecord>> = {
   id: [1, text],
   shard: [2, text],
@@ -362,6 +377,10 @@ const recordFields: Fields<Stored<DialogRecord>> = {
   formerShards: [20, list(text)],
   route: [19, text],
   chosenBy: [30, text],
+  terms: [66, optional(terms)],
+  cdrHeaders: [67, optional(keptHeaders)],
+  attempts: [68, optional(readonlyList(failedAttempt))],
+  isBetweenAttempts: [69, flag],
   balanceKey: [36, text],
   rewrites: [15, rewrites],
   hangUp: [14, optional(struct<HangUp>({ by: [1, oneOf(0, 1)], atMs: [2, uint], reason: [3, text] }))],

@@ -97,6 +97,11 @@ export function addressesOf(party: Party): string[] {
   return [party.remote, party.remoteTarget, ...lists.flatMap((list) => splitList(list))];
 }
 
+/** All by which the sender of a message is known. */
+export function addressesOfSender(message: SipMessage): string[] {
+  return addressesOf(senderOf(message));
+}
+
 function senderOf(message: SipMessage): Party {
   return {
     aliases: message.all(H.PPreferredIdentity).join(),

@@ -14,7 +14,7 @@ const MAX_CELL_LENGTH = 40;
 /** Further ones are not looked at. */
 const MAX_COLUMNS = 32;
 
-/** Finds the columns of a file that say when a row applies, or whether it does. No reader obeys them. */
+/** Finds the columns of a file that say when a row applies, or whether it does, and that are not obeyed. */
 export class DatedColumns {
   /** The positions of those that their names give away. */
   readonly named: readonly number[];
@@ -22,10 +22,16 @@ export class DatedColumns {
   readonly #open: Set<number>;
 
   /** `cells` are the names in the header. */
-  constructor(cells: readonly string[], { hasPrefixes, last, number, priority, target }: Columns) {
+  constructor(
+    cells: readonly string[],
+    { hasPrefixes, last, number, priority, target }: Columns,
+    obeyed: readonly number[] = [],
+  ) {
     const names = cells.slice(0, MAX_COLUMNS).map((cell) => cell.replace(/[\s_.-]/g, ''));
     const isDeck = hasPrefixes || names.some((name) => /^(?:rate|price|cost|tariff)/.test(name));
-    const unread = [...names.entries()].filter(([at]) => ![number, last, target, priority].includes(at));
+    const unread = [...names.entries()].filter(
+      ([at]) => ![number, last, target, priority, ...obeyed].includes(at),
+    );
     this.named = unread
       .filter(([, name]) => NAME.test(name) || (isDeck && NAME_IN_DECK.test(name)))
       .map(([at]) => at);

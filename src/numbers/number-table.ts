@@ -1,12 +1,15 @@
 import { fnv1a } from '../common/fnv.ts';
 import type { NumberLookup, NumberReading, NumberRow } from '../schema/routing/number-settings.ts';
 import { dialledIn, keyOf, prefixKeys, withoutLeadingZero } from './number-keys.ts';
+import { chooseRows, type Choosing, type TermRow } from './row-choice.ts';
+import { termsAt, TERMS_BYTES } from './row-terms.ts';
 
 /**
  * The first word of the bytes of a table. It changes with their layout, and with `keyOf`. The second format has blocks, and several rows
- * for a key, whose priorities end its bytes. A table without those keeps the first, which is the only one that 0.3 reads.
+ * for a key, whose priorities end its bytes. A table without those keeps the first, which is the only one that 0.3 reads. The third
+ * has the terms of each row before the priorities.
  */
-const FORMATS = { plain: 1, ranked: 2 } as const;
+const FORMATS = { plain: 1, ranked: 2, withTerms: 3 } as const;
 /** The priority of a row that has none. */
 export const NO_PRIORITY = 0xffff_ffff;
 /** The format, and the length of the summary. */
@@ -48,6 +51,8 @@ export interface TableSummary {
   readonly oddities?: readonly Oddity[] | undefined;
   /** A reader skips the kinds that it does not know. */
   readonly laterOddities?: readonly Oddity[] | undefined;
+  /** Set if the rows have terms. */
+  readonly choosing?: (Choosing & { readonly rejects: boolean }) | undefined;
 }
 
 /**
@@ -59,6 +64,7 @@ export class NumberTable implements NumberLookup {
   /** The number of rows. Each block of a range counts as one. */
   readonly size: number;
   readonly targets: readonly TableTarget[];
+  readonly rejects: boolean;
   readonly oddities: readonly Oddity[];
   readonly #isRanked: boolean;
   readonly #summary: TableSummary;
@@ -73,12 +79,13 @@ export class NumberTable implements NumberLookup {
       given.byteOffset % WORD_BYTES === 0 ? given : new Uint8Array(given);
     this.bytes = Buffer.from(buffer, byteOffset, length);
     const format = this.bytes.readUInt32LE(0);
-    this.#isRanked = format === FORMATS.ranked;
+    this.#isRanked = format === FORMATS.ranked || format === FORMATS.withTerms;
     if (format !== FORMATS.plain && !this.#isRanked)
       throw new Error('the number table has an unknown format');
     const start = PREAMBLE_BYTES + this.bytes.readUInt32LE(WORD_BYTES);
     this.#summary = JSON.parse(this.bytes.toString('utf8', PREAMBLE_BYTES, start)) as TableSummary;
-    this.targets = this.#summary.targets;
+    this.targets = this.#summary.targets.filter(({ name }) => name !== '');
+    this.rejects = this.#summary.choosing?.rejects === true;
     this.oddities = [...(this.#summary.laterOddities ?? []), ...(this.#summary.oddities ?? [])];
     this.size = this.#summary.files.reduce((sum, { rows }) => sum + rows, 0);
     this.#rows = new Uint32Array(buffer, byteOffset + start, this.size * WORDS_PER_ROW);
@@ -91,16 +98,21 @@ export class NumberTable implements NumberLookup {
     summary: TableSummary,
     rows: Uint32Array,
     patterns: Uint8Array,
-    priorities: Uint32Array = new Uint32Array(),
+    {
+      priorities = new Uint32Array(),
+      terms = new Uint8Array(),
+    }: { priorities?: Uint32Array; terms?: Uint8Array } = {},
   ): NumberTable {
     const json = JSON.stringify(summary);
     const length = Math.ceil(Buffer.byteLength(json) / WORD_BYTES) * WORD_BYTES;
     const start = PREAMBLE_BYTES + length;
     const indexBytes = slotsFor(rows.length / WORDS_PER_ROW) * WORD_BYTES;
     const bytes = Buffer.alloc(
-      start + rows.byteLength + indexBytes + patterns.length + priorities.byteLength,
+      start + rows.byteLength + indexBytes + patterns.length + terms.length + priorities.byteLength,
     );
-    bytes.writeUInt32LE(priorities.length > 0 ? FORMATS.ranked : FORMATS.plain, 0);
+    const withoutTerms = priorities.length > 0 ? FORMATS.ranked : FORMATS.plain;
+    bytes.writeUInt32LE(summary.choosing ? FORMATS.withTerms : withoutTerms, 0);
+    bytes.set(terms, bytes.length - priorities.byteLength - terms.length);
     bytes.writeUInt32LE(length, WORD_BYTES);
     bytes.fill(' ', PREAMBLE_BYTES, start).write(json, PREAMBLE_BYTES);
     bytes.set(bytesOf(rows), start);
@@ -110,10 +122,7 @@ export class NumberTable implements NumberLookup {
   }
 
   /** Enters a row into the index, unless `conflict` finds one with the rows that have its key: that is returned. */
-  enter(
-    position: number,
-    conflict: (others: readonly NumberRow[]) => string | undefined,
-  ): string | undefined {
+  enter(position: number, conflict: (others: readonly TermRow[]) => string | undefined): string | undefined {
     const others: NumberRow[] = [];
     const slot = this.#collect(keyOf(this.#patternAt(position)), others);
     const found = others.length > 0 ? conflict(others) : undefined;
@@ -122,21 +131,24 @@ export class NumberTable implements NumberLookup {
   }
 
   /** The best row with the longest match for the user part of a URI, whose escapes have been replaced. */
-  find(user: string, { international = false, isLocal }: NumberReading = {}): NumberRow | undefined {
+  find(
+    user: string,
+    { callId = '', international = false, isLocal }: NumberReading = {},
+  ): NumberRow | undefined {
     const written = dialledIn(user);
     const dialled =
       international && isLocal !== true && /^[1-9]\d{6}/.test(written) ? `+${written}` : written;
     const isNational = isLocal === true || (international && !/^(?:\+|00)/.test(dialled));
     // A short code such as 112 keeps its own row.
     const foreign = international ? /^(?:\+|00|[1-9](?!\d{0,5}$))/ : /^(?:\+|00)/;
-    for (const rows of this.#matches(dialled, international)) {
-      const best = bestOf(isNational ? rows.filter(({ pattern }) => !foreign.test(pattern)) : rows);
-      if (best) return best;
-    }
-    return undefined;
+    const matches = without(this.#matches(dialled, international), isNational ? foreign : undefined);
+    const { choosing } = this.#summary;
+    if (choosing) return chooseRows(matches, choosing, callId, Date.now());
+    const [longest = []] = matches;
+    return bestOf(longest);
   }
 
-  rowAt(position: number): NumberRow {
+  rowAt(position: number): TermRow {
     let end = 0;
     const file = this.#summary.files.find(({ rows }) => position < (end += rows));
     const at = position * WORDS_PER_ROW;
@@ -146,8 +158,19 @@ export class NumberTable implements NumberLookup {
       file: file?.name ?? '',
       line: this.#rows[at + 1] ?? 0,
       pattern: this.#patternAt(position),
-      target: this.targets[this.#rows[at + 2] ?? 0]?.name ?? '',
+      target: this.#summary.targets[this.#rows[at + 2] ?? 0]?.name ?? '',
       ...(priority !== NO_PRIORITY && { priority }),
+      ...(this.#summary.choosing && this.#termsAt(position)),
+    };
+  }
+
+  #termsAt(position: number): Pick<TermRow, 'rate' | 'reject' | 'terms'> {
+    const fromEnd = this.size * WORD_BYTES + (this.size - position) * TERMS_BYTES;
+    const terms = termsAt(this.bytes, this.bytes.length - fromEnd);
+    return {
+      terms,
+      rate: terms.rate === Infinity ? undefined : terms.rate,
+      reject: terms.reject || undefined,
     };
   }
 
@@ -187,11 +210,19 @@ export class NumberTable implements NumberLookup {
   }
 }
 
+/** The matches that have rows, without those whose pattern is `excluded`. */
+function* without(matches: Iterable<TermRow[]>, excluded: RegExp | undefined): Generator<TermRow[]> {
+  for (const rows of matches) {
+    const left = excluded ? rows.filter(({ pattern }) => !excluded.test(pattern)) : rows;
+    if (left.length > 0) yield left;
+  }
+}
+
 /** Rows with the same priority keep their order. */
 function bestOf(rows: readonly NumberRow[]): NumberRow | undefined {
   if (rows.length < 2) return rows[0];
   const [best, ...others] = rows.toSorted((one, other) => (one.priority ?? 0) - (other.priority ?? 0));
-  return best && { ...best, further: others.map(({ target }) => target) };
+  return best && { ...best, further: others };
 }
 
 function bytesOf({ buffer, byteLength, byteOffset }: Uint32Array): Uint8Array {

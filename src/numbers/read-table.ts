@@ -1,13 +1,17 @@
-import type { NumberRow } from '../schema/routing/number-settings.ts';
+import type { NumberRow, TablePart, RowOrder } from '../schema/routing/number-settings.ts';
 import { readRows, type RowSink } from './csv-rows.ts';
 import type { NumberTable } from './number-table.ts';
 import { Pace } from './pace.ts';
+import type { TermRow } from './row-choice.ts';
 import { RowReader, type Reading } from './row-reader.ts';
 import { TableProblems, type Place } from './table-problems.ts';
 import { Rows } from './table-rows.ts';
 import { digestOf, type TableVersion } from './table-version.ts';
+import { isDeepStrictEqual } from 'node:util';
 
 const MAX_ROWS_PER_NUMBER = 16;
+/** With terms, each target may have rows for several periods. */
+const MAX_ROWS_WITH_TERMS = 64;
 /** What the shortest rows take while they are read, and what the most and longest ones take. */
 const MEMORY_PER_FILE_BYTE = 9;
 const MAX_ROWS_BYTES = 78 * 1024 * 1024;
@@ -15,9 +19,7 @@ const MAX_ROWS_BYTES = 78 * 1024 * 1024;
 const ROWS_PER_STEP = 256;
 
 /** A file of a table: its content, or why it has none, in words that follow its name. */
-export type TableFile = { readonly name: string } & (
-  { readonly bytes: Uint8Array } | { readonly problem: string }
-);
+export type TableFile = TablePart & ({ readonly bytes: Uint8Array } | { readonly problem: string });
 
 /** The usable rows of some files, and the problems of the others. Whether the targets exist has not been checked. */
 export interface ReadTable extends TableVersion {
@@ -37,9 +39,10 @@ export function bytesToRead(fileBytes: number): number {
 }
 
 /** Makes one table of CSV files, in steps between which the event loop goes on. */
-export async function readTable(files: readonly TableFile[]): Promise<ReadTable> {
-  let attempt = await readAs(files, {});
-  if (attempt.reader.suggestsGroupedDigits) attempt = await readAs(files, { hasGroupedDigits: true });
+export async function readTable(files: readonly TableFile[], order?: RowOrder): Promise<ReadTable> {
+  let attempt = await readAs(files, { order });
+  if (attempt.reader.suggestsGroupedDigits) attempt = await readAs(files, { order, hasGroupedDigits: true });
+  if (order !== undefined) return finished(attempt);
   for (const former of formerReadings(attempt)) {
     const other = await readAs(files, { former }, attempt.problems.firstPlace);
     if (other.problems.isEmpty) return finished(other);
@@ -61,13 +64,18 @@ function formerReadings({ hasOtherColumns, problems, reader }: Attempt): NonNull
 async function readAs(files: readonly TableFile[], reading: Reading, refused?: Place): Promise<Attempt> {
   const problems = new TableProblems();
   const reader = new RowReader(reading);
-  const rows = new Rows(files.reduce((sum, file) => sum + ('bytes' in file ? file.bytes.length : 0), 0));
+  const rows = new Rows(
+    files.reduce((sum, file) => sum + ('bytes' in file ? file.bytes.length : 0), 0),
+    reading.order,
+  );
   let formerFiles = 0;
   if (refused) rows.oddities.note('formerTable', refused, '');
   for (const file of files) {
     let isFormer = false;
     const sink: RowSink = {
       needsFormerHeader: reading.former === 'only',
+      order: reading.order,
+      target: file.target,
       problem: (line, message) => {
         problems.add({ file: file.name, line }, message);
       },
@@ -104,10 +112,13 @@ async function index(table: NumberTable, problems: TableProblems): Promise<void>
 }
 
 /** Why a row cannot stand beside the earlier ones for its number. */
-function conflictOf(row: NumberRow, others: readonly NumberRow[]): string | undefined {
-  if (others.length >= MAX_ROWS_PER_NUMBER) return `${row.pattern} has more than ${MAX_ROWS_PER_NUMBER} rows`;
-  const first = others.find(
-    ({ priority, target }) => target === row.target || [priority, row.priority].includes(undefined),
+function conflictOf(row: TermRow, others: readonly TermRow[]): string | undefined {
+  const most = row.terms ? MAX_ROWS_WITH_TERMS : MAX_ROWS_PER_NUMBER;
+  if (others.length >= most) return `${row.pattern} has more than ${most} rows`;
+  const first = others.find(({ priority, target, terms }) =>
+    terms
+      ? target === row.target && terms.from === row.terms?.from && !isDeepStrictEqual(terms, row.terms)
+      : target === row.target || [priority, row.priority].includes(undefined),
   );
   if (first === undefined) return undefined;
   const where = first.file === row.file ? `line ${first.line}` : `${first.file}:${first.line}`;

@@ -1,3 +1,4 @@
+import type { RowOrder } from '../schema/routing/number-settings.ts';
 import { listSignOf } from './code-lists.ts';
 import type { Row } from './csv-rows.ts';
 import { formerPattern, readPatterns, type Patterns } from './number-cell.ts';
@@ -5,6 +6,7 @@ import type { Oddity } from './number-table.ts';
 
 /** What has to be known about a whole table to read its rows. */
 export interface Reading {
+  readonly order?: RowOrder | undefined;
   /** Whether commas in prefixes stand between thousands. */
   readonly hasGroupedDigits?: true;
   /** 0.3 had no ranges, and read such a row as one number. That reading can count beside today's, or in its place. */

@@ -2,6 +2,17 @@
 
 /** The rows of these are prefixes, with or without an asterisk. */
 const PREFIX = ['prefix', 'prefixes', 'dialprefix', 'dialcode', 'dialcodes', 'dialingcode', 'code', 'codes'];
+/** Further names, which count only in the deck of one target. */
+const DECK_PREFIX = [
+  'diallingcode',
+  'dialingcodes',
+  'diallingcodes',
+  'destinationcode',
+  'numberprefix',
+  'breakout',
+  'npanxx',
+  'vorwahl',
+];
 const NUMBER = ['number', 'numbers', 'phonenumber', 'did', 'ddi', 'msisdn', 'e164', 'range', 'pattern'];
 const FIRST = ['first', 'firstnumber', 'rangestart', 'numberfrom', 'start', 'from'];
 const LAST = ['last', 'lastnumber', 'rangeend', 'numberto', 'end', 'to'];
@@ -12,7 +23,7 @@ const DESTINATION = 'destination';
 
 /** Further columns that someone may expect to change where a call goes. */
 const MEANT =
-  /^(?:overflow|fallback|failover|backup|alternat|second|target|(?:gateway|trunk|carrier|route)\d|prio|pri\w*ty|pref|order$|weight|strip|(?:country|area|city)code|enabled|disabled|active$|blocked)/;
+  /^(?:overflow|fallback|failover|backup|alternat|second|target|(?:gateway|trunk|carrier|route)\d|prio|pri\w*ty|pref|order$|groupid|weight|strip|(?:country|area|city)code|enabled|disabled|active$|blocked)/;
 
 /** The positions of the columns of a table; -1 for one that it lacks. */
 export interface Columns {
@@ -30,14 +41,18 @@ export interface Columns {
   readonly ignored: readonly string[];
 }
 
-/** The columns that the plain cells of a row name, in lower case; undefined unless it is a header. */
-export function columnsIn(cells: readonly string[]): Columns | undefined {
+/** The columns that the plain cells of a row name, in lower case; undefined unless it is a header. The deck of one target needs none for it. */
+export function columnsIn(cells: readonly string[], isOfOneTarget = false): Columns | undefined {
   const names = cells.map((cell) => cell.replace(/[\s_.-]/g, ''));
   const find = (wanted: readonly string[]): number =>
     names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
-  const number = find([...NUMBER, ...PREFIX, ...(find(LAST) < 0 ? [] : FIRST), DESTINATION]);
-  const [target, priority] = [find(TARGET), find(PRIORITY)];
-  if (number < 0 || target < 0) return undefined;
+  const number = find([
+    ...(isOfOneTarget ? [...PREFIX, ...DECK_PREFIX, ...NUMBER] : [...NUMBER, ...PREFIX]),
+    ...(find(LAST) < 0 ? [] : FIRST),
+    DESTINATION,
+  ]);
+  const [target, priority] = [isOfOneTarget ? -1 : find(TARGET), find(PRIORITY)];
+  if (number < 0 || (target < 0 && !isOfOneTarget && !names.includes('reject'))) return undefined;
   const name = names[number] ?? '';
   const last = FIRST.includes(name) ? find(LAST) : -1;
   const isIgnored = (each: string, at: number): boolean =>
@@ -48,7 +63,7 @@ export function columnsIn(cells: readonly string[]): Columns | undefined {
     last,
     target,
     priority,
-    hasPrefixes: [...PREFIX, DESTINATION].includes(name),
+    hasPrefixes: isOfOneTarget || [...PREFIX, DESTINATION].includes(name),
     isExact: name === 'number' && names[target] === 'target',
     isFormer: cells[number] === 'number' && cells[target] === 'target',
     ignored: cells.filter((_, at) => isIgnored(names[at] ?? '', at)),

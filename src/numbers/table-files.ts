@@ -1,5 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { whyUnreadable } from '../runtime/text-file.ts';
+import { tableParts, type NumbersConfig, type TablePart } from '../schema/routing/number-settings.ts';
 import { bytesToRead, type TableFile } from './read-table.ts';
 
 const MAX_FILE_BYTES = 32 * 1024 * 1024;
@@ -30,14 +32,31 @@ export async function fileAt(path: string, name: string, spareBytes = Infinity):
   }
 }
 
+/** Reads the files that a config in this directory names for a table. */
+export async function filesOf(
+  numbers: NumbersConfig,
+  directory: string,
+  spareBytes = Infinity,
+): Promise<TableFile[]> {
+  const files: TableFile[] = [];
+  let leftBytes = spareBytes;
+  for (const { name, target } of tableParts(numbers)) {
+    const file = await fileAt(resolve(directory, name), name, leftBytes);
+    if ('bytes' in file) leftBytes -= file.bytes.length;
+    files.push({ ...file, target });
+  }
+  return files;
+}
+
 /** The files in a ConfigMap, each named `ConfigMap/key`. A text in its place says why it cannot be read. */
-export function filesIn(name: string, configMap: FileMap | string): TableFile[] {
+export function filesIn({ name, target }: TablePart, configMap: FileMap | string): TableFile[] {
   if (typeof configMap === 'string') return [{ name: `ConfigMap ${name}`, problem: configMap }];
   const { binaryData = {}, data = {} } = configMap;
   const files = Object.keys({ ...data, ...binaryData })
     .sort()
     .map((key) => ({
       name: `${name}/${key}`,
+      target,
       bytes: key in data ? Buffer.from(String(data[key])) : Buffer.from(String(binaryData[key]), 'base64'),
     }));
   return files.length > 0 ? files : [{ name: `ConfigMap ${name}`, problem: 'has no keys' }];

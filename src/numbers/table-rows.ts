@@ -1,7 +1,9 @@
+import type { RowOrder } from '../schema/routing/number-settings.ts';
 import type { Row } from './csv-rows.ts';
 import { prefixLength } from './number-keys.ts';
 import { NO_PRIORITY, NumberTable, type TableTarget } from './number-table.ts';
 import type { RowReader } from './row-reader.ts';
+import { writeTerms, TERMS_BYTES, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
 import { Oddities } from './table-oddities.ts';
 import { quoted, type Place } from './table-problems.ts';
 import { oddityOf } from './table-warnings.ts';
@@ -22,6 +24,10 @@ export class Rows {
   readonly #words = new Words();
   readonly #priorities = new Words();
   #isRanked = false;
+  /** Set by the first row with terms. */
+  #choosing: { order: RowOrder; isWeighted: boolean; rejects: boolean } | undefined;
+  #terms = Buffer.alloc(0);
+  readonly #order: RowOrder | undefined;
   readonly #maxRows: number;
   #patterns = Buffer.alloc(4096);
   #patternBytes = 0;
@@ -31,20 +37,23 @@ export class Rows {
   readonly #targets = new Map<string, TableTarget & { position: number }>();
   readonly #prefixLengths = new Set<number>();
 
-  constructor(fileBytes: number) {
+  /** With an `order`, all rows have terms. */
+  constructor(fileBytes: number, order?: RowOrder) {
+    this.#order = order;
     this.#maxRows = SPARE_BLOCKS + fileBytes / MIN_ROW_BYTES;
   }
 
   /** Returns why the row cannot be used. */
   add(row: Row, reader: RowReader, file: string): string | undefined {
-    const { line, numbers, priority, target } = row;
+    const { line, numbers, priority, terms } = row;
+    const target = terms?.reject ? '' : row.target;
     if (numbers[0] === '') return `the row has target ${quoted(target)}, but no number`;
     const read = reader.read(row);
     if ('problem' in read) return `${numbers.map(quoted).join(' to ')} ${read.problem}`;
     if (read.oddity) this.oddities.note(read.oddity, { file, line }, numbers[0] ?? '');
     const [first] = read.patterns;
     if (first === undefined) return undefined;
-    if (target === '') return `${first} has no target`;
+    if (target === '' && !terms?.reject) return `${first} has no target`;
     if (this.#count + read.patterns.length > MAX_NUMBERS) return `a table has at most ${MAX_NUMBERS} numbers`;
     if (this.#count > this.#maxRows) return 'too many ranges do not begin and end at round numbers';
     const position = this.#countTarget(target.slice(0, MAX_NAME_LENGTH));
@@ -52,8 +61,22 @@ export class Rows {
     const rank = this.#rankOf(priority, { file, line });
     const kind = oddityOf(first);
     if (kind) this.oddities.note(kind, { file, line }, first);
-    for (const pattern of read.patterns) this.#append(pattern, line, position, rank);
+    for (const pattern of read.patterns) {
+      if (terms ?? this.#choosing) this.#appendTerms(terms ?? PLAIN_TERMS);
+      this.#append(pattern, line, position, rank);
+    }
     return undefined;
+  }
+
+  #appendTerms(terms: RowTerms): void {
+    const end = (this.#count + 1) * TERMS_BYTES;
+    if (end > this.#terms.length) this.#terms = Buffer.concat([this.#terms], 2 * end);
+    if (!this.#choosing)
+      for (let row = 0; row < this.#count; row++) writeTerms(this.#terms, row * TERMS_BYTES, PLAIN_TERMS);
+    this.#choosing ??= { order: this.#order ?? 'Longest', isWeighted: false, rejects: false };
+    this.#choosing.isWeighted ||= terms.weight !== 1;
+    this.#choosing.rejects ||= terms.reject !== 0;
+    writeTerms(this.#terms, end - TERMS_BYTES, terms);
   }
 
   #rankOf(priority: string, place: Place): number {
@@ -73,14 +96,13 @@ export class Rows {
       targets: [...this.#targets.values()].map(({ name, firstRow, rows }) => ({ name, firstRow, rows })),
       prefixLengths: [...this.#prefixLengths].sort((left, right) => right - left),
       ...this.oddities.summary,
+      choosing: this.#choosing,
     };
     const patterns = this.#patterns.subarray(0, this.#patternBytes);
-    return NumberTable.of(
-      summary,
-      this.#words.all,
-      patterns,
-      this.#isRanked ? this.#priorities.all : undefined,
-    );
+    return NumberTable.of(summary, this.#words.all, patterns, {
+      ...((this.#isRanked || this.#choosing) && { priorities: this.#priorities.all }),
+      terms: this.#terms.subarray(0, this.#count * TERMS_BYTES),
+    });
   }
 
   /** Returns the position of the target; undefined if there are too many. */

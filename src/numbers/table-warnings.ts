@@ -1,4 +1,4 @@
-import { sourceOf } from '../schema/routing/number-settings.ts';
+import { isInternational, sourceOf } from '../schema/routing/number-settings.ts';
 import type { NumberTable, Oddity } from './number-table.ts';
 import type { TableRouting } from './table-check.ts';
 import { TableProblems } from './table-problems.ts';
@@ -17,7 +17,7 @@ const WARNINGS: Readonly<Record<Oddity['kind'], readonly [string, (use: Use) => 
     () => true,
   ],
   dates: [
-    'is a column of dates or states, which is ignored: every row takes calls now, so remove those that should not',
+    'is a column of dates or states, which is ignored: every row takes calls now, unless numbers.order is set and the column has a name such as effective date, end date or status',
     () => true,
   ],
   formerNumber: [
@@ -71,7 +71,7 @@ export function tableWarnings(
   const uses = routes
     .filter(({ numbers }) => numbers && sourceOf(numbers) === source)
     .map(({ from, numbers }) => ({
-      international: numbers?.international,
+      international: numbers && isInternational(numbers),
       hasDialing: listeners?.find((each) => each?.name === from)?.dialing !== undefined,
     }));
   const warnings = new TableProblems();

@@ -8,7 +8,12 @@ import type { Observed } from '../reconcile/views/observed.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import { lastValidSpec, type SipCluster, type SipClusterSpec } from '../schema/resources/sip-cluster.ts';
-import { numbers, type DesiredTable } from '../schema/routing/number-settings.ts';
+import {
+  tableParts,
+  numbers,
+  type DesiredTable,
+  type NumbersConfig,
+} from '../schema/routing/number-settings.ts';
 import type { Watched } from './selected-watches.ts';
 import { TableReads } from './table-reads.ts';
 
@@ -48,7 +53,7 @@ export class ClusterTables {
     const all = [...former, ...wanted];
     this.#entries = new Map(all.map(([source]) => [source, this.#entries.get(source) ?? {}]));
     if (all.length === 0 || partOf === undefined) return observed;
-    for (const [source, { configMaps = [] }] of all) this.#readIfChanged(source, configMaps, partOf);
+    for (const [source, table] of all) this.#readIfChanged(source, table, partOf);
     const added = this.#check(spec, (source) => !former.has(source)).filter(
       ({ digest }) => digest === undefined,
     );
@@ -81,9 +86,9 @@ export class ClusterTables {
   ): Pick<Observed, 'numberTables' | 'unreadTables' | 'tableVersions'> {
     const unreadTables: string[] = [];
     const tableVersions: Record<string, string> = {};
-    for (const [source, { configMaps = [] }] of tablesIn(spec ?? { routes: [] })) {
+    for (const [source, table] of tablesIn(spec ?? { routes: [] })) {
       if (this.#entries.get(source)?.isReading !== false) unreadTables.push(source);
-      for (const name of configMaps) {
+      for (const { name } of tableParts(table)) {
         const { hasSynced, objects } = partOf(name);
         if (hasSynced) tableVersions[name] = objects[0]?.metadata.resourceVersion ?? '';
       }
@@ -109,20 +114,16 @@ export class ClusterTables {
     });
   }
 
-  #readIfChanged(
-    source: string,
-    names: readonly string[],
-    partOf: (name: string) => Watched<ConfigMap>,
-  ): void {
+  #readIfChanged(source: string, table: NumbersConfig, partOf: (name: string) => Watched<ConfigMap>): void {
     const entry = this.#entries.get(source) ?? {};
-    const parts = names.map((name) => contentOf(partOf(name)));
+    const parts = tableParts(table).map(({ name }) => contentOf(partOf(name)));
     const version = parts
       .map((each) => (typeof each === 'object' ? each.metadata.resourceVersion : each))
       .join();
     if (entry.isReading === true || version === entry.version || parts.includes(undefined)) return;
     entry.version = version;
     entry.isReading = true;
-    void READS.read(names, parts)
+    void READS.read(table, parts)
       .catch((error: unknown) => readTable([{ name: source, problem: `cannot be read: ${String(error)}` }]))
       .then((newest) => {
         entry.newest = newest;
@@ -155,7 +156,8 @@ export const tableConfigMaps = memoised(({ metadata, spec, status }: SipCluster)
 /** Reads no more of a spec than it needs, since a spec may have thousands of routes. */
 function namesIn(spec: unknown): readonly string[] {
   const routes = fieldIn(spec, 'routes');
-  return (Array.isArray(routes) ? routes : []).flatMap(
-    (route) => numbers.schema.sanitise(fieldIn(route, 'numbers'))?.configMaps ?? [],
-  );
+  return (Array.isArray(routes) ? routes : []).flatMap((route) => {
+    const { configMaps = [], decks = [] } = numbers.schema.sanitise(fieldIn(route, 'numbers')) ?? {};
+    return [...configMaps, ...decks.flatMap(({ configMap }) => configMap ?? [])];
+  });
 }

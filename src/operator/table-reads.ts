@@ -1,6 +1,7 @@
 import { bytesToRead, readTable, type ReadTable } from '../numbers/read-table.ts';
 import { filesIn, NO_MEMORY, type FileMap } from '../numbers/table-files.ts';
 import { spareBytes, type MemoryGauge } from '../runtime/resident-memory.ts';
+import { tableParts, orderOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
 
 /** Of the spare memory. The rest is for managing clusters. */
 const SHARE = 0.75;
@@ -15,9 +16,9 @@ export class TableReads {
     this.#memory = memory;
   }
 
-  /** `parts` has the ConfigMap of each name, or why there is none. `isPostponed` says that the table does not fit even alone. */
+  /** `parts` has the ConfigMap of each part of the table, or why there is none. `isPostponed` says that the table does not fit even alone. */
   async read(
-    names: readonly string[],
+    table: NumbersConfig,
     parts: readonly (FileMap | string | undefined)[],
   ): Promise<ReadTable & { isPostponed?: true }> {
     const texts = parts.flatMap((part) =>
@@ -29,7 +30,10 @@ export class TableReads {
         return { ...(await readTable([{ name: 'the table', problem: NO_MEMORY }])), isPostponed: true };
       await Promise.allSettled(this.#running);
     }
-    const reading = readTable(names.flatMap((name, index) => filesIn(name, parts[index] ?? '')));
+    const reading = readTable(
+      tableParts(table).flatMap((part, index) => filesIn(part, parts[index] ?? '')),
+      orderOf(table),
+    );
     this.#running.add(reading);
     this.#reservedBytes += bytes;
     try {

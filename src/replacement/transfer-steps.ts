@@ -1,3 +1,4 @@
+import { adoptDuration } from '../dialog/billing.ts';
 import type { Editable } from '../dialog/editable.ts';
 import { bareLeg, replacementOf, rewritesTo } from '../dialog/either-leg.ts';
 import { WITHHELD_USER } from '../dialog/hop.ts';
@@ -46,6 +47,7 @@ export function attachParty(
   // A later transfer must know this, even if the rules of the new party have removed Privacy.
   if (withholdsByRule(rewritesTo(record, leg))) replacement.isOtherWithheld = true;
   if (legs[0].contactUser === WITHHELD_USER) withholdParty(record, leg, party);
+  adoptDuration(record, party);
   transfer.dialling = undefined;
   record.beforeTransfer = exchange(record, leg, {
     media,

@@ -92,6 +92,16 @@ export class FollowedFile {
   }
 }
 
+/** The state of files that belong together. */
+export async function jointState(paths: readonly string[]): Promise<FileState> {
+  const states = await Promise.all(paths.map(fileState));
+  return {
+    version: `files ${states.map(({ version }) => version).join()}`,
+    ino: states.reduce((sum, { ino }) => sum + ino, 0),
+    size: states.reduce((bytes, { size }) => bytes + size, 0),
+  };
+}
+
 /** Never rejects: an error is a state, too. */
 export async function fileState(path: string): Promise<FileState> {
   try {

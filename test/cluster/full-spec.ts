@@ -138,6 +138,12 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         numbers: { configMaps: ['numbers'], international: true, lookUp: 'To' },
         via: 'internal',
       },
+      {
+        from: 'public',
+        numbers: { decks: [{ target: 'pbx', configMap: 'deck' }], order: 'Rate' },
+        via: 'internal',
+        maxDuration: '1h',
+      },
       { from: 'public', reject: { status: 403, reason: 'Blocked' } },
       { from: 'public', redirect: { contacts: ['sip:pbx.example'] } },
       { from: 'internal', to: 'pbx', via: 'internal', rewrite: rewriteOf({ user: 'account' }) },
@@ -256,10 +262,11 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     failover: { suspectAfter: '1.5s', delay: '0s', trustReset: false, warmUp: false, unreadyAfter: '5s' },
     rollout: { maxSurge: 0 },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
-    calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },
+    calls: { maxDuration: '4h', mediaTimeout: '1m', keepAlive: { every: '30s', misses: 2 } },
     cdr: {
       postgres: { secretName: 'billing-app', caSecretName: 'billing-ca', table: 'billing.cdrs' },
       buffer: '32Mi',
+      headers: ['P-Charge-Info'],
     },
     capture: {
       recent: '32Mi',

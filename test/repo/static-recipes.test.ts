@@ -20,10 +20,12 @@ const PLACES = [
   'hostPort',
   'file',
   'configMaps',
+  'configMap',
+  'secretName',
 ];
 
 /** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
-const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'two-sites.md'];
+const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'gitops.md', 'two-sites.md'];
 
 /** This has no SipCluster. test/sipp/cdr-postgres.test.ts runs its queries. */
 const ABOUT_SQL = 'billing.md';
@@ -59,8 +61,13 @@ function behaviourOf(settings: ProxyConfig | SipClusterSpec): object {
   return {
     ...Object.fromEntries(Object.entries(settings).filter(([section]) => section in sharedSettings)),
     registrations: { ...settings.registrations, address: settings.registrations.address !== undefined },
-    routes: settings.routes.map((route) => ({ ...route, numbers: withoutPlaces(route.numbers ?? {}) })),
-    listeners: settings.listeners.map(withoutPlaces),
+    routes: settings.routes.map(({ numbers = {}, ...route }) => ({
+      ...route,
+      numbers: withoutPlaces({ ...numbers, decks: numbers.decks?.map(withoutPlaces) }),
+    })),
+    listeners: settings.listeners.map(({ accounts, ...listener }) =>
+      withoutPlaces({ ...listener, accounts: accounts && withoutPlaces(accounts) }),
+    ),
     targets: settings.targets.map((target) => ({
       ...withoutPlaces(target),
       contact: target.contact !== undefined,

@@ -136,12 +136,56 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
   const statementsOf = (page: string): string[] =>
     [...readFile(page).matchAll(/^```sql\n([^`]*)/gm)].map(([, sql]) => sql);
   await database.query(statementsOf('docs/reference/cdr-delivery.md')[0]);
-  const call = { target: 'carrier', callingNumber: '+4930123' };
-  const busy = { ...call, cdr: 'b', answer: '', durationMs: 0, status: 486 };
-  expect(await send([call, busy], { caFile: database.caFile })).toBeUndefined();
-  const [bill, rates] = statementsOf('docs/configure/recipes/billing.md');
-  expect(await database.query(bill)).toMatchObject([{ caller: '+4930123', calls: '1', minutes: '2' }]);
-  expect(await database.query(rates)).toMatchObject([{ carrier: 'carrier', answer_rate: '50.0' }]);
+  const tried = (target: string, status: number): object => ({
+    target,
+    status,
+    outcome: status === 200 ? 'answered' : 'rejected',
+  });
+  const call = {
+    via: 'public',
+    account: '',
+    callingNumber: '',
+    rate: '0.02',
+    attempts: [tried('dear', 200)],
+  };
+  const at = (seconds: number): string => new Date(Date.parse(NOW) + 1000 * seconds).toISOString();
+  const calls = [
+    { account: 'office', callingNumber: '+4930123', attempts: [tried('cheap', 503), tried('dear', 200)] },
+    { account: 'office', durationMs: 3_600_000, endGuessed: true, lastAlive: at(130) },
+    { from: '"sip:Bob" <sip:201@pbx.example>', rate: '' },
+    { from: '<sip:201@10.0.0.1;user=phone>', durationMs: 1 },
+    { answer: '', durationMs: 0, status: 486, attempts: [tried('cheap', 503), tried('dear', 486)] },
+    { via: 'internal', from: '<sip:+4940999@carrier.example>', attempts: [tried('pbx', 200)] },
+    { start: '2020-01-01T00:00:00Z', answer: '' },
+  ].map((each, index) => ({ ...call, cdr: String(index), ...each }));
+  expect(await send(calls, { caFile: database.caFile })).toBeUndefined();
+  const [bill, rates, retention] = statementsOf('docs/configure/recipes/billing.md');
+  expect(await database.query(bill)).toMatchObject([
+    { customer: '201', calls: '2', minutes: '3', cost: '0.02', calls_to_review: '0' },
+    { customer: 'office', calls: '2', minutes: '5', cost: '0.10', calls_to_review: '1' },
+  ]);
+  expect(await database.query(rates)).toEqual([
+    { carrier: 'cheap', attempts: '2', answer_rate: '0.0' },
+    { carrier: 'dear', attempts: '5', answer_rate: '80.0' },
+  ]);
+  await database.query(retention);
+  expect(await database.query('SELECT 1 FROM cdrs')).toHaveLength(calls.length - 1);
+});
+
+test('a table that is partitioned by month keeps one row for each CDR, with the highest revision', async () => {
+  await send([]);
+  await database.query(
+    /^```sql\n(CREATE TABLE monthly[^`]*)/m.exec(readFile('docs/reference/cdr-delivery.md'))[1],
+  );
+  const starts = ['2027-01-31T23:59:59.999Z', '2027-02-01T00:00:00.001Z'];
+  const sent = [1, 3, 2, 1].map((revision) =>
+    send([{ revision, start: starts[Number(revision === 3)] }, { cdr: 'b' }], { table: 'monthly_cdrs' }),
+  );
+  expect((await Promise.all(sent)).filter(Boolean)).toEqual([]);
+  expect(await database.query('SELECT cdr, revision FROM monthly_cdrs ORDER BY 1')).toEqual([
+    { cdr: 'a', revision: 3 },
+    { cdr: 'b', revision: 3 },
+  ]);
 });
 
 test('a running pod turns to another receiver, with the CDRs that wait', async () => {

@@ -5,6 +5,7 @@ import { tablesIn } from '../../numbers/table-check.ts';
 import { filesIn } from '../../numbers/table-files.ts';
 import type { ObservedCluster } from '../../reconcile/views/observed.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
+import { tableParts } from '../../schema/routing/number-settings.ts';
 import type { Session } from '../console-context.ts';
 import { readTables, type OfflineTables } from '../offline-tables.ts';
 
@@ -21,11 +22,11 @@ export async function tablesOfCluster(
 ): Promise<OfflineTables> {
   if (spec === undefined) return { routes: [], problems: [], warnings: [] };
   const parts = new Map<string, ConfigMap | undefined>();
-  for (const name of [...tablesIn(spec).values()].flatMap(({ configMaps = [] }) => configMaps))
+  for (const { name } of [...tablesIn(spec).values()].flatMap(tableParts))
     parts.set(name, await find(namespace, name, sources));
-  const tables = await readTables(spec, 'spec', ({ configMaps = [] }) =>
-    configMaps.every((name) => parts.get(name))
-      ? configMaps.flatMap((name) => filesIn(name, parts.get(name) ?? {}))
+  const tables = await readTables(spec, 'spec', (numbers) =>
+    tableParts(numbers).every(({ name }) => parts.get(name))
+      ? tableParts(numbers).flatMap((part) => filesIn(part, parts.get(part.name) ?? {}))
       : [],
   );
   const missing = [...parts.keys()].filter((name) => !parts.get(name));

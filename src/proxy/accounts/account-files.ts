@@ -3,7 +3,13 @@ import { join, resolve } from 'node:path';
 import { fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
 import type { TableFile } from '../../numbers/read-table.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { fileState, FollowedFile, type FileState, type ReadFile } from '../../runtime/followed-file.ts';
+import {
+  jointState,
+  fileState,
+  FollowedFile,
+  type FileState,
+  type ReadFile,
+} from '../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
 import { spareBytes } from '../../runtime/resident-memory.ts';
 import { DEFAULT_REALM, type AccountSettings } from '../../schema/config/account-settings.ts';
@@ -120,10 +126,5 @@ function namesIn(path: string): Promise<string[]> {
 }
 
 async function stateOf(path: string): Promise<FileState> {
-  const states = await Promise.all((await namesIn(path)).map((name) => fileState(join(path, name))));
-  return {
-    version: `files ${states.map(({ version }) => version).join()}`,
-    ino: states[0]?.ino ?? 0,
-    size: states.reduce((bytes, { size }) => bytes + size, 0),
-  };
+  return jointState((await namesIn(path)).map((name) => join(path, name)));
 }

@@ -1,15 +1,15 @@
+import { defined } from '../../common/defined.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { chosenBy, type RouteAnswer } from '../routes/route-answer.ts';
-import type { Route, RouteTable } from '../routes/routes.ts';
+import type { Route, RouteTable, Answered } from '../routes/routes.ts';
 import type { TargetChoice } from '../routes/target-chooser.ts';
 
 /** What the answer of a service changes. What it leaves out stays. */
-export interface Amendment {
+export interface Amendment extends Omit<Answered, 'rewrites'> {
   /** For traces and CDRs. */
   readonly note: string;
   readonly targets?: readonly string[] | undefined;
   readonly rewrite?: Rewrite | undefined;
-  readonly hashKey?: string | undefined;
 }
 
 /** Names of the targets of a route, in order. */
@@ -20,9 +20,13 @@ export function targetsOf(route: Route | undefined): string[] {
 /** The route after an answer. It is a refusal if the config has lost all of its targets meanwhile. */
 export function amended(routes: RouteTable, route: Route, amendment: Amendment): TargetChoice {
   const { answered = { rewrites: [] } } = route.origin;
-  const { hashKey = answered.hashKey, note, rewrite, targets = targetsOf(route) } = amendment;
+  const { note, rewrite, targets = targetsOf(route), ...said } = amendment;
   const rewrites = rewrite ? [...answered.rewrites, rewrite] : answered.rewrites;
-  const origin = { ...route.origin, label: route.chosenBy, answered: { hashKey, rewrites } };
+  const origin = {
+    ...route.origin,
+    label: route.chosenBy,
+    answered: { ...answered, ...defined(said), rewrites },
+  };
   const changed = routes.withTargets({ origin }, targets, note);
   return changed
     ? { kind: 'route', route: changed }

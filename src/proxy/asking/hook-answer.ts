@@ -19,14 +19,24 @@ export function readHookAnswer(body: string, route: Route, routes: RouteTable): 
 }
 
 function follow(answer: HookAnswer, route: Route, routes: RouteTable): ServiceReply {
-  const { hashKey, reject, targets } = answer;
+  const { hashKey, maxDurationMs, reject, targets } = answer;
+  // A pod tells an unanswered call by an empty text after the name `answer`.
+  const fields = Object.entries(answer.fields ?? {}).flatMap(([name, value]) =>
+    value === '' ? [] : { name, value: encoded(value) },
+  );
   const headers = Object.entries(answer.headers ?? {}).map(([name, value]): HeaderLine => [
     name,
     encoded(value),
   ]);
   if (reject) {
     const { reason, status } = reject;
-    const response = { status, headers, phrase: reason && encoded(reason), rule: 'service_reject' } as const;
+    const response = {
+      status,
+      headers,
+      fields,
+      phrase: reason && encoded(reason),
+      rule: 'service_reject',
+    } as const;
     return refusal(route, `hook rejected with ${String(status)}`, response);
   }
   const unusable = targets?.find((name) => !mayName(name, route) || !routes.withTargets(route, [name]));
@@ -35,7 +45,14 @@ function follow(answer: HookAnswer, route: Route, routes: RouteTable): ServiceRe
     return failure('invalid', `targets: ${unusable} ${why}`);
   }
   const note = targets ? `hook chose ${targets.join(', ')}` : 'hook kept the target';
-  return amended(routes, route, { note, targets, hashKey, rewrite: rewriteOf(answer, headers) });
+  return amended(routes, route, {
+    note,
+    targets,
+    hashKey,
+    maxDurationMs,
+    fields,
+    rewrite: rewriteOf(answer, headers),
+  });
 }
 
 function mayName(name: string, route: Route): boolean {

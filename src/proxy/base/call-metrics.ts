@@ -10,6 +10,7 @@ export const END_CAUSES = [
   'shutdown',
   'session_expired',
   'max_duration',
+  'no_media',
   'keep_alive',
   'server_lost',
   'site_lost',

@@ -1,3 +1,4 @@
+import { maxDurationOf } from '../../dialog/billing.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { lastAliveOf } from '../../dialog/last-alive.ts';
 import {
@@ -228,7 +229,8 @@ export class CallCloser {
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */
-  #isGuess({ record: { answeredMs, hangUp }, takenFrom, unknownSince }: Call, cause: EndCause): boolean {
+  #isGuess({ record, takenFrom, unknownSince }: Call, cause: EndCause): boolean {
+    const { answeredMs, hangUp } = record;
     const { config, reachability } = this.#parts;
     // If the other endpoint had left before this BYE, its own may have reached a pod beyond a network partition.
     if (hangUp || cause === 'bye')
@@ -238,8 +240,8 @@ export class CallCloser {
         reachability.awaitedFor(answeredMs) > 0
       );
     if (FOUND_ENDED.includes(cause)) return true;
-    const overdueMs = this.#runtime.wallMs() - answeredMs - config.calls.maxDurationMs;
-    const wasUnattended = config.calls.maxDurationMs > 0 && overdueMs > OVERDUE_MS;
+    const longestMs = maxDurationOf(record, config.calls.maxDurationMs);
+    const wasUnattended = longestMs > 0 && this.#runtime.wallMs() - answeredMs - longestMs > OVERDUE_MS;
     return takenFrom !== undefined && (wasUnattended || reachability.awaitedFor(answeredMs) > 0);
   }
 }

@@ -35,7 +35,24 @@ export function upsertStatement(table: string): string {
     WHERE excluded.revision > stored.revision`;
 }
 
-/** The parameter of that statement. Characters that PostgreSQL cannot store become U+FFFD. */
+/**
+ * The statements for a table without a unique key on `cdr` alone, such as a partitioned one. Two revisions of a CDR may differ in their
+ * times, so no other key would do. They must run in one transaction, after a lock.
+ */
+export function keylessStatements(table: string): [update: string, insert: string] {
+  const names = COLUMNS.map(([name]) => name);
+  const batch = `(SELECT DISTINCT ON (1) ${COLUMNS.map(([name, type, value]) => `(${value})::${type} AS ${name}`).join(', ')}
+    FROM jsonb_array_elements($1::jsonb) AS r ORDER BY 1, 2 DESC) AS given`;
+  const isKnown = 'stored.cdr = given.cdr';
+  return [
+    `UPDATE ${quoted(table)} AS stored SET ${names.map((name) => `${name} = given.${name}`).join(', ')}
+    FROM ${batch} WHERE ${isKnown} AND given.revision > stored.revision`,
+    `INSERT INTO ${quoted(table)} (${names.join(', ')}) SELECT * FROM ${batch}
+    WHERE NOT EXISTS (SELECT FROM ${quoted(table)} AS stored WHERE ${isKnown})`,
+  ];
+}
+
+/** The parameter of these statements. Characters that PostgreSQL cannot store become U+FFFD. */
 export function batchParameter(lines: readonly string[]): string {
   return `[${lines.join(',')}]`.replace(ESCAPE, (escape, code: string | undefined) =>
     code === undefined ? escape : characterOf(code),

@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { flat } from '../../common/flat.ts';
+import { maxDurationOf } from '../../dialog/billing.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { LONGEST_OUTAGE_MS, type Owner } from '../../mesh/protocol/index.ts';
@@ -34,7 +35,8 @@ const CAUSES: Readonly<Partial<Record<CdrCause, string>>> = {
   left: 'an endpoint no longer knew the call',
   lost: 'the call could not go on after a change of pods',
   session_expired: 'nobody refreshed the session in time',
-  max_duration: 'the call reached calls.maxDuration',
+  max_duration: 'the call reached its maxDuration',
+  no_media: 'its relay got no media for calls.mediaTimeout',
   keep_alive: 'an endpoint no longer answered the keep-alive',
   server_lost: 'its server was lost',
   site_lost: 'the site of an endpoint stayed silent',
@@ -176,7 +178,7 @@ export class CdrWriter {
       pod: mesh.pod,
       nowMs: wallMs(),
       offsetMs: clock.offsetMs(),
-      maxDurationMs: config.calls.maxDurationMs,
+      maxDurationMs: maxDurationOf(record, config.calls.maxDurationMs),
     });
   }
 

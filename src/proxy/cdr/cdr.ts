@@ -4,6 +4,7 @@ import { DAY_MS } from '../../common/time-units.ts';
 import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { KeptHeader } from '../../dialog/transfer-record.ts';
 import type { Cdr, CdrCause } from '../../schema/reports/cdr.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import {
@@ -20,6 +21,7 @@ import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { MediaQuality } from '../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../media/media-sessions.ts';
 import type { Flow } from '../transport/flow.ts';
+import { namedTexts, attemptsOf, rowFields } from './cdr-extras.ts';
 import { addressesOf, addressOf, textOf, unmaskedTextOf } from './cdr-text.ts';
 import { revisionFor, REVISIONS } from './revision.ts';
 
@@ -57,6 +59,9 @@ export interface Refusal {
   readonly rule?: RefusalRule | undefined;
   readonly chosenBy?: string | undefined;
   readonly numbers?: CallNumbers | undefined;
+  readonly cdrHeaders?: readonly KeptHeader[] | undefined;
+  /** Those of a hook. */
+  readonly fields?: readonly KeptHeader[] | undefined;
 }
 
 /** Where and when a CDR is made. */
@@ -83,6 +88,8 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const { calledNumber, callingNumber } = numbersOf(record.numbers);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
   const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record, callee);
+  const { prefix, rate, row } = rowFields(record);
+  const target = firstTargetOf(record);
   return {
     cdr: publicPartOf(record.id),
     revision: revisionFor(record, endGuessed),
@@ -116,7 +123,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     destination,
     destinationTransport,
     listener: caller.listener,
-    target: firstTargetOf(record),
+    target,
     chosenBy: textOf(record.chosenBy),
     via: callee.listener,
     shard: record.shard,
@@ -131,6 +138,23 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     mos,
     lastAlive,
     account: unmaskedTextOf(caller.login),
+    attempts: attemptsOf(
+      record,
+      {
+        cause: end.cause,
+        destination,
+        start,
+        status: end.status,
+        target,
+        endMs: endOf(record, end, context),
+      },
+      (ms) => timeText(record.createdMs + ms + context.offsetMs),
+    ),
+    row,
+    prefix,
+    rate,
+    headers: namedTexts(record.cdrHeaders),
+    fields: namedTexts(record.terms?.fields),
   };
 }
 
@@ -138,7 +162,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
 export function cdrOfRefusal(
   invite: SipMessage,
   { address, listener, login = '', port, transport }: Flow,
-  { chosenBy = '', id, numbers, phrase = '', rule, status }: Refusal,
+  { cdrHeaders, chosenBy = '', fields, id, numbers, phrase = '', rule, status }: Refusal,
   { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
   const now = timeText(nowMs + offsetMs);
@@ -187,6 +211,10 @@ export function cdrOfRefusal(
     ...mediaOf(undefined),
     lastAlive: now,
     account: unmaskedTextOf(login),
+    attempts: [],
+    ...rowFields({ terms: undefined }),
+    headers: namedTexts(cdrHeaders),
+    fields: namedTexts(fields),
   };
 }
 

@@ -1,16 +1,20 @@
 import { failureText } from '../../runtime/failure-text.ts';
 import type { PostgresSettings } from '../../schema/config/cdr-settings.ts';
 import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
-import { batchParameter, createStatement, upsertStatement } from './cdr-table.ts';
+import { keylessStatements, batchParameter, createStatement, upsertStatement } from './cdr-table.ts';
 import { Connector } from './postgres/connector.ts';
 import { isOutdated, readDatabase, type Database } from './postgres/database.ts';
 import { inEncodingOf } from './postgres/encoding.ts';
 import type { Session } from './postgres/session.ts';
 
 const UNDEFINED_TABLE = '42P01';
+const NO_SUCH_KEY = '42P10';
 const UNTRANSLATABLE_CHARACTER = '22P05';
 /** The SQLSTATEs that blame a row: its data, a constraint, its size, or an exception of a trigger. Others may have the same cause. */
 const REFUSAL = /^(?:22|23|54|P0)/;
+/** Makes the pods take turns. */
+const LOCK = { text: "SELECT pg_advisory_xact_lock(hashtext('rehome'))" };
+
 const MAX_ERROR_LENGTH = 1_000;
 
 /** Reads a connection URI and its files as a pod does. Throws FileError, which does not quote the URI. */
@@ -25,6 +29,8 @@ export class PostgresReceiver implements CdrReceiver {
   #database: Database | undefined;
   #session: Session | undefined;
   #closing = new AbortController();
+  /** The sessions whose table has no unique key on `cdr`. */
+  readonly #keyless = new WeakSet<Session>();
 
   constructor(settings: PostgresSettings) {
     this.#settings = settings;
@@ -83,17 +89,22 @@ export class PostgresReceiver implements CdrReceiver {
   async #upsert(session: Session, batch: string): Promise<void> {
     const { table = 'cdrs' } = this.#settings;
     const upsert = { text: upsertStatement(table), values: [batch] };
+    const keyless = (): Promise<string> =>
+      session.run(LOCK, ...keylessStatements(table).map((text) => ({ text, values: [batch] })));
     try {
-      await session.run(upsert);
+      await (this.#keyless.has(session) ? keyless() : session.run(upsert));
     } catch (error) {
+      if (codeOf(error) === NO_SUCH_KEY) {
+        this.#keyless.add(session);
+        await keyless();
+        return;
+      }
       if (codeOf(error) !== UNDEFINED_TABLE) throw error;
       const create = createStatement(table);
       // Pods that create the table at the same time would collide.
-      await session
-        .run({ text: "SELECT pg_advisory_xact_lock(hashtext('rehome'))" }, { text: create })
-        .catch((cause: unknown) => {
-          throw new Error(`${failureText(cause)}, so run this: ${create}`);
-        });
+      await session.run(LOCK, { text: create }).catch((cause: unknown) => {
+        throw new Error(`${failureText(cause)}, so run this: ${create}`);
+      });
       await session.run(upsert);
     }
   }

@@ -7,6 +7,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import { requestHash } from '../transactions/request-hash.ts';
 import type { Flow } from '../transport/flow.ts';
+import { headersForCdr } from './cdr-extras.ts';
 import type { CdrQueue } from './cdr-queue.ts';
 import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
@@ -54,7 +55,8 @@ export class RefusedCalls {
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
-    const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, id, numbers }, context));
+    const cdrHeaders = headersForCdr(request, config.cdr?.headers ?? []);
+    const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, cdrHeaders, id, numbers }, context));
     this.#parts.cdrQueue.addRefusal(id, line);
     this.#parts.recentCdrs.write(line);
   }

@@ -28,9 +28,9 @@ const ALWAYS: ReadonlySet<string> = new Set<keyof Cdr>([
   'mediaRelay',
 ]);
 
-const TYPES = Object.entries(cdrSchema.json.properties ?? {}).map(([name, { type = 'string' }]) => ({
+const TYPES = Object.entries(cdrSchema.json.properties ?? {}).map(([name, { items, type = 'string' }]) => ({
   name,
-  type: type === 'integer' ? 'number' : type,
+  type: type === 'array' ? `${String(items?.type)} list` : type.replace('integer', 'number'),
   isRequired: ALWAYS.has(name),
 }));
 
@@ -39,7 +39,7 @@ export function storedCdr(line: string): Cdr | undefined {
   const value = parsed(line);
   if (!isPlainObject(value)) return undefined;
   for (const { isRequired, name, type } of TYPES)
-    if (value[name] === undefined ? isRequired : typeOf(value[name]) !== type) return undefined;
+    if (value[name] === undefined ? isRequired : !hasType(value[name], type)) return undefined;
   const cdr = value as Cdr;
   return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
 }
@@ -52,6 +52,7 @@ function parsed(line: string): unknown {
   }
 }
 
-function typeOf(value: unknown): string {
-  return Array.isArray(value) && value.every((each) => typeof each === 'string') ? 'array' : typeof value;
+function hasType(value: unknown, type: string): boolean {
+  if (!Array.isArray(value)) return value !== null && typeof value === type;
+  return type.endsWith(' list') && value.every((each) => hasType(each, type.slice(0, -' list'.length)));
 }

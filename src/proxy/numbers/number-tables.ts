@@ -1,6 +1,6 @@
 import { tablesIn } from '../../numbers/table-check.ts';
 import type { TableVersion } from '../../numbers/table-version.ts';
-import type { NumberLookup, TableStatus } from '../../schema/routing/number-settings.ts';
+import type { NumberLookup, TableStatus, NumbersConfig } from '../../schema/routing/number-settings.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -12,7 +12,7 @@ export interface NumberTablesParts {
   /** Memory for all tables in force. Refused ones may take as much again. */
   readonly maxBytes: number;
   /** Called with the sources that routes name, whenever these may have changed. */
-  readonly onSources: (sources: ReadonlySet<string>) => void;
+  readonly onSources: (sources: ReadonlyMap<string, NumbersConfig>) => void;
   readonly saved: Pick<SavedTables, 'replace'>;
   readonly touchReport: () => void;
 }
@@ -102,7 +102,7 @@ export class NumberTables {
     }
     const tableOf = (source: string): NumberLookup | undefined => this.#tables.get(source)?.inForce?.table;
     const routing = numberedRouting(this.#wanted, this.#inForce, tableOf);
-    const needed = new Set([...sources, ...tablesIn(routing).keys()]);
+    const needed = new Map([...tablesIn(this.#wanted), ...tablesIn(routing)]);
     for (const source of this.#tables.keys()) if (!needed.has(source)) this.#tables.delete(source);
     onSources(needed);
     saved.replace(this.versions());

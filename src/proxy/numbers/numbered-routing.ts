@@ -1,4 +1,9 @@
-import { lacksTable, sourceOf, type NumberLookup } from '../../schema/routing/number-settings.ts';
+import {
+  isInternational,
+  lacksTable,
+  sourceOf,
+  type NumberLookup,
+} from '../../schema/routing/number-settings.ts';
 import { calledTargets, type ProxyConfig, type RouteConfig } from '../../schema/config/proxy-config.ts';
 
 export type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
@@ -25,7 +30,12 @@ export function numberedRouting(wanted: Routing, former: Routing, tableOf: Table
 /** The routes, each with the table that it names if there is one. */
 export function withTables(routes: readonly RouteConfig[], tableOf: TableOf): RouteConfig[] {
   return routes.map((route) => {
-    const table = route.numbers && tableOf(sourceOf(route.numbers));
-    return table ? { ...route, numbers: { ...route.numbers, table } } : route;
+    const { numbers } = route;
+    const table = numbers && tableOf(sourceOf(numbers));
+    if (!table) return route;
+    return {
+      ...route,
+      numbers: { ...numbers, ...(isInternational(numbers) && { international: true }), table },
+    };
   });
 }

@@ -3,6 +3,7 @@ import { tablesIn } from '../../numbers/table-check.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { NumbersConfig } from '../../schema/routing/number-settings.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NumberTables } from './number-tables.ts';
 import { SavedTables } from './saved-tables.ts';
@@ -29,14 +30,14 @@ export interface NumbersBasics {
 export async function openNumbers(basics: NumbersBasics): Promise<NumbersServices> {
   const { config, file, runtime, touchReport } = basics;
   const saved = new SavedTables(join(config.dataDir, SAVED_TABLES), runtime.log);
-  const onSources = (sources: ReadonlySet<string>): void => {
+  const onSources = (sources: ReadonlyMap<string, NumbersConfig>): void => {
     if (!config.managed) void readers.follow(sources);
   };
   const parts = { maxBytes: MEMORY_SHARES.numbers, onSources, saved, touchReport };
   const tables = new NumberTables(config, runtime, parts);
   const readers = new TableReaders(runtime, tables, dirname(resolve(file.path)));
-  const sources = new Set(tablesIn(config).keys());
-  for (const source of sources) tables.named(source)?.offer(await saved.read(source));
+  const sources = tablesIn(config);
+  for (const source of sources.keys()) tables.named(source)?.offer(await saved.read(source));
   const reading = config.managed ? undefined : readers.follow(sources);
   // The saved copies come into force first, and stay if the files are refused.
   tables.settle();
@@ -44,7 +45,7 @@ export async function openNumbers(basics: NumbersBasics): Promise<NumbersService
   if (!config.managed && tables.missing.length > 0)
     throw new UsageError(tables.missing.map(({ problem }) => problem).join('; '));
   const stop = async (): Promise<void> => {
-    await readers.follow(new Set());
+    await readers.follow(new Map());
     await saved.close();
   };
   return { tables, stop };

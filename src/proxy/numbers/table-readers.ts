@@ -1,10 +1,11 @@
 import { resolve } from 'node:path';
 import { readTable } from '../../numbers/read-table.ts';
-import { fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
+import { filesOf, fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { FollowedFile } from '../../runtime/followed-file.ts';
+import { jointState, FollowedFile } from '../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
 import { spareBytes } from '../../runtime/resident-memory.ts';
+import { tableParts, orderOf, type NumbersConfig } from '../../schema/routing/number-settings.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { NumberTables } from './number-tables.ts';
 
@@ -28,30 +29,30 @@ export class TableReaders {
   }
 
   /** Follows these files, and no others. Resolves when the new ones have been read. */
-  async follow(sources: ReadonlySet<string>): Promise<void> {
+  async follow(sources: ReadonlyMap<string, NumbersConfig>): Promise<void> {
     for (const [source, file] of this.#files) {
       if (sources.has(source)) continue;
       file.stop();
       this.#files.delete(source);
     }
-    await Promise.all([...sources].filter((source) => !this.#files.has(source)).map(this.#open.bind(this)));
+    await Promise.all([...sources].filter(([source]) => !this.#files.has(source)).map(this.#open.bind(this)));
   }
 
-  #open(source: string): Promise<void> {
+  #open([source, numbers]: [string, NumbersConfig]): Promise<void> {
     const onFailure = reportFailure.bind(undefined, this.#runtime, 'UNCAUGHT');
-    const path = resolve(this.#directory, source);
+    const paths = tableParts(numbers).map(({ name }) => resolve(this.#directory, name));
     const read = (): Promise<void> =>
-      (this.#turn = this.#turn.then(() => this.#read(path, source)).catch(onFailure));
-    const file = new FollowedFile(path, read, systemClock);
+      (this.#turn = this.#turn.then(() => this.#read(numbers, source)).catch(onFailure));
+    const file = new FollowedFile(jointState.bind(undefined, paths), read, systemClock);
     this.#files.set(source, file);
     return file.start();
   }
 
-  async #read(path: string, source: string): Promise<void> {
-    const file = await fileAt(path, source, spareBytes(PROCESS_MEMORY));
-    if ('problem' in file && file.problem === NO_MEMORY)
+  async #read(numbers: NumbersConfig, source: string): Promise<void> {
+    const files = await filesOf(numbers, this.#directory, spareBytes(PROCESS_MEMORY));
+    if (files.some((file) => 'problem' in file && file.problem === NO_MEMORY))
       systemClock.after(RETRY_MS, () => this.#files.get(source)?.forget());
-    const content = await readTable([file]);
+    const content = await readTable(files, orderOf(numbers));
     this.#tables.named(source)?.offer(content);
     this.#tables.settle();
   }

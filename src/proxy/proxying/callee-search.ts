@@ -1,5 +1,6 @@
 import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyRequest } from '../../dialog/apply.ts';
+import { noteFailedAttempt, type FailedAttempt } from '../../dialog/billing.ts';
 import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
 import { skipCalleeCSeq } from '../../dialog/epoch-cseq.ts';
 import { MAX_PHRASE } from '../../dialog/final-response.ts';
@@ -140,10 +141,17 @@ export class CalleeSearch {
     if (targets.hasNext) {
       attempt.abandon();
       this.#notes.lost(attempt.start.address);
+      this.#noteFailure('unreachable', 503);
       this.#tryNext(unanswered(503));
     } else if (end) {
       user.giveUp(end);
     }
+  }
+
+  #noteFailure(outcome: FailedAttempt['outcome'], status: number): void {
+    this.#parts.writer.edit(this.#start.call, (record) => {
+      noteFailedAttempt(record, { outcome, status }, this.#runtime.wallMs());
+    });
   }
 
   /** The call ends like this if there is no other address. */
@@ -237,6 +245,7 @@ export class CalleeSearch {
   #silent(attempt: InviteAttempt): void {
     attempt.abandon();
     this.#notes.silent(attempt.start.address, this.#start.targets.hasRung);
+    this.#noteFailure('timeout', 408);
     this.#tryNext(unanswered(408));
   }
 
@@ -259,6 +268,7 @@ export class CalleeSearch {
   #timeOut(address: CalleeStart, limits: TimeLimits): void {
     this.#start.user.timedOut?.();
     this.#notes.late(address, limits);
+    this.#noteFailure('timeout', 408);
     this.#start.targets.noteTimeout();
     this.#tryNext(unanswered(408));
   }
@@ -269,6 +279,7 @@ export class CalleeSearch {
     const { mayRepeat, replaces } = targets.current;
     writer.change(call, (record) => {
       record.open = [];
+      record.isBetweenAttempts = false;
       retargetCall(record, targets.current, address);
     });
     hop.mayRepeat = mayRepeat;
@@ -301,6 +312,7 @@ export class CalleeSearch {
   ): void {
     const { call } = this.#start;
     this.#lastFailure = flat(`${String(response.status)} ${response.reason.slice(0, MAX_PHRASE)}`);
+    if (step !== 'repeat' && !isHungUp(call)) this.#noteFailure('rejected', response.status);
     if (step === 'relay') {
       this.#refused(response);
     } else if (step === 'refused' || isHungUp(call)) {
@@ -338,6 +350,8 @@ export class CalleeSearch {
     attempt.isAbandoned ||= cause === 'unusable';
     if (cause === 'timeout') this.#notes.silent(attempt.start.address, false);
     else this.#notes.unreachable(attempt.start.address);
+    if (cause === 'timeout') this.#noteFailure('timeout', 408);
+    else this.#noteFailure('unreachable', 503);
     if (cause === 'transport' && this.#start.targets.current.isAccount) this.#tryNext(UNREGISTERED_ACCOUNT);
     else this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));
   }

@@ -103,7 +103,7 @@ export class InitialInvite implements SearchUser, Setup {
     this.#readMs = runtime.monotonicMs();
     this.#left = start.left;
     const former = parts.marks.formerRecords.get(server.request);
-    if (former) parts.writer.change(this.#call, continueRecord.bind(undefined, former));
+    if (former) parts.writer.change(this.#call, continueRecord.bind(undefined, former, runtime.wallMs()));
     this.#forks = new Forks(parts.requests);
     this.#exclusive = parts.newExclusive({
       call: this.#call,

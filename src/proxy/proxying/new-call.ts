@@ -1,9 +1,11 @@
+import { noteFailedAttempt } from '../../dialog/billing.ts';
 import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
+import { headersForCdr } from '../cdr/cdr-extras.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RouteTable } from '../routes/routes.ts';
@@ -87,15 +89,29 @@ export function newRecord(
   record.legs[0].gateway = gateways.of(flow);
   // No route has read a call to a phone.
   if (destination.target === '') record.numbers = routes.dialings.read(request, flow).numbers;
+  if (config.cdr?.headers) record.cdrHeaders = headersForCdr(request, config.cdr.headers);
   record.clock = clock.stamp;
   return record;
 }
 
 /** A call that is begun again keeps the past that its CDR tells. */
-export function continueRecord(
-  { createdMs, formerPods, ringMs }: DialogRecord,
-  record: EditableRecord,
-): void {
+export function continueRecord(former: DialogRecord, nowMs: number, record: EditableRecord): void {
+  const { attempts, createdMs, formerPods, isBetweenAttempts, legs, ringMs } = former;
+  const callee = {
+    ...record.legs[1],
+    localCSeq: legs[1].localCSeq,
+    peer: legs[1].peer,
+    target: legs[1].target,
+  };
+  const interrupted: EditableRecord = {
+    ...record,
+    attempts,
+    createdMs,
+    isBetweenAttempts,
+    legs: [record.legs[0], callee],
+  };
+  noteFailedAttempt(interrupted, { outcome: 'failover', status: 487 }, nowMs);
+  record.attempts = interrupted.attempts;
   record.createdMs = createdMs;
   record.ringMs = ringMs;
   record.formerPods = formerPods;

@@ -1,11 +1,13 @@
 import type { Dialing } from '../../common/phone-number.ts';
 import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { NumberRow, NumbersConfig } from '../../schema/routing/number-settings.ts';
 import { calledBy, type Called } from './matching/called.ts';
 import { RequestUriMatch } from './matching/request-uri-match.ts';
 import type { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 import { formOf, type NumberForm } from './number-forms.ts';
 import { chosenBy, rejection, tooLong, type RouteAnswer } from './route-answer.ts';
+import { noteOnRow } from './table-outcome.ts';
 import { readingsOf, uncoveredIn, type Reading } from './target-readings.ts';
 
 /** A route of the config. */
@@ -31,7 +33,7 @@ export function judgedRoutes(targets: readonly TargetConfig[]): (route: RouteCon
   const isByTarget = targets.some(changesBeginning);
   return (route) => {
     const namesNumbers = patternsOf(route).length > 0 || route.numbers !== undefined;
-    if (route.reject && namesNumbers) withBlocks.add(route.from);
+    if (route.reject ? namesNumbers : route.numbers?.table?.rejects) withBlocks.add(route.from);
     if (route.reject ?? route.redirect) return false;
     return withBlocks.has(route.from) || (namesNumbers && (isByTarget || changesBeginning(route)));
   };
@@ -95,8 +97,18 @@ export class Blocks {
     const other = request.calling(calling(reading.users, request));
     for (const position of this.#matcher.positionsFor(other, request.listener)) {
       const route = this.#routeAt(position);
-      if (!route || position >= end || other.oversized !== '') break;
+      // The table of the request's own route may reject, too.
+      if (
+        !route ||
+        position > end ||
+        (position === end && !route.config.numbers?.table?.rejects) ||
+        other.oversized !== ''
+      )
+        break;
       const { reject } = route.config;
+      const listed = rejectingRowFor(route.config, reading);
+      if (listed?.reject)
+        return rejection({ status: listed.reject }, chosenBy(route, `${note}, ${noteOnRow(listed)}`));
       if (!reject && hasRowFor(route.config, reading)) return 'routed';
       if (reject && this.#isAbout(route, reading, request)) return rejection(reject, chosenBy(route, note));
     }
@@ -126,7 +138,17 @@ function calling(users: readonly string[], { message }: RoutedRequest): Called {
 
 /** True for a route without a table. */
 function hasRowFor({ numbers }: RouteConfig, { users }: Reading): boolean {
-  if (!numbers) return true;
-  const isForRequestUri = (numbers.lookUp ?? 'RequestUri') === 'RequestUri';
-  return isForRequestUri && users.some((user) => numbers.table?.find(user, numbers) !== undefined);
+  return !numbers || rowsFor(numbers, users).some(({ reject }) => reject === undefined);
+}
+
+/** As with a pattern, a row does not count that takes one of the given beginnings alone. */
+function rejectingRowFor({ numbers }: RouteConfig, { given, users }: Reading): NumberRow | undefined {
+  if (!numbers?.table?.rejects) return undefined;
+  const ofBeginnings = rowsFor(numbers, given).map(({ pattern }) => pattern);
+  return rowsFor(numbers, users).find(({ pattern, reject }) => reject && !ofBeginnings.includes(pattern));
+}
+
+function rowsFor(numbers: NumbersConfig, users: readonly string[]): NumberRow[] {
+  if ((numbers.lookUp ?? 'RequestUri') !== 'RequestUri') return [];
+  return users.flatMap((user) => numbers.table?.find(user, numbers) ?? []);
 }

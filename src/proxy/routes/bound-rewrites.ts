@@ -5,10 +5,11 @@ import { inFormat } from '../../numbers/dialing.ts';
 import { firstCalledOf } from '../../replacement/referred-headers.ts';
 import type { UserField } from '../../schema/config/proxy-config.ts';
 import { asRequestUri, flat, H, withUser, type SipMessage } from '../../sip/index.ts';
+import { filledHeaders, fillsHeaders } from './filled-headers.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 
-// `copyFrom` and `format` depend on the request, its sender and its target. A call's rules have all that, so that they outlive its pod.
+// `copyFrom`, `format` and placeholders depend on the request, its sender and its target. A call's rules have all that, so that they outlive its pod.
 
 /** A record keeps no longer URI for `copyFrom`. */
 const MAX_COPIED = 256;
@@ -22,22 +23,26 @@ type Bound = Rewrite & { readonly configured?: Rewrite };
 /** Whether a rewrite needs {@link boundRewrites}. */
 export function dependsOnRequest(rewrite: Rewrite | undefined): boolean {
   const depends = (rule: Configured | undefined): boolean => (rule?.copyFrom ?? rule?.format) !== undefined;
-  return rewrite !== undefined && ADDRESSES.some((which) => depends(rewrite[which]));
+  return (
+    rewrite !== undefined && (ADDRESSES.some((which) => depends(rewrite[which])) || fillsHeaders(rewrite))
+  );
 }
 
 /** The rules for one request to a target that writes numbers like `receiver`, or else like the sender. */
 export function boundRewrites(
   rewrites: readonly Rewrite[],
-  { dialing: sender, message }: RoutedRequest,
-  receiver = sender,
+  request: RoutedRequest,
+  receiver = request.dialing,
 ): readonly Rewrite[] {
+  const { dialing: sender, message } = request;
   const bound = rewrites.map((configured): Bound => {
     if (!dependsOnRequest(configured)) return configured;
     const rules = withAddresses(configured, (rule, which) => ({
       ...rule,
       copied: copiedBy(rule, which, message) ?? rule.copied,
     }));
-    return { ...rules, configured, sender, receiver };
+    const headers = fillsHeaders(configured) && filledHeaders(configured, rewrites, request);
+    return { ...rules, ...headers, configured, sender, receiver };
   });
   return withFormats(bound);
 }

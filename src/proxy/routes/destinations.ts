@@ -16,6 +16,7 @@ import { reasonText } from './balance-reasons.ts';
 import type { Balancer } from './balancer.ts';
 import { blockOf } from './blocked-targets.ts';
 import { hasRule } from './bound-rewrites.ts';
+import { termsOfRoute } from './call-terms.ts';
 import { withOwnNumber } from './called-endpoint.ts';
 import type { Balancing, Destination, NextHops } from './next-hop.ts';
 import { serversNamedBy } from './redirect-contacts.ts';
@@ -183,6 +184,7 @@ export class Destinations {
       media,
       isDown,
       numbers: route.origin.request?.numbers,
+      terms: termsOfRoute(route),
     };
     // A further target of the route may have stricter rules than the first.
     if (unrewritablePart(request, rewrites) !== undefined) return { ...destination, hops: [], refusal: 400 };

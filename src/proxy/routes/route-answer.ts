@@ -1,4 +1,5 @@
 import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
+import type { KeptHeader } from '../../dialog/transfer-record.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
@@ -12,6 +13,8 @@ export interface RouteAnswer {
   /** The reason phrase, if it is not the usual one. */
   readonly phrase?: string | undefined;
   readonly headers?: readonly HeaderLine[];
+  /** What a hook adds to the CDR. */
+  readonly fields?: readonly KeptHeader[];
   /** Left out if the sender has cancelled the request. */
   readonly rule?: RefusalRule;
   /** The route, or whatever else has decided, as CDRs and traces name it. */

@@ -1,6 +1,6 @@
 import { fnv1a } from '../../common/fnv.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import type { NumbersConfig } from '../../schema/routing/number-settings.ts';
+import { tableParts, type NumbersConfig } from '../../schema/routing/number-settings.ts';
 
 /** Identifies a route on all pods by its conditions: of several routes with the same ones, only the first gets calls. */
 export function routeKey({
@@ -24,7 +24,8 @@ function sorted(map: object): unknown[] {
 }
 
 /** What a table adds to the key of its route, of which it is a condition. It stays the same when a ConfigMap is added. */
-function tableKey({ configMaps, file, lookUp }: NumbersConfig): string | undefined {
-  const name = file ?? configMaps?.[0];
+function tableKey(numbers: NumbersConfig): string | undefined {
+  const { lookUp } = numbers;
+  const name = tableParts(numbers)[0]?.name;
   return lookUp === undefined ? name : [name, lookUp].join();
 }

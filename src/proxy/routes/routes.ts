@@ -2,11 +2,11 @@ import type { Dialing } from '../../common/phone-number.ts';
 import { finish, type Steps } from '../../common/steps.ts';
 import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
 import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
-import type { DialledLeg } from '../../dialog/transfer-record.ts';
+import type { DialledLeg, KeptHeader } from '../../dialog/transfer-record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { contextsIn } from '../../dialog/uri-number.ts';
-import { sourceOf } from '../../schema/routing/number-settings.ts';
+import { sourceOf, type NumberRow } from '../../schema/routing/number-settings.ts';
 import type { StatusPattern } from '../../schema/routing/next-on.ts';
 import type {
   ProxyConfig,
@@ -96,8 +96,18 @@ interface RouteOrigin extends Metered<RouteConfig> {
   readonly blocks: Blocks | undefined;
   /** The one request that it is for, if its numbers or rules depend on that. */
   readonly request?: RoutedRequest;
-  /** What the services of the route have said about one request. */
-  readonly answered?: { readonly rewrites: readonly Rewrite[]; readonly hashKey?: string | undefined };
+
+  readonly answered?: Answered;
+  /** The rows of its table for one request. */
+  readonly rows?: readonly NumberRow[];
+}
+
+/** What the services of a route have said about one request. */
+export interface Answered {
+  readonly rewrites: readonly Rewrite[];
+  readonly hashKey?: string | undefined;
+  readonly maxDurationMs?: number | undefined;
+  readonly fields?: readonly KeptHeader[] | undefined;
 }
 
 /** What becomes of a request that meets the conditions of a route; undefined if the route does not apply after all. */
@@ -294,12 +304,19 @@ export class RouteTable {
     const chooser = chosenBy(origin, '');
     if (redirect)
       return ({ message }) => redirection(message, redirect.contacts, this.#rulesOf(origin, ''), chooser);
-    const lead = (targets: readonly string[], note = ''): Route => {
+    const lead = (from: RouteOrigin, targets: readonly string[], note = ''): Route => {
       const [first = '', ...further] = new Set([...targets, ...overflow]);
-      return this.#lead(origin, first, further, chosenBy(origin, note));
+      return this.#lead(from, first, further, chosenBy(origin, note));
     };
-    if (numbers) return tableOutcome(numbers, chooser, lead);
-    const found = reject ? rejection(reject, chooser) : lead([to]);
+    if (numbers)
+      return tableOutcome(numbers, chosenBy.bind(undefined, origin), (rows, note) =>
+        lead(
+          { ...origin, rows },
+          rows.map(({ target }) => target),
+          note,
+        ),
+      );
+    const found = reject ? rejection(reject, chooser) : lead(origin, [to]);
     return () => found;
   }
 

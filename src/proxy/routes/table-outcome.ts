@@ -1,46 +1,61 @@
 import type { Dialing } from '../../common/phone-number.ts';
+import type { RoutedRow } from '../../dialog/billing.ts';
 import { globalNumberIn } from '../../dialog/uri-number.ts';
 import { dialledIn } from '../../numbers/number-keys.ts';
-import type { NumberRow, NumbersConfig } from '../../schema/routing/number-settings.ts';
+import type { NumberRow, NumbersConfig, NumberReading } from '../../schema/routing/number-settings.ts';
 import type { SipUri } from '../../sip/index.ts';
+import { asBytes } from '../base/accounts.ts';
 import { calledBy } from './matching/called.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
-import type { RouteAnswer } from './route-answer.ts';
+import { rejection, type RouteAnswer } from './route-answer.ts';
 
 /** Of a longer path, a note has only the end. */
 const MAX_FILE_LENGTH = 80;
 
 /**
- * What a route with `numbers` does with a request: `lead` gets the targets of its rows and a note that names the row. Without a row, the route
+ * What a route with `numbers` does with a request: `lead` gets its rows and a note that names the first. Without a row, the route
  * does not apply. Without its table, it refuses every request, because later routes would send some to a wrong target.
  */
 export function tableOutcome<Route>(
   numbers: NumbersConfig,
-  chosenBy: string,
-  lead: (targets: readonly string[], note: string) => Route,
+  chosenBy: (note: string) => string,
+  lead: (rows: readonly NumberRow[], note: string) => Route,
 ): (request: RoutedRequest) => Route | RouteAnswer | undefined {
   const { table } = numbers;
-  if (table === undefined) return () => ({ status: 503, rule: 'no_number_table', chosenBy });
-  return (request) => {
-    const row = rowFor(numbers, uriIn(request.message, numbers.lookUp ?? 'RequestUri'), request.dialing);
-    return (
-      row &&
-      lead(
-        [row.target, ...(row.further ?? [])],
-        `${row.pattern} in line ${row.line} of ${row.file.slice(-MAX_FILE_LENGTH)}`,
-      )
+  if (table === undefined) return () => ({ status: 503, rule: 'no_number_table', chosenBy: chosenBy('') });
+  return ({ dialing, message }) => {
+    const row = rowFor(
+      { ...numbers, callId: message.callId },
+      uriIn(message, numbers.lookUp ?? 'RequestUri'),
+      dialing,
     );
+    if (!row) return undefined;
+    if (row.reject !== undefined) return rejection({ status: row.reject }, chosenBy(noteOnRow(row)));
+    return lead([row, ...(row.further ?? [])], noteOnRow(row));
+  };
+}
+
+export function noteOnRow({ file, line, pattern }: NumberRow): string {
+  return `${pattern} in line ${line} of ${file.slice(-MAX_FILE_LENGTH)}`;
+}
+
+/** A row as the record of a call keeps it. */
+export function routedBy({ file, line, pattern, rate }: NumberRow): RoutedRow {
+  return {
+    place: asBytes(`${file.slice(-MAX_FILE_LENGTH)}:${line}`),
+    pattern,
+    rate: rate === undefined ? '' : String(rate),
   };
 }
 
 /** The row for the number in a URI. With `dialing`, what was written counts only if no row but `*` has the number in E.164. */
 function rowFor(
-  numbers: NumbersConfig,
+  numbers: NumbersConfig & Pick<NumberReading, 'callId'>,
   uri: SipUri | undefined,
   dialing: Dialing | undefined,
 ): NumberRow | undefined {
-  const { international, table } = numbers;
+  const { callId, international, table } = numbers;
   // A URN or a missing header has no number, but the row `*` takes it.
   if (!uri) return table?.find('');
   if (uri.user === '') return undefined;
@@ -48,7 +63,11 @@ function rowFor(
   const row = global === undefined ? undefined : table?.find(global, numbers);
   if (row && row.pattern !== '*') return row;
   const user = writtenIn(uri);
-  return table?.find(user, { international, isLocal: dialing !== undefined && !user.startsWith('+') });
+  return table?.find(user, {
+    callId,
+    international,
+    isLocal: dialing !== undefined && !user.startsWith('+'),
+  });
 }
 
 function writtenIn(target: SipUri): string {

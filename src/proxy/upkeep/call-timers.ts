@@ -1,3 +1,4 @@
+import { maxDurationOf } from '../../dialog/billing.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
@@ -21,6 +22,7 @@ import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../routes/next-hop.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
+import type { MediaWatch } from './media-watch.ts';
 import type { PhoneLegs } from './phone-legs.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
@@ -34,6 +36,11 @@ const MAX_DURATION: Ending = {
   cause: 'max_duration',
   reason: formatReason({ protocol: 'Q.850', cause: 16, text: 'Maximum call duration reached' }),
 };
+const NO_MEDIA: Ending = {
+  cause: 'no_media',
+  reason: formatReason({ protocol: 'Q.850', cause: 102, text: 'No media' }),
+};
+
 const KEEP_ALIVE: Ending = {
   cause: 'keep_alive',
   reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Endpoint gone' }),
@@ -45,6 +52,7 @@ export interface CallTimerParts {
   readonly config: ProxyConfig;
   readonly gateways: Gateways;
   readonly lostCalls: LostCalls;
+  readonly mediaWatch: MediaWatch;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly nextHops: NextHops;
@@ -145,6 +153,8 @@ export class CallTimers {
     const { mesh, phoneLegs } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
+    if (record.media && this.#parts.mediaWatch.isSilent(call) && mesh.mayAct(record.shard))
+      this.#end(call, NO_MEDIA);
     if (this.#parts.reachability.isGivenUp(record)) this.#endAfterOutage(call);
     if (!this.#mayBeDue(record, nowMs)) return;
     const owned = this.#owned.get(record.shard);
@@ -194,8 +204,9 @@ export class CallTimers {
    * Why a call is over now. A takeover restarts the session timers in full: the endpoints may have sent their refreshes to the
    * dead pod, and the clocks of two pods may differ.
    */
-  #endingOf({ answeredMs, legs }: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
-    const { maxDurationMs } = this.#parts.config.calls;
+  #endingOf(record: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
+    const { answeredMs, legs } = record;
+    const maxDurationMs = maxDurationOf(record, this.#parts.config.calls.maxDurationMs);
     if (maxDurationMs > 0 && nowMs - answeredMs >= maxDurationMs) return MAX_DURATION;
     return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
   }

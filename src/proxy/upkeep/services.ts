@@ -1,6 +1,7 @@
 import type { Core } from '../calls/core.ts';
 import type { RehomingServices } from '../rehoming/services.ts';
 import { CallTimers } from './call-timers.ts';
+import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
 
 /** Refreshes sessions, and ends the calls that are over. */
@@ -12,5 +13,6 @@ type Given = Core & RehomingServices;
 
 export function buildUpkeep(given: Given): UpkeepServices {
   const phoneLegs = new PhoneLegs(given, given.monotonicMs);
-  return { timers: new CallTimers(given.runtime, { ...given, phoneLegs }) };
+  const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
+  return { timers: new CallTimers(given.runtime, { ...given, mediaWatch, phoneLegs }) };
 }

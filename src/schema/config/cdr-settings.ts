@@ -1,7 +1,7 @@
 import type { DocumentPosition } from '../base/document-position.ts';
 import { memorySize } from '../base/memory-size.ts';
-import { object, type Draft, type ValueOf } from '../base/schema.ts';
-import { line, matching, objectName, withoutRule } from '../base/schema-value.ts';
+import { list, object, type Draft, type ValueOf } from '../base/schema.ts';
+import { headerName, line, matching, objectName, withoutRule } from '../base/schema-value.ts';
 import { checkAuthority, serviceFiles, serviceSecrets, serviceUrl } from '../routing/service-settings.ts';
 
 const SQL_NAME = '[a-z_][a-z0-9_]{0,62}';
@@ -26,6 +26,12 @@ const buffer = {
   optional: true,
 } as const;
 
+const headers = {
+  schema: list(withoutRule(headerName), { maxItems: 8 }),
+  doc: 'Headers of the INVITE that each CDR keeps, such as P-Charge-Info, with up to 256 bytes each. This needs no receiver. A listener with `trusted: false` has removed `P-*` and `X-*` by then.',
+  optional: true,
+} as const;
+
 const postgres = object({
   uriFile: { schema: line, doc: `File with ${URI_DOC}. A change needs no restart.` },
   caFile: { schema: line, doc: `PEM file with ${CA_DOC}`, optional: true },
@@ -40,6 +46,7 @@ export const cdr = {
     postgres: { schema: postgres, doc: POSTGRES_DOC, optional: true },
     http: { schema: http, doc: HTTP_DOC, optional: true },
     buffer,
+    headers,
   }),
   doc: CDR_DOC,
   optional: true,
@@ -68,6 +75,7 @@ export const clusterCdr = {
       optional: true,
     },
     buffer,
+    headers,
   }),
   doc: CDR_DOC,
   optional: true,

@@ -163,6 +163,11 @@ export const sharedSettings = {
         doc: 'Maximum duration of an answered call. After that, both sides get a BYE. 0s: no limit.',
         default: '12h',
       },
+      mediaTimeoutMs: {
+        schema: duration(2_000, HOUR_MS),
+        doc: 'Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never.',
+        optional: true,
+      },
       keepAlive: {
         schema: object({
           everyMs: {

@@ -1,4 +1,4 @@
-import { list, object, type ValueOf } from '../base/schema.ts';
+import { record, list, object, type ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
 
@@ -9,7 +9,8 @@ export const CDR_CAUSES = {
   left: 'An endpoint no longer knew the call (481). As a rule it had hung up, and its BYE was lost, for example with a pod.',
   lost: 'The call could not go on: an endpoint did not respond for a minute after a change of pods, or sent a malformed answer. `reason` says which.',
   session_expired: 'Nobody refreshed the session in time.',
-  max_duration: 'The call reached `calls.maxDuration`.',
+  max_duration: 'The call reached `calls.maxDuration`, or the `maxDuration` of its route or hook.',
+  no_media: 'Its media relay got no RTP for `calls.mediaTimeout`.',
   keep_alive: 'An endpoint no longer answered, or no longer knew the call.',
   server_lost: 'The server of the call was lost, or no longer knew the call, and `whenServerLost` ended it.',
   site_lost:
@@ -29,6 +30,18 @@ export const CDR_CAUSES = {
 export type CdrCause = keyof typeof CDR_CAUSES;
 
 const causes = Object.keys(CDR_CAUSES) as CdrCause[];
+
+const attempt = object({
+  target: { schema: anyText, doc: 'Name of the target.' },
+  address: { schema: anyText, doc: 'host:port to which the INVITE was sent.' },
+  status: { schema: count, doc: 'Its final response; 408 after a timeout, and 503 if it was unreachable.' },
+  outcome: {
+    schema: choice('answered', 'rejected', 'cancelled', 'timeout', 'unreachable', 'failover'),
+    doc: 'How the attempt ended. failover: its pod died or stopped.',
+  },
+  start: { schema: anyText, doc: 'When the call began, or the attempt before ended.' },
+  durationMs: { schema: count, doc: 'Milliseconds from then to its end or answer.' },
+});
 
 /** The schema of a call detail record (CDR). Each field is in every record. */
 export const cdrSchema = object({
@@ -165,6 +178,24 @@ export const cdrSchema = object({
     schema: anyText,
     doc: 'The account whose password the caller has proven, or for a leg that a transfer has dialled, that of the referrer; empty if there is none.',
   },
+  attempts: {
+    schema: list(attempt),
+    doc: 'Each address that has got the INVITE, in order: at most 16, with the first 14 and the last two. Challenges that the pod has answered are left out.',
+  },
+  row: {
+    schema: anyText,
+    doc: 'file:line of the row of a number table that names `target`; empty if there is none.',
+  },
+  prefix: { schema: anyText, doc: 'The number or prefix in that row, such as `4915*`.' },
+  rate: {
+    schema: anyText,
+    doc: 'The rate in that row, as a decimal number; empty if it has none, or `numbers.order` is not set.',
+  },
+  headers: {
+    schema: record(anyText),
+    doc: 'The headers of the INVITE that `cdr.headers` names, as far as it had them.',
+  },
+  fields: { schema: record(anyText), doc: 'What the hook of the route has given as `fields`.' },
 });
 
 /** A call detail record. */

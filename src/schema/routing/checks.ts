@@ -91,7 +91,9 @@ function targetNamesOf(targets: readonly (DraftTarget | undefined)[]): TargetNam
 }
 
 function checkTargetsOf(route: DraftRoute, names: TargetNames, at: DocumentPosition): void {
-  const { ask = {}, hook = {}, media, overflow, to } = route;
+  const { ask = {}, hook = {}, media, numbers = {}, overflow, to } = route;
+  for (const [{ target }, entry] of at.key('numbers.decks').each(numbers.decks))
+    checkCalled(target, names, entry.key('target'));
   checkCalled(to, names, at.key('to'));
   for (const [name, entry] of at.key('overflow').each(overflow)) checkCalled(name, names, entry);
   for (const [name, entry] of at.key('hook.targets').each(hook.targets)) checkCalled(name, names, entry);

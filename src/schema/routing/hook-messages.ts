@@ -4,8 +4,17 @@ import type { Parsed } from '../base/problem.ts';
 import { checkHeaderName, checkRewrite } from './rewrite-checks.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { checkRejection } from './route-outcome-checks.ts';
-import { rejection } from './route-settings.ts';
-import { list, MAX_ENTRIES, object, record, type ValueOf } from '../base/schema.ts';
+import { callDuration, rejection } from './route-settings.ts';
+import {
+  Invalid,
+  value,
+  list,
+  MAX_ENTRIES,
+  object,
+  record,
+  type ValueOf,
+  type Schema,
+} from '../base/schema.ts';
 import {
   anyText,
   choice,
@@ -31,6 +40,17 @@ const headerValue = matching(
   'one line without control characters',
   '^[^\\x00-\\x08\\x0a-\\x1f\\x7f]+$',
   4096,
+);
+
+const MAX_FIELDS = 8;
+
+/** A number is kept as text. */
+const fieldValue: Schema<string> = value(
+  { oneOf: [{ type: 'string', maxLength: 256 }, { type: 'number' }] },
+  (given) =>
+    typeof given === 'number' || (typeof given === 'string' && given.length <= 256)
+      ? String(given)
+      : new Invalid('CONFIG_VALUE', 'must be a number, or a text of at most 256 characters'),
 );
 
 const address = object({
@@ -76,7 +96,7 @@ export const hookAnswerSchema = object({
   version: { schema: version, doc: 'Version of this format.', optional: true },
   reject: {
     schema: rejection,
-    doc: 'The sender gets this response. Of the other fields, only `headers` may be set.',
+    doc: 'The sender gets this response. Of the other fields, only `headers` and `fields` may be set.',
     optional: true,
     mayBeEmpty: true,
   },
@@ -92,6 +112,16 @@ export const hookAnswerSchema = object({
   headers: {
     schema: record(headerValue, MAX_HEADERS),
     doc: 'Headers by name, set in this request only, or in the response of `reject`. Privacy and the identities of the caller hold for the whole call. Those that SIP itself needs, such as Via, are not allowed.',
+    optional: true,
+  },
+  maxDurationMs: {
+    schema: callDuration,
+    doc: 'The call ends this long after its answer at the latest: a number of seconds, or a text such as `5m`.',
+    optional: true,
+  },
+  fields: {
+    schema: record(fieldValue, MAX_FIELDS),
+    doc: `At most ${MAX_FIELDS} texts for \`fields\` in the CDR, by names of letters, digits, \`_\`, \`.\` and \`-\`. Empty ones are left out.`,
     optional: true,
   },
   hashKey: {
@@ -119,6 +149,12 @@ function checkAnswer(answer: HookAnswer, at: DocumentPosition): void {
     if (answer.reject && answer[key] !== undefined) at.key(key).conflict('cannot be combined with reject');
   for (const name of Object.keys(answer.headers ?? {}))
     checkHeaderName(headerName.read(name, at.key('headers')), at.key('headers'));
+  for (const name of Object.keys(answer.fields ?? {}))
+    if (!/^[\w.-]{1,64}$/.test(name))
+      at.key('fields').problem(
+        'CONFIG_VALUE',
+        'has a name with other signs than letters, digits, _, . and -',
+      );
   if (answer.rewrite) checkAnswerRewrite(answer.rewrite, at.key('rewrite'));
 }
 

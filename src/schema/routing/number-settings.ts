@@ -1,7 +1,7 @@
 import type { DocumentPosition } from '../base/document-position.ts';
 import { list, object } from '../base/schema.ts';
 import type { Draft, Schema, ValueOf } from '../base/schema.ts';
-import { anyText, flag, line, objectName, withoutRule } from '../base/schema-value.ts';
+import { targetName, choice, anyText, flag, line, objectName, withoutRule } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
 import { userField } from './rewrite-settings.ts';
 
@@ -16,8 +16,11 @@ export interface NumberRow {
   readonly pattern: string;
   readonly target: string;
   readonly priority?: number | undefined;
-  /** The targets of the further rows with that pattern, in order. */
-  readonly further?: readonly string[];
+  readonly rate?: number | undefined;
+  /** The status of a row that refuses calls; its `target` is empty. */
+  readonly reject?: number | undefined;
+  /** The rows whose targets are tried next, in order. */
+  readonly further?: readonly NumberRow[];
 }
 
 /** What is known about the rows of a table, and about the number that is looked up. */
@@ -26,11 +29,15 @@ export interface NumberReading {
   readonly international?: boolean | undefined;
   /** The number does not. */
   readonly isLocal?: boolean;
+  /** Shares the calls among rows that are otherwise equal. */
+  readonly callId?: string | undefined;
 }
 
 /** A number table as routes use it. */
 export interface NumberLookup {
   readonly targets: readonly { readonly name: string }[];
+  /** Whether some row refuses calls. */
+  readonly rejects?: boolean;
   /** The row with the longest match for the user part of a URI, whose escapes have been replaced. */
   find(user: string, reading?: NumberReading): NumberRow | undefined;
 }
@@ -40,6 +47,20 @@ export interface NumbersConfig extends Readonly<ValueOf<typeof numbersSchema>> {
   /** The table itself, which no document has. A pod adds it to the routes in force. */
   readonly table?: NumberLookup;
 }
+
+const order = choice('Longest', 'Priority', 'Rate');
+
+export type RowOrder = ValueOf<typeof order>;
+
+const deck = object({
+  target: { schema: withoutRule(targetName), doc: 'The target of all its rows.' },
+  file: { schema: line, doc: 'In a config file: path of the CSV file.', optional: true },
+  configMap: {
+    schema: withoutRule(objectName),
+    doc: 'In a SipCluster: name of the ConfigMap with its files.',
+    optional: true,
+  },
+});
 
 const numbersSchema = object({
   file: {
@@ -52,6 +73,16 @@ const numbersSchema = object({
     doc: 'In a SipCluster: names of ConfigMaps in its namespace. Each of their keys is a CSV file with a header, and all make one table. A ConfigMap holds 1 MiB.',
     optional: true,
   },
+  decks: {
+    schema: list(deck, { minItems: 1, maxItems: MAX_CONFIG_MAPS }),
+    doc: 'Instead of `file` or `configMaps`: the rate deck of each carrier, which needs no column for the target. `order` is then Rate by default.',
+    optional: true,
+  },
+  order: {
+    schema: order,
+    doc: 'Which rows count, and in which order. Longest: those of the longest match, by `priority`. Priority: the longest row of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without them.',
+    optional: true,
+  },
   lookUp: {
     schema: userField,
     doc: 'The field whose number is looked up. Default: RequestUri.',
@@ -59,7 +90,7 @@ const numbersSchema = object({
   },
   international: {
     schema: flag,
-    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written.',
+    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`.',
     optional: true,
   },
 });
@@ -97,9 +128,37 @@ export const tableStatusSchema = object({
 export type DesiredTable = ValueOf<typeof desiredTableSchema>;
 export type TableStatus = ValueOf<typeof tableStatusSchema>;
 
+/** A file or ConfigMap of a table, and the target of its rows if they name none. */
+export interface TablePart {
+  readonly name: string;
+  readonly target?: string | undefined;
+}
+
+export function tableParts({ configMaps = [], decks = [], file }: NumbersConfig): TablePart[] {
+  const named = file === undefined ? configMaps : [file];
+  return [
+    ...named.map((name) => ({ name })),
+    ...decks.map(({ configMap = '', file = configMap, target }) => ({ name: file, target })),
+  ];
+}
+
+export function orderOf({ decks, order }: NumbersConfig): RowOrder | undefined {
+  return order ?? (decks && 'Rate');
+}
+
+/** Undefined if nothing says whether the rows begin with a country code. */
+export function isInternational(numbers: NumbersConfig): boolean | undefined {
+  return numbers.international ?? (numbers.decks !== undefined || numbers.order === 'Rate' || undefined);
+}
+
 /** The name of a table. Routes with the same one share the table. */
-export function sourceOf({ configMaps = [], file }: NumbersConfig): string {
-  return file ?? `ConfigMap ${configMaps.join(', ')}`;
+export function sourceOf(numbers: NumbersConfig): string {
+  const { configMaps, decks, order } = numbers;
+  const names = tableParts(numbers).map(({ name, target }) =>
+    target === undefined ? name : `${name} of ${target}`,
+  );
+  const kind = (configMaps ?? decks?.[0]?.configMap) ? 'ConfigMap ' : '';
+  return `${kind}${names.join(', ')}${order === undefined ? '' : ` by ${order}`}`;
 }
 
 /** Reports tables that are not named by `setting`, which is the one that works in the document. */
@@ -108,15 +167,31 @@ export function checkNumbers(
   setting: 'file' | 'configMaps',
   document: DocumentPosition,
 ): void {
-  const [other, place] =
-    setting === 'file' ? (['configMaps', 'SipCluster'] as const) : (['file', 'config file'] as const);
-  for (const [index, route] of (routes ?? []).entries()) {
-    if (route?.numbers === undefined) continue;
-    const at = document.key('routes').index(index).key('numbers');
-    if (route.numbers[other] !== undefined) at.key(other).conflict(`is only for a ${place}: use ${setting}`);
-    else if (route.numbers[setting] === undefined && !at.hasProblem())
-      at.key(setting).problem('CONFIG_REQUIRED', 'is missing');
+  for (const [{ numbers }, route] of document.key('routes').each(routes)) {
+    if (numbers === undefined) continue;
+    const at = route.key('numbers');
+    if (numbers.decks === undefined) checkSource(numbers, setting, at);
+    else if ((numbers.file ?? numbers.configMaps) !== undefined)
+      at.key('decks').conflict(`cannot be combined with ${setting}: remove one of them`);
+    for (const [each, entry] of at.key('decks').each(numbers.decks))
+      checkSource(each, setting === 'file' ? setting : 'configMap', entry);
   }
+}
+
+function checkSource(
+  given: Partial<Record<'configMap' | 'configMaps' | 'file', unknown>>,
+  setting: keyof typeof given,
+  at: DocumentPosition,
+): void {
+  const other = (['file', 'configMaps', 'configMap'] as const).find(
+    (each) => each !== setting && given[each] !== undefined,
+  );
+  if (other)
+    at.key(other).conflict(
+      `is only for a ${setting === 'file' ? 'SipCluster' : 'config file'}: use ${setting}`,
+    );
+  else if (given[setting] === undefined && !at.hasProblem())
+    at.key(setting).problem('CONFIG_REQUIRED', 'is missing');
 }
 
 /** Whether a route names a table that the pod does not have. */

@@ -25,7 +25,7 @@ const parameter = withoutRule(
 );
 
 /** Digits and signs of a dialled number. */
-export const DIALLED = '^[+*0-9]*$';
+export const DIALLED = '^[+*#0-9]*$';
 const digits = numberLike(matching('the beginning of a telephone number, such as +49', DIALLED, 32));
 
 const USER_FIELDS = [
@@ -61,7 +61,7 @@ const address = object({
           doc: 'Prefix to remove, in quotes. Without it, all numbers match.',
           default: '',
         },
-        add: { schema: digits, doc: 'Prefix to add instead, in quotes.', default: '' },
+        add: { schema: digits, doc: 'Prefix to add instead, in quotes. `#` is sent as `%23`.', default: '' },
         length: { schema: integer(1, 32), doc: 'Digits that the whole number must have.', optional: true },
       }),
       { maxItems: MAX_TABLE_ENTRIES },
@@ -71,7 +71,7 @@ const address = object({
   },
   user: {
     schema: numberLike(
-      matching('the user part of a SIP URI, such as alice', "^[A-Za-z0-9_.!~*'()&=+$,/-]+$", 256),
+      matching('the user part of a SIP URI, such as alice', "^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$", 256),
     ),
     doc: 'User part, instead of the given one, such as the name of an account.',
     optional: true,
@@ -112,7 +112,7 @@ export const rewrite = {
     preferredIdentity: rewritten('Changes to the URIs in P-Preferred-Identity.'),
     diversion: rewritten('Changes to the URIs in Diversion.'),
     identities: rewritten(
-      'Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By.',
+      'Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By, and its `domain` for Referred-By.',
     ),
     removeHeaders: {
       schema: list(withoutRule(headerPattern), { maxItems: MAX_HEADERS }),
@@ -123,7 +123,10 @@ export const rewrite = {
       schema: list(
         object({
           name: { schema: headerName, doc: 'Name of the header.' },
-          value: { schema: numberLike(line), doc: 'Its value.' },
+          value: {
+            schema: numberLike(line),
+            doc: 'Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If that lacks one, or withholds it, the header is removed.',
+          },
         }),
         { maxItems: MAX_HEADERS, keys: ['name'] },
       ),
@@ -131,7 +134,7 @@ export const rewrite = {
       default: [],
     },
   }),
-  doc: 'Changes to what is sent to the target. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
+  doc: 'Changes to what is sent to the target in calls to it, not in those from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
   optional: true,
   mayBeEmpty: true,
 } as const;

@@ -1,9 +1,11 @@
+import { DAY_MS, SECOND_MS } from '../../common/time-units.ts';
+import { duration } from '../base/duration-schema.ts';
 import { callLimits } from '../config/limit-settings.ts';
 import { match } from './match-settings.ts';
 import { statusPatterns, timeouts } from './next-on.ts';
 import { numbers } from './number-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
-import { list, MAX_ENTRIES, object } from '../base/schema.ts';
+import { list, MAX_ENTRIES, object, type Schema } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { integer, listenerName, matching, name, targetName, withoutRule } from '../base/schema-value.ts';
 import { ask, clusterHook, hook } from './service-settings.ts';
@@ -22,6 +24,9 @@ const contact = withoutRule(
   ),
 );
 const phrase = withoutRule(matching('a line of text', '^[^\\x00-\\x1f\\x7f]+$', 100));
+
+/** A limit on the duration of one call. */
+export const callDuration: Schema<number> = duration(SECOND_MS, 30 * DAY_MS);
 
 /** A response by which a request is refused. */
 export const rejection = object({
@@ -76,6 +81,11 @@ const routeFields = {
   timeouts: {
     ...timeouts,
     doc: 'Each takes the place of that in the `timeouts` of a target, for the calls of this route.',
+  },
+  maxDurationMs: {
+    schema: callDuration,
+    doc: 'Maximum duration of its answered calls, which then get a BYE. The shortest of this, that of a hook and `calls.maxDuration` holds.',
+    optional: true,
   },
   via: {
     schema: listenerName,

@@ -103,7 +103,7 @@ test.each([
   const { table } = await openTable(read.table.bytes, read.digest);
   const targetsOf = (number: string): string => {
     const row = table.find(number, { international: true });
-    return row ? [row.target, ...(row.further ?? [])].join() : '';
+    return row ? [row, ...(row.further ?? [])].map(({ target }) => target).join() : '';
   };
   expect(read.problems.lines).toEqual([]);
   expect(

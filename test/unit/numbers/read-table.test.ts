@@ -167,8 +167,8 @@ test('a file is not read while the memory is short', async () => {
 test('the keys of several ConfigMaps make one table', async () => {
   const binary = Buffer.from('\u{feff}target;number\r\nb;2\r\nb;1', 'utf16le').toString('base64');
   const { problems, table } = await readTable([
-    ...filesIn('one', { data: { 'a.csv': `${HEADER}1,a` } }),
-    ...filesIn('two', { binaryData: { 'b.csv': binary } }),
+    ...filesIn({ name: 'one' }, { data: { 'a.csv': `${HEADER}1,a` } }),
+    ...filesIn({ name: 'two' }, { binaryData: { 'b.csv': binary } }),
     ...filesIn('three', {}),
   ]);
   expect(table.find('2')).toEqual({ file: 'two/b.csv', line: 2, pattern: '2', target: 'b' });

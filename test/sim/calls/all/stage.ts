@@ -24,7 +24,7 @@ const TABLE = {
 };
 const RANKED_TABLE = {
   targets: [{ name: 'cheap' }, { name: 'pbx' }],
-  find: () => ({ ...TABLE.find(), target: 'cheap', further: ['pbx'] }),
+  find: () => ({ ...TABLE.find(), target: 'cheap', further: [TABLE.find()] }),
 };
 const BERLIN = { country: 'DE', areaCode: '30' };
 

@@ -1,0 +1,78 @@
+import { formatHostPort } from '../common/host-port.ts';
+import type { DialogRecord, EditableRecord } from './record.ts';
+import type { KeptHeader } from './transfer-record.ts';
+
+/** A CDR lists so many attempts: the first ones, and the last. */
+const MAX_ATTEMPTS = 16;
+
+/** The row of a number table that has led to a target. */
+export interface RoutedRow {
+  /** file:line */
+  readonly place: string;
+  readonly pattern: string;
+  /** '' for none. */
+  readonly rate: string;
+}
+
+/** What the route of a call, its table and its hook have said about it. */
+export interface CallTerms {
+  readonly row: RoutedRow | undefined;
+  readonly fields: readonly KeptHeader[];
+  /** 0 for no limit. */
+  readonly maxDurationMs: number;
+}
+
+/** Why an INVITE has not led to the call. */
+export const ATTEMPT_FAILURES = ['rejected', 'timeout', 'unreachable', 'failover'] as const;
+
+/** An address that has not taken a call. */
+export interface FailedAttempt {
+  readonly target: string;
+  /** host:port */
+  readonly address: string;
+  readonly status: number;
+  readonly outcome: (typeof ATTEMPT_FAILURES)[number];
+  /** Time from the caller's INVITE to the failure, in ms. */
+  readonly afterMs: number;
+}
+
+/** Notes that the last INVITE for the callee has failed, unless that is known. A call that its first address takes stores nothing. */
+export function noteFailedAttempt(
+  record: EditableRecord,
+  failure: Pick<FailedAttempt, 'outcome' | 'status'>,
+  nowMs: number,
+): void {
+  if (!hasOpenAttempt(record)) return;
+  const { peer, target } = record.legs[1];
+  const afterMs = Math.max(0, Math.round(nowMs - record.createdMs));
+  const attempt = { ...failure, target, address: formatHostPort(peer.address, peer.port), afterMs };
+  record.attempts = [...(record.attempts ?? []).slice(0, MAX_ATTEMPTS - 2), attempt];
+  record.isBetweenAttempts = true;
+}
+
+/** Whether the last INVITE for the callee is still open, or has led to the call. */
+export function hasOpenAttempt({ isBetweenAttempts, legs }: DialogRecord): boolean {
+  return legs[1].localCSeq > 0 && !isBetweenAttempts;
+}
+
+/** The shortest of some limits on a duration, of which 0 and undefined are none; 0 if there is none. */
+export function shortestLimit(one = 0, other = 0): number {
+  return one === 0 || other === 0 ? one + other : Math.min(one, other);
+}
+
+/** How long a call may last from its answer, in ms; 0 for no limit. */
+export function maxDurationOf({ terms }: DialogRecord, ofAllCallsMs: number | undefined): number {
+  return shortestLimit(terms?.maxDurationMs, ofAllCallsMs);
+}
+
+/** A call ends at the latest when the time of a party that its transfer has dialled is up. */
+export function adoptDuration(record: EditableRecord, { answeredMs, terms }: DialogRecord): void {
+  if (!terms?.maxDurationMs) return;
+  const untilMs = Math.max(1, Math.round(answeredMs - record.answeredMs + terms.maxDurationMs));
+  record.terms = {
+    row: undefined,
+    fields: [],
+    ...record.terms,
+    maxDurationMs: maxDurationOf(record, untilMs),
+  };
+}

@@ -1,0 +1,61 @@
+import { MINUTE_MS } from '../common/time-units.ts';
+
+/** `blocked`: its target gets no call with this prefix. `removed`: the prefix has left the deck, so that a shorter one counts. */
+export const STATES = ['open', 'blocked', 'removed'] as const;
+
+/** When and how a row applies. */
+export interface RowTerms {
+  /** Infinity for none. */
+  readonly rate: number;
+  /** In minutes since 1970: from the first on, and before the second. */
+  readonly from: number;
+  readonly until: number;
+  readonly weight: number;
+  readonly state: (typeof STATES)[number];
+  /** The status with which it refuses calls; 0 for none. */
+  readonly reject: number;
+}
+
+export const LAST_MINUTE = 0xffff_ffff;
+
+export const MAX_WEIGHT = 0xffff;
+
+export const PLAIN_TERMS: RowTerms = {
+  rate: Infinity,
+  from: 0,
+  until: LAST_MINUTE,
+  weight: 1,
+  state: 'open',
+  reject: 0,
+};
+
+/** The size of the terms of a row in a table. */
+export const TERMS_BYTES = 20;
+
+export function minuteOf(ms: number): number {
+  return Math.min(LAST_MINUTE, Math.max(0, Math.ceil(ms / MINUTE_MS)));
+}
+
+export function writeTerms(
+  bytes: Buffer,
+  at: number,
+  { from, rate, reject, state, until, weight }: RowTerms,
+): void {
+  bytes.writeDoubleLE(rate, at);
+  bytes.writeUInt32LE(from, at + 8);
+  bytes.writeUInt32LE(until, at + 12);
+  bytes.writeUInt16LE(weight, at + 16);
+  bytes.writeUInt16LE(reject * STATES.length + STATES.indexOf(state), at + 18);
+}
+
+export function termsAt(bytes: Buffer, at: number): RowTerms {
+  const outcome = bytes.readUInt16LE(at + 18);
+  return {
+    rate: bytes.readDoubleLE(at),
+    from: bytes.readUInt32LE(at + 8),
+    until: bytes.readUInt32LE(at + 12),
+    weight: bytes.readUInt16LE(at + 16),
+    state: STATES[outcome % STATES.length] ?? 'open',
+    reject: Math.floor(outcome / STATES.length),
+  };
+}
