@@ -9,8 +9,7 @@ export interface Login {
 export function digestAnswer(
   challenge: string,
   { username, password }: Login,
-  method: string,
-  uri: string,
+  { method, uri }: { method: string; uri: string },
   nc = 1,
 ): string {
   const [realm, nonce, algorithm] = ['realm', 'nonce', 'algorithm'].map(

@@ -1,19 +1,9 @@
 import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { accountsAt } from '../proxy/accounts/account-files.ts';
-import { readConnectionUri } from '../proxy/cdr/postgres-receiver.ts';
 import { openNamedFiles } from '../proxy/problems/named-files.ts';
-import { DocumentPosition } from '../schema/base/document-position.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import type { ProxyConfig } from '../schema/config/proxy-config.ts';
-import { openCredentials } from '../proxy/routes/credential-files.ts';
-import { readAuthorities, readToken } from '../proxy/transport/service-files.ts';
-import {
-  AUTHORITY_DIRECTORY,
-  IDENTITY_DIRECTORY,
-  type DirectoryKind,
-} from '../proxy/transport/certificate-directory.ts';
-import { FileError } from '../runtime/text-file.ts';
 
 const EXAMPLE_KEY = 'an-example-that-everyone-knows';
 

@@ -1,8 +1,8 @@
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import type { NumberTable } from '../numbers/number-table.ts';
 import { readTable, type TableFile } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn, type TableRouting } from '../numbers/table-check.ts';
-import { filesOf, fileAt } from '../numbers/table-files.ts';
+import { filesOf } from '../numbers/table-files.ts';
 import { tableWarnings } from '../numbers/table-warnings.ts';
 import { withTables } from '../proxy/numbers/numbered-routing.ts';
 import { orderOf, type NumbersConfig } from '../schema/routing/number-settings.ts';

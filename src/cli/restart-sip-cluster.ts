@@ -49,9 +49,9 @@ async function untilRolledOut(
   let shown = '';
   while (!interrupted.aborted) {
     const status = sipClusterStatusSchema.sanitise((await read()).status);
-    const conditions = (status?.observedGeneration ?? 0) >= generation ? status?.conditions : undefined;
+    const { conditions, observedGeneration = 0 } = status ?? {};
     const [stalled, ready, upToDate] = (['Stalled', 'Ready', 'UpToDate'] as const).map((type) =>
-      conditionIn(conditions, type),
+      conditionIn(observedGeneration >= generation ? conditions : undefined, type),
     );
     if (stalled?.status === 'True') throw new OrderError(printable(stalled.message));
     const awaited = [upToDate, ready].find((each) => each?.status === 'False') ?? upToDate;

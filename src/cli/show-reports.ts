@@ -1,7 +1,7 @@
 import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import { EXIT_FAILED, type ConsoleContext } from './console-context.ts';
-import { clusterSource, podFinder, type ClusterSource } from './find-pods.ts';
+import { clusterSource, type ClusterSource } from './find-pods.ts';
 import { printableJson } from '../common/printable.ts';
 
 /** How often a command that watches looks again. */

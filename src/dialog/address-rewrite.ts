@@ -2,7 +2,6 @@ import { bracketed } from '../common/host-port.ts';
 import type { NumberFormat } from '../common/phone-number.ts';
 import { PrefixIndex } from '../common/prefix-index.ts';
 import {
-  isTelephoneNumber,
   parseNameAddr,
   parseUri,
   splitUser,

@@ -1,6 +1,6 @@
 import type { Transport } from '../common/transport.ts';
 import { flat, H, uriOf, withoutParam, type SipMessage } from '../sip/index.ts';
-import type { CallTerms } from './billing.ts';
+import type { CallTerms } from './billing-record.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
 import { emptyLeg, emptyRecord } from './empty-record.ts';
 import type { CallNumbers, EditableLeg, EditableRecord, PeerAddress } from './record.ts';

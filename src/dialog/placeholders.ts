@@ -35,7 +35,7 @@ function escaped(value: string, before: string, isHeader: boolean): string {
   const outside = before.replace(/\\./g, '').replace(/"[^"]*"/g, '');
   const text = value.replace(PLACEHOLDER, '($1)');
   if (outside.includes('"')) return text.replace(/["\\]/g, '\\$&');
-  if (isHeader && /(?:^|,)\s*$/.test(outside)) return text;
+  if (isHeader && /(?:^|,)$/.test(outside.trimEnd())) return text;
   return text.replace(
     /[^\w.+*~!%-]/g,
     (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`,

@@ -1,6 +1,6 @@
 import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
-import type { CallTerms, FailedAttempt } from './billing.ts';
+import type { CallTerms, FailedAttempt } from './billing-record.ts';
 import type { Rewrite } from './rewrite.ts';
 import type { DialledLeg, KeptHeader, MediaName, Transfer } from './transfer-record.ts';
 import type { Editable, RecordPart } from './editable.ts';

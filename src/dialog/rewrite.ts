@@ -136,7 +136,10 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
         values.flatMap((value) => addressAfter(value, rules, which) ?? (isOfOthers(which) ? value : [])),
       );
   }
-  if (!message.isRequest) return;
+  if (message.isRequest) setHeadersOf(edit, message, rewrites);
+}
+
+function setHeadersOf(edit: MessageEdit, message: SipMessage, rewrites: readonly Rewrite[]): void {
   for (const { firstHeaders, setHeaders } of rewrites) {
     // A probe belongs to no call that could fill in a placeholder.
     for (const { name, value } of setHeaders)

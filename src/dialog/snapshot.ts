@@ -18,7 +18,7 @@ import {
 } from '../common/codec.ts';
 import type { Dialing } from '../common/phone-number.ts';
 import { TRANSPORTS } from '../common/transport.ts';
-import { ATTEMPT_FAILURES, type CallTerms, type RoutedRow, type FailedAttempt } from './billing.ts';
+import { ATTEMPT_FAILURES, type CallTerms, type RoutedRow, type FailedAttempt } from './billing-record.ts';
 import {
   emptyHome,
   emptyLeg,

@@ -198,3 +198,8 @@ function whyNoText(head: Buffer): string | undefined {
   const isBinary = head.includes(0) || head.indexOf('PK\u{3}\u{4}') === 0;
   return isBinary ? 'is not text, but perhaps a workbook (xlsx, xls, ods): save the sheet as CSV' : undefined;
 }
+
+/** The name of a column without what may stand between its words. */
+export function plainName(cell: string): string {
+  return cell.replace(/[\s_.-]/g, '');
+}

@@ -88,16 +88,22 @@ function isNote(cells: readonly string[], number: string): boolean {
   return /\p{L}{3}/u.test(number) && cells.filter((cell) => cell.trim() !== '').length === 1;
 }
 
+function repeatsHeader({ columns, names }: Header, number: string, target: string): boolean {
+  return nameOf(number) === names[columns.number] && nameOf(target) === (names[columns.target] ?? '');
+}
+
+/** The decimal comma of 4,93E+11 ends a cell that has no quotation marks. */
+function withExponent(number: string, next = ''): string {
+  return /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number;
+}
+
 function takeRow(cells: readonly string[], line: number, header: Header, sink: RowSink): void {
   const { columns, dated, names } = header;
   const cellAt = (column: number): string => (column < 0 ? '' : plainCell(cells[column] ?? ''));
   const [number, last, target] = [cellAt(columns.number), cellAt(columns.last), cellAt(columns.target)];
-  const isHeader =
-    nameOf(number) === names[columns.number] && nameOf(target) === (names[columns.target] ?? '');
-  if (isHeader || number + target === '' || (sink.target !== undefined && isNote(cells, number))) return;
-  // The decimal comma of 4,93E+11 ends a cell that has no quotation marks.
-  const next = cells[columns.number + 1] ?? '';
-  const first = /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number;
+  if (number + target === '' || repeatsHeader(header, number, target)) return;
+  if (sink.target !== undefined && isNote(cells, number)) return;
+  const first = withExponent(number, cells[columns.number + 1]);
   const numbers = last === '' ? [first] : [first, last];
   for (const at of dated.shownBy(cells)) sink.ignored('dates', header.line, names[at] ?? '');
   const { hasPrefixes: isPrefix, isFormer: isOfFormerTable } = columns;

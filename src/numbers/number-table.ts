@@ -136,8 +136,7 @@ export class NumberTable implements NumberLookup {
     { callId = '', international = false, isLocal }: NumberReading = {},
   ): NumberRow | undefined {
     const written = dialledIn(user);
-    const dialled =
-      international && isLocal !== true && /^[1-9]\d{6}/.test(written) ? `+${written}` : written;
+    const dialled = international && isLocal !== true ? written.replace(/^(?=[1-9]\d{6})/, '+') : written;
     const isNational = isLocal === true || (international && !/^(?:\+|00)/.test(dialled));
     // A short code such as 112 keeps its own row.
     const foreign = international ? /^(?:\+|00|[1-9](?!\d{0,5}$))/ : /^(?:\+|00)/;

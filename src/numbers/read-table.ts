@@ -1,4 +1,4 @@
-import type { NumberRow, TablePart, RowOrder } from '../schema/routing/number-settings.ts';
+import type { TablePart, RowOrder } from '../schema/routing/number-settings.ts';
 import { readRows, type RowSink } from './csv-rows.ts';
 import type { NumberTable } from './number-table.ts';
 import { Pace } from './pace.ts';

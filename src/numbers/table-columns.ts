@@ -1,3 +1,5 @@
+import { plainName } from './csv-file.ts';
+
 // The names of columns are compared without their separators. Of several that a list has, the earlier one counts.
 
 /** The rows of these are prefixes, with or without an asterisk. */
@@ -41,16 +43,21 @@ export interface Columns {
   readonly ignored: readonly string[];
 }
 
+/** What the column of the numbers may be called, the best name first. */
+function numberNames(isOfOneTarget: boolean, hasLast: boolean): string[] {
+  return [
+    ...(isOfOneTarget ? [...PREFIX, ...DECK_PREFIX, ...NUMBER] : [...NUMBER, ...PREFIX]),
+    ...(hasLast ? FIRST : []),
+    DESTINATION,
+  ];
+}
+
 /** The columns that the plain cells of a row name, in lower case; undefined unless it is a header. The deck of one target needs none for it. */
 export function columnsIn(cells: readonly string[], isOfOneTarget = false): Columns | undefined {
-  const names = cells.map((cell) => cell.replace(/[\s_.-]/g, ''));
+  const names = cells.map((cell) => plainName(cell));
   const find = (wanted: readonly string[]): number =>
     names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
-  const number = find([
-    ...(isOfOneTarget ? [...PREFIX, ...DECK_PREFIX, ...NUMBER] : [...NUMBER, ...PREFIX]),
-    ...(find(LAST) < 0 ? [] : FIRST),
-    DESTINATION,
-  ]);
+  const number = find(numberNames(isOfOneTarget, find(LAST) >= 0));
   const [target, priority] = [isOfOneTarget ? -1 : find(TARGET), find(PRIORITY)];
   if (number < 0 || (target < 0 && !isOfOneTarget && !names.includes('reject'))) return undefined;
   const name = names[number] ?? '';

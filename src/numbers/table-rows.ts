@@ -45,23 +45,34 @@ export class Rows {
 
   /** Returns why the row cannot be used. */
   add(row: Row, reader: RowReader, file: string): string | undefined {
-    const { line, numbers, priority, terms } = row;
-    const target = terms?.reject ? '' : row.target;
-    if (numbers[0] === '') return `the row has target ${quoted(target)}, but no number`;
+    const { line, numbers, terms } = row;
+    const [number = ''] = numbers;
+    const rejects = Boolean(terms?.reject);
+    const target = rejects ? '' : row.target;
+    if (number === '') return `the row has target ${quoted(target)}, but no number`;
     const read = reader.read(row);
     if ('problem' in read) return `${numbers.map(quoted).join(' to ')} ${read.problem}`;
-    if (read.oddity) this.oddities.note(read.oddity, { file, line }, numbers[0] ?? '');
+    if (read.oddity) this.oddities.note(read.oddity, { file, line }, number);
     const [first] = read.patterns;
     if (first === undefined) return undefined;
-    if (target === '' && !terms?.reject) return `${first} has no target`;
-    if (this.#count + read.patterns.length > MAX_NUMBERS) return `a table has at most ${MAX_NUMBERS} numbers`;
+    if (target === '' && !rejects) return `${first} has no target`;
+    const kind = oddityOf(first);
+    const problem = this.#addPatterns(read.patterns, { ...row, target }, file);
+    if (kind && problem === undefined) this.oddities.note(kind, { file, line }, first);
+    return problem;
+  }
+
+  #addPatterns(
+    patterns: readonly string[],
+    { line, priority, target, terms }: Row,
+    file: string,
+  ): string | undefined {
+    if (this.#count + patterns.length > MAX_NUMBERS) return `a table has at most ${MAX_NUMBERS} numbers`;
     if (this.#count > this.#maxRows) return 'too many ranges do not begin and end at round numbers';
     const position = this.#countTarget(target.slice(0, MAX_NAME_LENGTH));
     if (position === undefined) return `a table names at most ${MAX_TARGETS} targets`;
     const rank = this.#rankOf(priority, { file, line });
-    const kind = oddityOf(first);
-    if (kind) this.oddities.note(kind, { file, line }, first);
-    for (const pattern of read.patterns) {
+    for (const pattern of patterns) {
       if (terms ?? this.#choosing) this.#appendTerms(terms ?? PLAIN_TERMS);
       this.#append(pattern, line, position, rank);
     }

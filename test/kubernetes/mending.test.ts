@@ -121,24 +121,26 @@ describe('a cluster that deployment tools and quotas act on', () => {
     TIMEOUT_MS,
   );
 
-  (nodesCan('kill', 'start') ? test : test.skip)(
-    'replaces the pod of a dead node under a full quota',
-    async () => {
-      const victim = (await cluster.pods()).find(({ spec }) =>
-        cluster.spareNodes(1).includes(spec.nodeName ?? ''),
-      );
-      const node = victim?.spec.nodeName ?? '';
-      await setQuota();
-      await doToNode('kill', node);
-      const isReplaced = async (): Promise<boolean> => {
-        const { status } = await cluster.sipCluster();
-        return status?.readyReplicas === 3 && status.pods.every(({ uid }) => uid !== victim?.metadata.uid);
-      };
-      await until(isReplaced, START_MS, 'its successor').finally(() =>
-        Promise.all([removeQuota(), doToNode('start', node)]),
-      );
-      expect(await kubectl('get', 'events', ...inNamespace)).toContain('the quota needs its room');
-    },
-    TIMEOUT_MS,
-  );
+  (nodesCan('kill', 'start') ? describe : describe.skip)('with a dead node', () => {
+    test(
+      'replaces the pod of a dead node under a full quota',
+      async () => {
+        const victim = (await cluster.pods()).find(({ spec }) =>
+          cluster.spareNodes(1).includes(spec.nodeName ?? ''),
+        );
+        const node = victim?.spec.nodeName ?? '';
+        await setQuota();
+        await doToNode('kill', node);
+        const isReplaced = async (): Promise<boolean> => {
+          const { status } = await cluster.sipCluster();
+          return status?.readyReplicas === 3 && status.pods.every(({ uid }) => uid !== victim?.metadata.uid);
+        };
+        await until(isReplaced, START_MS, 'its successor').finally(() =>
+          Promise.all([removeQuota(), doToNode('start', node)]),
+        );
+        expect(await kubectl('get', 'events', ...inNamespace)).toContain('the quota needs its room');
+      },
+      TIMEOUT_MS,
+    );
+  });
 });

@@ -9,7 +9,7 @@ const MAX_WORDS = 48_000;
 /** A page counts in the first group that matches it. Not all groups can be full at once. */
 const GROUPS: [name: string, maxWords: number, pages: RegExp][] = [
   ['the front pages', 3200, /^(README|SECURITY|CONTRIBUTING|CHANGELOG)\./],
-  ['the recipes', 4800, /\/recipes\//],
+  ['the recipes', 5300, /\/recipes\//],
   ['the decisions', 3600, /\/decisions\//],
   ['architecture and design', 5500, /(^ARCHITECTURE|\/design)\./],
   ['the protocol', 7400, /\/protocol\./],

@@ -77,8 +77,7 @@ function sippRequest(
   line: string,
   cseq: number,
   to: string,
-  extra: readonly string[],
-  branch = '[branch]',
+  { extra = [], branch = '[branch]' } = {},
 ): string {
   const [method] = line.split(' ');
   const lines = [
@@ -101,19 +100,19 @@ const CALLED = `<sip:[service]@${REALM}>`;
 
 const SCENARIOS = {
   register: [
-    sippRequest(`REGISTER sip:${REALM}`, 1, `<sip:sipp@${REALM}>`, []),
+    sippRequest(`REGISTER sip:${REALM}`, 1, `<sip:sipp@${REALM}>`),
     '<recv response="401" auth="true"/>',
-    sippRequest(`REGISTER sip:${REALM}`, 2, `<sip:sipp@${REALM}>`, [CREDENTIALS]),
+    sippRequest(`REGISTER sip:${REALM}`, 2, `<sip:sipp@${REALM}>`, { extra: [CREDENTIALS] }),
     '<recv response="200"/>',
   ],
   call: [
-    sippRequest(`INVITE sip:[service]@${REALM}`, 1, CALLED, []),
+    sippRequest(`INVITE sip:[service]@${REALM}`, 1, CALLED),
     '<recv response="407" auth="true"/>',
-    sippRequest(`ACK sip:[service]@${REALM}`, 1, `${CALLED}[peer_tag_param]`, [], '[branch-2]'),
-    sippRequest(`INVITE sip:[service]@${REALM}`, 2, CALLED, [CREDENTIALS]),
+    sippRequest(`ACK sip:[service]@${REALM}`, 1, `${CALLED}[peer_tag_param]`, { branch: '[branch-2]' }),
+    sippRequest(`INVITE sip:[service]@${REALM}`, 2, CALLED, { extra: [CREDENTIALS] }),
     '<recv response="100" optional="true"/><recv response="180" optional="true"/><recv response="200" rrs="true"/>',
-    sippRequest('ACK [next_url]', 2, `${CALLED}[peer_tag_param]`, []),
-    sippRequest('BYE [next_url]', 3, `${CALLED}[peer_tag_param]`, []),
+    sippRequest('ACK [next_url]', 2, `${CALLED}[peer_tag_param]`),
+    sippRequest('BYE [next_url]', 3, `${CALLED}[peer_tag_param]`),
     '<recv response="200"/>',
   ],
 };

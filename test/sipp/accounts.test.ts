@@ -47,7 +47,7 @@ function tableOf(names: readonly string[]): string {
   let desk: Phone;
 
   /** The routes and targets of the recipe, with a listener for browsers and a route to any account. */
-  function configure(config: Record<string, any>, relays: ReturnType<typeof startRelays>): void {
+  function configure(config, relays: ReturnType<typeof startRelays>): void {
     const [outside, inside] = config['listeners'];
     const { routes, targets } = specOfRecipe('accounts');
     const accounts = { file, realm: REALM };
@@ -107,7 +107,8 @@ function tableOf(names: readonly string[]): string {
       `sip:page@${REALM}`,
       PASSWORD,
     );
-    expect(await sippLogsIn('register', at(network, 6, 5060), pods[0], directory)).toBe(0);
+    const code = await sippLogsIn('register', at(network, 6, 5060), pods[0], directory);
+    if (code !== 0) throw new Error(`SIPp has not registered: exit code ${code}`);
     await until(
       async () => (await registered()).length === NAMES.length,
       WITHIN_MS,
@@ -151,7 +152,11 @@ function tableOf(names: readonly string[]): string {
       await pause(PROTECTED_AFTER_MS);
       await fleet.pod(0).kill();
       for (const call of before)
-        await until(() => !call.farContact.startsWith(hostPort(fleet.pod(0).place.internal)), WITHIN_MS, `${call.name} to leave the pod`);
+        await until(
+          () => !call.farContact.startsWith(hostPort(fleet.pod(0).place.internal)),
+          WITHIN_MS,
+          `${call.name} to leave the pod`,
+        );
       expect(await Promise.all(before.map(async (call) => (await call.bye()).status))).toEqual(
         before.map(() => 200),
       );

@@ -8,7 +8,7 @@ import { UsageError } from '../../runtime/usage-error.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import { EXIT_FAILED, type ConsoleContext } from '../console-context.ts';
-import { clusterSource, podFinder } from '../find-pods.ts';
+import { clusterSource } from '../find-pods.ts';
 import { MissingRoleError } from '../missing-role.ts';
 import { uiResources } from '../ui/resources.ts';
 import { UiServer } from '../ui/ui-server.ts';

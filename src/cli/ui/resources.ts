@@ -1,7 +1,6 @@
 import { readTraceSearch } from '../../proxy/capture/trace-query.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import type { PodSource } from '../ask-pods.ts';
 import type { ClusterSource } from '../find-pods.ts';
 import { sinceMs } from '../since.ts';
 import { findLadders, type FoundLadders } from '../trace/find-ladders.ts';

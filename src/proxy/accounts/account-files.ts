@@ -3,13 +3,7 @@ import { join, resolve } from 'node:path';
 import { fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
 import type { TableFile } from '../../numbers/read-table.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import {
-  jointState,
-  fileState,
-  FollowedFile,
-  type FileState,
-  type ReadFile,
-} from '../../runtime/followed-file.ts';
+import { jointState, FollowedFile, type FileState, type ReadFile } from '../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
 import { spareBytes } from '../../runtime/resident-memory.ts';
 import { DEFAULT_REALM, type AccountSettings } from '../../schema/config/account-settings.ts';

@@ -1,4 +1,4 @@
-import { openCsv, nameOf, type CsvFile, type CsvFormat } from '../../numbers/csv-file.ts';
+import { plainName, openCsv, nameOf, type CsvFile, type CsvFormat } from '../../numbers/csv-file.ts';
 import { plainCell } from '../../numbers/number-cell.ts';
 import type { TableFile } from '../../numbers/read-table.ts';
 import { TableProblems, type Place } from '../../numbers/table-problems.ts';
@@ -32,7 +32,7 @@ const ROUNDED = /^\d(?:[.,]\d+)?E\+\d\d$/;
 
 const FORMAT: CsvFormat<Columns> = {
   columnsIn: (cells) => {
-    const names = cells.map((cell) => cell.replace(/[\s_.-]/g, ''));
+    const names = cells.map((cell) => plainName(cell));
     const found = new Map(
       Object.entries(NAMES).map(([column, wanted]) => [
         column,

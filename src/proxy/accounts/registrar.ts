@@ -1,7 +1,7 @@
 import { flat } from '../../common/flat.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import { parseUri, H, buildResponse, withParam, type SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { parseUri, H, type SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';

@@ -45,7 +45,7 @@ export interface CallReportsParts {
 }
 
 /** Lists dialogs of this pod, oldest first. */
-export function reportDialogs(listed: CallReportsParts, filter: PagedFilter, nowMs: number): DialogsReport {
+function reportDialogs(listed: CallReportsParts, filter: PagedFilter, nowMs: number): DialogsReport {
   return reportOf(listed, selected(listed, filter, nowMs), filter, nowMs);
 }
 

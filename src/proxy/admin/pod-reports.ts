@@ -4,7 +4,6 @@ import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../m
 import { VERSION } from '../../runtime/version.ts';
 import type {
   ConfigFileStatus,
-  DialogsReport,
   MemberStatus,
   PodStatus,
   ShardStatus,
@@ -22,13 +21,7 @@ import type { SiteDrain } from '../steering/site-drain.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
-import {
-  countCalls,
-  reportDialogs,
-  type CallCounts,
-  type CallReportsParts,
-  type PagedFilter,
-} from './call-reports.ts';
+import { countCalls, type CallCounts, type CallReportsParts } from './call-reports.ts';
 import type { Readiness } from './readiness.ts';
 
 /** The delay of the event loop is kept for this long, since more than one server may scrape the pod. */

@@ -8,7 +8,6 @@ import type { Calls } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
-import type { CallCount } from '../cluster/pod-message.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import { routeKey } from '../routes/route-key.ts';
 

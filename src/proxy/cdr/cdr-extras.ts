@@ -1,4 +1,3 @@
-import { formatHostPort } from '../../common/host-port.ts';
 import { flat } from '../../common/flat.ts';
 import { hasOpenAttempt } from '../../dialog/billing.ts';
 import { maskSecrets } from '../../dialog/mask-secrets.ts';

@@ -79,34 +79,76 @@ export interface CdrContext {
 /** The CDR of a call with a record. */
 export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
   const { cluster, pod } = context;
-  const { formerPods, hangUp, legs, replacement } = record;
+  const { formerPods, legs, replacement } = record;
   const [caller, callee] = [firstCallerOf(record), replacement?.first ?? legs[1]];
   const endGuessed = end.isGuess === true;
-  const { start, ring, answer, end: endTime, durationMs, lastAlive } = allTimesOf(record, end, context);
-  const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
-  const { callerMedia, calleeMedia, codec } = audioOf(record, end);
-  const { calledNumber, callingNumber } = numbersOf(record.numbers);
+  const { lastAlive, ...times } = allTimesOf(record, end, context);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
   const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record, callee);
-  const { prefix, rate, row } = rowFields(record);
+  const { cause, status } = end;
   const target = firstTargetOf(record);
+  const last = { cause, destination, start: times.start, status, target, endMs: endOf(record, end, context) };
   return {
     cdr: publicPartOf(record.id),
     revision: revisionFor(record, endGuessed),
     cluster,
-    start,
-    ring,
-    answer,
-    end: endTime,
-    durationMs,
+    ...times,
     endGuessed,
     status: end.status,
     statusLine,
     calleeStatusLine,
     cause: end.cause,
     rule: end.rule ?? '',
-    endedBy: hangUp ? PARTIES[hangUp.by] : 'pod',
-    reason: textOf(hangUp?.reason ?? end.reason ?? ''),
+    ...hangUpOf(record, end),
+    ...invitationOf(record, sentRequestUri, end),
+    destination,
+    destinationTransport,
+    listener: caller.listener,
+    target,
+    chosenBy: textOf(record.chosenBy),
+    via: callee.listener,
+    shard: record.shard,
+    pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
+    servers: serversOf(record),
+    ...audioOf(record, end),
+    ...mediaOf(end.media),
+    lastAlive,
+    account: unmaskedTextOf(caller.login),
+    attempts: attemptsOf(record, last, (ms) => timeText(record.createdMs + ms + context.offsetMs)),
+    ...rowFields(record),
+    headers: namedTexts(record.cdrHeaders),
+    fields: namedTexts(record.terms?.fields),
+  };
+}
+
+function hangUpOf({ hangUp }: DialogRecord, end: CallEnd): Pick<Cdr, 'endedBy' | 'reason'> {
+  return { endedBy: hangUp ? PARTIES[hangUp.by] : 'pod', reason: textOf(hangUp?.reason ?? end.reason ?? '') };
+}
+
+type InvitationFields =
+  | 'assertedIdentity'
+  | 'calledNumber'
+  | 'calleeCallId'
+  | 'callId'
+  | 'callingNumber'
+  | 'from'
+  | 'privacy'
+  | 'requestUri'
+  | 'sentRequestUri'
+  | 'source'
+  | 'sourceTransport'
+  | 'to'
+  | 'transferOf';
+
+/** Who has called whom, and from where. */
+function invitationOf(
+  record: DialogRecord,
+  sentRequestUri: string,
+  { transferOf = '' }: CallEnd,
+): Pick<Cdr, InvitationFields> {
+  const caller = firstCallerOf(record);
+  const { calledNumber, callingNumber } = numbersOf(record.numbers);
+  return {
     from: addressOf(caller.remote),
     to: addressOf(caller.local),
     requestUri: textOf(record.requestUri || uriOf(caller.local)),
@@ -117,44 +159,9 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     privacy: textOf(caller.privacy),
     callId: unmaskedTextOf(caller.callId),
     calleeCallId: unmaskedTextOf(firstCallIdOf(record)),
-    transferOf: end.transferOf ?? '',
+    transferOf,
     source: firstPeerOf(caller),
     sourceTransport: caller.transport,
-    destination,
-    destinationTransport,
-    listener: caller.listener,
-    target,
-    chosenBy: textOf(record.chosenBy),
-    via: callee.listener,
-    shard: record.shard,
-    pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
-    servers: serversOf(record),
-    callerMedia,
-    calleeMedia,
-    codec,
-    mediaRelay,
-    callerPackets,
-    calleePackets,
-    mos,
-    lastAlive,
-    account: unmaskedTextOf(caller.login),
-    attempts: attemptsOf(
-      record,
-      {
-        cause: end.cause,
-        destination,
-        start,
-        status: end.status,
-        target,
-        endMs: endOf(record, end, context),
-      },
-      (ms) => timeText(record.createdMs + ms + context.offsetMs),
-    ),
-    row,
-    prefix,
-    rate,
-    headers: namedTexts(record.cdrHeaders),
-    fields: namedTexts(record.terms?.fields),
   };
 }
 

@@ -1,12 +1,9 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { Registrar } from '../accounts/registrar.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { PHONE_WAIT_MS, type FlowProbes } from '../phones/flow-probes.ts';
-import type { Refreshes } from '../phones/refreshes.ts';
 import type { NewRequest, NewRequests } from '../proxying/new-requests.ts';
 import type { RequestMarks } from '../proxying/request-marks.ts';
 import { acknowledgesStateless, type Answer, type Responder } from '../proxying/responder.ts';
@@ -17,6 +14,7 @@ import type { Backlog } from '../transport/backlog.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { CallRequests } from './call-requests.ts';
 import { type LaterTurns } from './call-requests.ts';
+import type { FinalAnswers } from './final-answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { ForwardedWith, Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
@@ -31,11 +29,11 @@ import type { OfferOutcomes, RequestOffers } from './request-offers.ts';
 
 export interface DispatcherParts {
   readonly backlog: Backlog;
+  readonly finals: FinalAnswers;
   readonly flowProbes: FlowProbes;
   readonly forwarded: ForwardedRequests;
   readonly forwarder: Forwarder;
   readonly held: HeldRequests;
-  readonly limitReports: LimitReports;
   readonly limits: RequestLimits;
   readonly locator: RequestLocator;
   readonly marks: RequestMarks;
@@ -46,15 +44,9 @@ export interface DispatcherParts {
   readonly notes: LocationNotes;
   readonly offers: RequestOffers;
   readonly reception: Reception;
-  readonly refreshes: Refreshes;
-  readonly registrar: Registrar;
   readonly responder: Responder;
   readonly transactions: Transactions;
 }
-
-type FinalLocation = RequestLocation & {
-  kind: 'challenge' | 'drop' | 'refuse' | 'register' | 'respond' | 'routeAnswer';
-};
 
 /** Requests are held under this name until every pod has said whether it knows them. */
 const UNKNOWN_SHARD = '';
@@ -129,7 +121,7 @@ export class Dispatcher {
         held.isUnknown !== true &&
         isOverdue(held.request, this.#parts.held.waitedMs(held.request, nowMs))
       )
-        this.#answer(held.request, held.flow, UNAVAILABLE_FOR_NOW);
+        this.#parts.finals.answer(held.request, held.flow, UNAVAILABLE_FOR_NOW);
       else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
       else released.push(this.#dispatch.bind(this, held.request, held.flow));
     this.#parts.backlog.prepend(released);
@@ -235,34 +227,7 @@ export class Dispatcher {
         this.#askOthers(location, request, flow);
         return;
       default:
-        this.#finish(location, request, flow);
-    }
-  }
-
-  /** The request goes no further than this pod. */
-  #finish(location: FinalLocation, request: SipMessage, flow: Flow): void {
-    switch (location.kind) {
-      case 'challenge':
-        this.#parts.responder.challenge(request, flow, location.answer);
-        return;
-      case 'register':
-        this.#answer(request, flow, this.#parts.registrar.register({ ...location, request, flow }));
-        return;
-      case 'respond':
-        if (location.limit) this.#parts.limitReports.add(location.limit, flow.address);
-        this.#parts.refreshes.flowFailed(location.failed);
-        this.#answer(request, flow, location.answer);
-        return;
-      case 'routeAnswer':
-        this.#runtime.metrics.routeAnswers.inc({ status: String(location.answer.status) });
-        this.#answer(request, flow, location.answer);
-        return;
-      case 'refuse':
-        this.#refuse(location, request, flow);
-        return;
-      case 'drop':
-        this.#runtime.metrics.drops.inc({ reason: location.reason });
-        this.#parts.notes.dropped(request, location.reason);
+        this.#parts.finals.finish(location, request, flow);
     }
   }
 
@@ -278,15 +243,11 @@ export class Dispatcher {
       forwarder.confirm(via, request);
   }
 
-  #answer(request: SipMessage, flow: Flow, answer: Answer): void {
-    this.#parts.responder.answer(request, flow, answer, this.#parts.held.wasHeld(request));
-  }
-
   /** The sender of a new request can try elsewhere, so it is not left to time out. */
   #wait(location: RequestLocation & { kind: 'hold' }, request: SipMessage, flow: Flow): void {
     const { flowProbes, held, notes } = this.#parts;
     if (canGoElsewhere(request) && held.waitedMs(request, this.#runtime.monotonicMs()) > PHONE_WAIT_MS) {
-      this.#answer(request, flow, overloaded('unavailable'));
+      this.#parts.finals.answer(request, flow, overloaded('unavailable'));
       return;
     }
     if (!held.wasHeld(request)) notes.held(request, location);
@@ -313,12 +274,6 @@ export class Dispatcher {
       },
     };
     offers.ask(location, { request, flow }, outcomes);
-  }
-
-  #refuse({ answer, reason }: RequestLocation & { kind: 'refuse' }, request: SipMessage, flow: Flow): void {
-    if (reason === 'forbidden_source') this.#parts.limitReports.forbid(flow);
-    else this.#runtime.metrics.drops.inc({ reason });
-    this.#parts.responder.respondStateless(request, flow, answer);
   }
 
   #cancel(invite: ServerEntry, cancel: SipMessage, flow: Flow): void {

@@ -1,4 +1,3 @@
-import { fnv1a } from '../../common/fnv.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
 import { uriOf, type SipMessage } from '../../sip/index.ts';
@@ -189,15 +188,15 @@ export class PhoneLocator {
    */
   callToAccount(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation | undefined {
     const { held, phones } = this.#parts;
-    const isPlaced = addressee.kind === 'route' && addressee.route.group === NO_GROUP;
-    const account = isPlaced ? calledAccount(addressee.route, request) : undefined;
+    const account = firstAccountOf(addressee, request);
     const shard = account && this.#shardOf(request, account, NO_GROUP);
     if (!account || !shard) return undefined;
     const location = phones.find(request, phones.ofAccount(account)[0]?.id ?? '', shard);
     if (location.kind === 'owner' || location.kind === 'pod')
       return this.#elsewhere(request, flow, shard, location);
     const mayWait = held.waitedMs(request, this.#monotonicMs()) < PHONE_WAIT_MS;
-    if (location.kind === 'lost' && mayWait && needsItsFlow(location.binding)) return { kind: 'hold', shard, lost: location.binding };
+    if (location.kind === 'lost' && mayWait && needsItsFlow(location.binding))
+      return { kind: 'hold', shard, lost: location.binding };
     return this.#pods.newCallHere(flow, addressee);
   }
 
@@ -219,6 +218,12 @@ export class PhoneLocator {
       return this.#pods.newCallHere(flow, addressee);
     return TO_PHONES.has(request.method) ? { kind: 'standalone', addressee } : NOT_ALLOWED;
   }
+}
+
+/** The account that a call goes to first, unless its route binds it to a group of shards. */
+function firstAccountOf(addressee: Addressee, request: SipMessage): string | undefined {
+  const isPlaced = addressee.kind === 'route' && addressee.route.group === NO_GROUP;
+  return isPlaced ? calledAccount(addressee.route, request) : undefined;
 }
 
 /** Any pod can send to an endpoint over UDP that is behind no NAT. */

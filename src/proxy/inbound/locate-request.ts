@@ -15,7 +15,6 @@ import {
   type SipMessage,
 } from '../../sip/index.ts';
 import type { CallRoom } from '../admission/call-room.ts';
-import type { CallSources } from '../admission/call-sources.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';

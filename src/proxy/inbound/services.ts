@@ -6,6 +6,7 @@ import { CallRequests } from './call-requests.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { emit } from './emit.ts';
 import { EntryRules } from './entry-rules.ts';
+import { FinalAnswers } from './final-answers.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
 import { Forwarder } from './forwarder.ts';
 import { HeldRequests } from './held-requests.ts';
@@ -51,6 +52,7 @@ export function buildInbound(given: Given): InboundServices {
   };
   const dispatcher = new Dispatcher(runtime, {
     ...parts,
+    finals: new FinalAnswers(runtime, parts),
     forwarder: new Forwarder(runtime, parts),
     misrouted: new MisroutedResponses(runtime, parts),
     newCallRequests: (later) => new CallRequests(runtime, parts, later),

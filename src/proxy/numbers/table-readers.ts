@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { readTable } from '../../numbers/read-table.ts';
-import { filesOf, fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
+import { filesOf, NO_MEMORY } from '../../numbers/table-files.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { jointState, FollowedFile } from '../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';

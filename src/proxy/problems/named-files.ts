@@ -24,15 +24,7 @@ export interface NamedFiles {
 /** Opens the certificates, keys and credentials that a config names, as their users do. */
 export async function openNamedFiles(config: NamingConfig, nowMs: number): Promise<NamedFiles> {
   const files = new FileCheck(nowMs);
-  for (const [index, { tls }] of config.listeners.entries()) {
-    for (const [position, directory] of (tls?.directories ?? []).entries())
-      await files.identity(`listeners[${index}].tls.directories[${position}]`, directory);
-    await files.directory(
-      `listeners[${index}].tls.clients.directory`,
-      tls?.clients?.directory,
-      AUTHORITY_DIRECTORY,
-    );
-  }
+  await openListenerFiles(files, config.listeners);
   for (const [index, { credentials, tls }] of config.targets.entries()) {
     await files.directory(`targets[${index}].tls.caDirectory`, tls?.caDirectory, AUTHORITY_DIRECTORY);
     await files.identity(`targets[${index}].tls.directory`, tls?.directory);
@@ -44,6 +36,15 @@ export async function openNamedFiles(config: NamingConfig, nowMs: number): Promi
   files.file('cdr.postgres.uriFile', postgres?.uriFile, (path) => readConnectionUri(path, postgres?.caFile));
   files.service('cdr.postgres', postgres);
   return files;
+}
+
+async function openListenerFiles(files: FileCheck, listeners: NamingConfig['listeners']): Promise<void> {
+  for (const [index, { tls }] of listeners.entries()) {
+    const at = `listeners[${index}].tls`;
+    for (const [position, directory] of (tls?.directories ?? []).entries())
+      await files.identity(`${at}.directories[${position}]`, directory);
+    await files.directory(`${at}.clients.directory`, tls?.clients?.directory, AUTHORITY_DIRECTORY);
+  }
 }
 
 /** Each method takes the path of a setting, and its value if it has one. */

@@ -1,6 +1,7 @@
 import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyRequest } from '../../dialog/apply.ts';
-import { noteFailedAttempt, type FailedAttempt } from '../../dialog/billing.ts';
+import { noteFailedAttempt } from '../../dialog/billing.ts';
+import { type FailedAttempt } from '../../dialog/billing-record.ts';
 import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
 import { skipCalleeCSeq } from '../../dialog/epoch-cseq.ts';
 import { MAX_PHRASE } from '../../dialog/final-response.ts';

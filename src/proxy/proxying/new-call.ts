@@ -4,6 +4,7 @@ import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
 import { headersForCdr } from '../cdr/cdr-extras.ts';
 import type { Gateways } from '../cluster/gateways.ts';
@@ -68,8 +69,7 @@ export function newRecord(
   callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
   callerLeg.serverName = flow.serverName;
   gateways.locate(callerLeg, flow);
-  // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
-  const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
+  const [firstHop] = destination.hops;
   const record = startCall({
     ...destination,
     invite: request,
@@ -79,10 +79,10 @@ export function newRecord(
     epoch: epoch ?? epochOf(shard, mesh),
     pod: mesh.pod,
     callerLeg,
-    calleeLeg: destination.hops[0] ?? callerLeg,
-    requestUri: destination.hops[0]?.requestUri ?? request.requestUri,
+    calleeLeg: firstHop ?? callerLeg,
+    requestUri: (firstHop ?? request).requestUri,
     nowMs: wallMs(),
-    mask: isMasked ? newMask(random) : undefined,
+    mask: isResumed || needsMask(config, request) ? newMask(random) : undefined,
   });
   record.legs[0].stableContact = knownTargets.contactOf(callerLeg.target, flow.listener);
   if (listeners.contacts.size > 0) listeners.noteContacts(record);
@@ -92,6 +92,11 @@ export function newRecord(
   if (config.cdr?.headers) record.cdrHeaders = headersForCdr(request, config.cdr.headers);
   record.clock = clock.stamp;
   return record;
+}
+
+/** Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by. */
+function needsMask({ topologyHiding }: ProxyConfig, { fromTag }: SipMessage): boolean {
+  return topologyHiding.callId === 'mask' || fromTag === '';
 }
 
 /** A call that is begun again keeps the past that its CDR tells. */

@@ -97,14 +97,7 @@ export class Blocks {
     const other = request.calling(calling(reading.users, request));
     for (const position of this.#matcher.positionsFor(other, request.listener)) {
       const route = this.#routeAt(position);
-      // The table of the request's own route may reject, too.
-      if (
-        !route ||
-        position > end ||
-        (position === end && !route.config.numbers?.table?.rejects) ||
-        other.oversized !== ''
-      )
-        break;
+      if (!route || !mayJudge(route, end) || other.oversized !== '') break;
       const { reject } = route.config;
       const listed = rejectingRowFor(route.config, reading);
       if (listed?.reject)
@@ -151,4 +144,9 @@ function rejectingRowFor({ numbers }: RouteConfig, { given, users }: Reading): N
 function rowsFor(numbers: NumbersConfig, users: readonly string[]): NumberRow[] {
   if ((numbers.lookUp ?? 'RequestUri') !== 'RequestUri') return [];
   return users.flatMap((user) => numbers.table?.find(user, numbers) ?? []);
+}
+
+/** The routes before `end` judge a reading. The one at `end` is the request's own, whose table may reject, too. */
+function mayJudge({ config, position }: Listed, end: number): boolean {
+  return position < end || (position === end && config.numbers?.table?.rejects === true);
 }

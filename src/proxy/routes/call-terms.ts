@@ -1,4 +1,5 @@
-import { shortestLimit, type CallTerms } from '../../dialog/billing.ts';
+import { shortestLimit } from '../../dialog/billing.ts';
+import { type CallTerms } from '../../dialog/billing-record.ts';
 import type { Route } from './routes.ts';
 import { routedBy } from './table-outcome.ts';
 

@@ -9,7 +9,6 @@ import { H, isSips, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
-import { legAt } from '../transport/flow.ts';
 import { hopsAtBindings, hopAtBinding } from './account-targets.ts';
 import { dependsOnCalls, ownKeyOf, sharedKeyOf } from './balance-key.ts';
 import { reasonText } from './balance-reasons.ts';

@@ -3,7 +3,7 @@ import { showsParty } from '../../dialog/anonymous-message.ts';
 import { hasPlaceholder, withPlaceholders, type PlaceholderValues } from '../../dialog/placeholders.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { addressesOfSender, withholdsByRule, withholdsIdentity } from '../../dialog/withheld-identity.ts';
-import type { UserField } from '../../schema/routing/rewrite-settings.ts';
+import type { UserField } from '../../schema/config/proxy-config.ts';
 import { splitUser, H, headerId, type HeaderId, type SipMessage } from '../../sip/index.ts';
 import { uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
@@ -43,7 +43,7 @@ function valuesOf({ login, message, numbers }: RoutedRequest): PlaceholderValues
   return {
     account: login,
     called: numbers?.called ?? userIn('RequestUri'),
-    caller: numbers?.calling ?? (userIn('AssertedIdentity') || userIn('From')),
+    caller: numbers?.calling ?? [userIn('AssertedIdentity'), userIn('From')].find(Boolean),
     header: (name) => {
       const value = message.allNamed(name).join(', ');
       // These name other parties, who may withhold their numbers.

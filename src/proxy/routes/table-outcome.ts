@@ -1,5 +1,5 @@
 import type { Dialing } from '../../common/phone-number.ts';
-import type { RoutedRow } from '../../dialog/billing.ts';
+import type { RoutedRow } from '../../dialog/billing-record.ts';
 import { globalNumberIn } from '../../dialog/uri-number.ts';
 import { dialledIn } from '../../numbers/number-keys.ts';
 import type { NumberRow, NumbersConfig, NumberReading } from '../../schema/routing/number-settings.ts';

@@ -3,12 +3,13 @@ import type { DraftRoute, DraftRouting } from './routing-draft.ts';
 
 /** The targets that a route names, for its services, and in its number table if it has that yet. */
 export function ownTargets({ ask, hook, numbers, overflow = [], to }: DraftRoute): string[] {
-  const inTable =
-    numbers?.table?.targets?.map((target) => target?.name) ??
-    numbers?.decks?.map((deck) => deck?.target) ??
-    [];
   const ofServices = [...(hook?.targets ?? []), ask?.target, ...(ask?.targets ?? [])];
-  return [to, ...inTable, ...overflow, ...ofServices].filter((name) => name !== undefined);
+  return [to, ...tableTargets(numbers), ...overflow, ...ofServices].filter((name) => name !== undefined);
+}
+
+function tableTargets(numbers: DraftRoute['numbers']): (string | undefined)[] {
+  const { decks = [], table } = numbers ?? {};
+  return table?.targets?.map((target) => target?.name) ?? decks.map((deck) => deck?.target);
 }
 
 /** Names of the listeners through which number tables lead. A document does not show to which targets. */

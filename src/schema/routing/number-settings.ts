@@ -54,7 +54,7 @@ export type RowOrder = ValueOf<typeof order>;
 
 const deck = object({
   target: { schema: withoutRule(targetName), doc: 'The target of all its rows.' },
-  file: { schema: line, doc: 'In a config file: path of the CSV file.', optional: true },
+  file: { schema: withoutRule(line), doc: 'In a config file: path of the CSV file.', optional: true },
   configMap: {
     schema: withoutRule(objectName),
     doc: 'In a SipCluster: name of the ConfigMap with its files.',

@@ -37,7 +37,11 @@ describe('the operator', () => {
       const { status } = await world.cluster();
       expect(status?.roster?.members).toHaveLength(3);
       const { conditions = [] } = status ?? {};
-      expect(conditions.filter((each) => each.status !== 'True').map(({ type }) => type)).toEqual(['Moving']);
+      expect(conditions.filter((each) => each.status !== 'True').map(({ type }) => type)).toEqual([
+        'Moving',
+        'Reconciling',
+        'Stalled',
+      ]);
       expect(new Set(conditions.map(({ observedGeneration }) => observedGeneration))).toEqual(new Set([1]));
       expect(world.reasons.filter((reason) => reason === 'PodCreated')).toHaveLength(3);
       expect(world.reasons.filter((reason) => reason === 'FirstPlacement')).toHaveLength(4);

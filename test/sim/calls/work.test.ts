@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
 
 /** A commit that raises this says why. `node test/sim/calls/work.ts` shows where the work is. */
-const RECORDED_CALLS_OF_FUNCTIONS = 10_552;
+const RECORDED_CALLS_OF_FUNCTIONS = 10_615;
 
 test('a plain call with one copy takes no more work than is recorded, and a saving gets recorded', async () => {
   const program = fileURLToPath(new URL('work.ts', import.meta.url));

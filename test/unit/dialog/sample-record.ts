@@ -22,6 +22,7 @@ const caller: Leg = {
   site: '',
   connectedTo: '',
   account: '',
+  login: '',
   isDirect: false,
   secret: '',
   contactUser: 'bob',
@@ -123,6 +124,10 @@ export function sampleRecord(): DialogRecord {
     mediaName: undefined,
     operation: undefined,
     clock: undefined,
+    terms: undefined,
+    cdrHeaders: undefined,
+    attempts: undefined,
+    isBetweenAttempts: false,
   });
 }
 

@@ -169,7 +169,7 @@ test('the keys of several ConfigMaps make one table', async () => {
   const { problems, table } = await readTable([
     ...filesIn({ name: 'one' }, { data: { 'a.csv': `${HEADER}1,a` } }),
     ...filesIn({ name: 'two' }, { binaryData: { 'b.csv': binary } }),
-    ...filesIn('three', {}),
+    ...filesIn({ name: 'three' }, {}),
   ]);
   expect(table.find('2')).toEqual({ file: 'two/b.csv', line: 2, pattern: '2', target: 'b' });
   expect(problems.lines).toEqual([

@@ -12,6 +12,7 @@ const PROCESSES = 'sipp/reload.test.ts';
 
 /** Settings that need more than a pod without sockets: the file, and words from the title of the test that changes each. */
 const SHOWN_ELSEWHERE: Readonly<Record<string, readonly [file: string, title: string]>> = {
+  'calls.mediaTimeout': ['unit/proxy/upkeep/media-watch.test.ts', 'its relay has got no RTP for the time'],
   capture: ['sipp/hep.test.ts', 'a running pod turns to another collector'],
   cdr: ['sipp/cdr-postgres.test.ts', 'a running pod turns to another receiver'],
   'control.keyFile': ['unit/proxy/base/keys.test.ts', 'the keys of another config'],
@@ -22,6 +23,7 @@ const SHOWN_ELSEWHERE: Readonly<Record<string, readonly [file: string, title: st
   'http.adminToken': ['unit/proxy/admin/services.test.ts', 'follows http.%s'],
   'limits.connections': [SOCKETS, 'a lowered limits.%s'],
   'limits.connectionsPerSource': [SOCKETS, 'a lowered limits.%s'],
+  'listeners.accounts': ['unit/proxy/accounts/account-files.test.ts', 'a running pod follows'],
   'listeners.origins': [SOCKETS, 'origins count for new WebSockets'],
   'listeners.proxyProtocol': [SOCKETS, 'proxyProtocol counts for new connections'],
   'listeners.tls': [SOCKETS, 'new tls settings take over'],

@@ -63,8 +63,7 @@ export class TestPod {
     config: ProxyConfig = proxyConfig(),
     findServers: FindServers = NO_SERVERS,
     resolve: ResolveAll = () => Promise.resolve([]),
-    hookClient?: HookClient,
-    accountTables?: Pod['accountTables'],
+    { accountTables, hookClient }: { accountTables?: Pod['accountTables']; hookClient?: HookClient } = {},
   ) {
     this.config = config;
     this.pod = newPod({

@@ -699,9 +699,7 @@ spec:
                                   type: string
                                 file:
                                   description: "In a config file: path of the CSV file."
-                                  x-kubernetes-validations:
-                                    - rule: self.matches(r"^[^\r\n]+$")
-                                      message: must be a single line of text
+                                  pattern: ^[^\r\n]+$
                                   maxLength: 1024
                                   type: string
                                 configMap:

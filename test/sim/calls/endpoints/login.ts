@@ -9,5 +9,5 @@ export function loginFor(response: SipText | undefined, uri: string): Field | un
   const prefix = response?.status === 407 ? 'Proxy-' : '';
   const challenge = response?.get(`${prefix || 'WWW-'}Authenticate`) ?? '';
   if (!challenge.includes('realm="rehome"')) return undefined;
-  return [`${prefix}Authorization`, digestAnswer(challenge, LOGIN, response.method, uri)];
+  return [`${prefix}Authorization`, digestAnswer(challenge, LOGIN, { method: response.method, uri })];
 }

@@ -113,13 +113,19 @@ function isAwaited(history: History, request: WireEntry): boolean {
 
 /** The password is right, so credentials are refused only when they are stale. */
 function isSecondChallenge({ message: request }: WireEntry, { message: final }: WireEntry): boolean {
-  return request.get('Authorization') + request.get('Proxy-Authorization') !== '' && !final.text.includes('stale=true');
+  return (
+    request.get('Authorization') + request.get('Proxy-Authorization') !== '' &&
+    !final.text.includes('stale=true')
+  );
+}
+
+function mayCollide(request: WireEntry): boolean {
+  return ['INVITE', 'UPDATE'].includes(request.message.method) || isReferral(request);
 }
 
 function isRightStatus(history: History, request: WireEntry, final: WireEntry): boolean {
   const { isSuccess, method, status } = final.message;
-  if (isSuccess || (status === 491 && (['INVITE', 'UPDATE'].includes(method) || isReferral(request))))
-    return true;
+  if (isSuccess || (status === 491 && mayCollide(request))) return true;
   if (method === 'REGISTER' && loginFor(final.message, '')) return !isSecondChallenge(request, final);
   if (history.isBetweenServers(request.atMs, final.atMs)) return true;
   if (method === 'BYE')

@@ -59,7 +59,7 @@ export class AccountPod extends TestPod {
       ],
       ...settings,
     });
-    super(config, undefined, undefined, undefined, () => tables.current);
+    super(config, undefined, undefined, { accountTables: () => tables.current });
     this.#tables = tables;
   }
 
@@ -87,7 +87,12 @@ export class AccountPod extends TestPod {
     const response = this.send(named);
     const isProxy = response?.status === 407;
     const challenge = response?.all(isProxy ? H.ProxyAuthenticate : H.WWWAuthenticate).at(-1) ?? '';
-    const answer = digestAnswer(challenge, login, named.method ?? 'INVITE', uriOf(named), nc);
+    const answer = digestAnswer(
+      challenge,
+      login,
+      { method: named.method ?? 'INVITE', uri: uriOf(named) },
+      nc,
+    );
     return {
       ...named,
       lines: [...(named.lines ?? []), `${isProxy ? 'Proxy-' : ''}Authorization: ${answer}`],

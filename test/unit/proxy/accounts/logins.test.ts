@@ -64,10 +64,10 @@ test('an ha1 is enough', async () => {
 test('another pod accepts the answer, unless it hears that a pod has had it', () => {
   const [first, second, third] = [1, 2, 3].map(() => new AccountPod(table));
   const request = first.authorised({});
-  second.mesh.setAlive('other');
+  second.mesh.setAlive('b');
   second.send(request);
   const used = second.mesh.sent.find(({ message }) => message.kind === 'digestUsed');
-  third.pod.inbox.deliver('other', used.message);
+  third.pod.inbox.deliver('b', used.message);
   expect(isStale(third.send(request))).toBe(true);
   expect([second.invites.length, third.invites.length]).toEqual([1, 0]);
 });
@@ -158,14 +158,14 @@ test('match.account chooses the route', () => {
 test('maxCalls counts the calls of an account on all pods', () => {
   const pod = new AccountPod(table);
   const call = (): number | undefined => pod.send(pod.authorised({}, AGENT))?.status;
-  pod.mesh.setAlive('other');
+  pod.mesh.setAlive('b');
   expect([call(), call()]).toEqual([undefined, 503]);
   pod.clock.advance(200);
   const told = pod.mesh.sent.find(({ message }) => message.kind === 'limitedCalls');
   pod.answer(pod.sentTo(CARRIER.address, 'INVITE')[0], 486);
-  pod.pod.inbox.deliver('other', told.message);
+  pod.pod.inbox.deliver('b', told.message);
   expect(call()).toBe(503);
-  pod.pod.inbox.deliver('other', { kind: 'limitedCalls', counts: [] });
+  pod.pod.inbox.deliver('b', { kind: 'limitedCalls', counts: [] });
   expect(call()).toBeUndefined();
 });
 

@@ -40,7 +40,7 @@ export class AskingPod extends TestPod {
       limits: { callsPerSource: 1_000, callsPerSecondPerSource: 1_000 },
       targets: all.map((target) => ({ ...target, ...targets[target.name] })),
     });
-    super(config, undefined, undefined, { post });
+    super(config, undefined, undefined, { hookClient: { post } });
     this.posted = posted;
     const note = (_about, _code, text) => this.decisions.push(text);
     this.runtime.decisions.tap = { aboutRequest: note, aboutCall: note };

@@ -24,7 +24,7 @@ function podWith(changes = {}, post = remember) {
   const { routes = [{ from: 'public', to: 'pbx', via: 'trunk' }] } = changes;
   const hook = { url: 'http://router.example', timeout: '10s', onFailure: 'Reject' };
   const config = proxyConfig({ ...CONFIG, ...changes, routes: routes.map((route) => ({ ...route, hook })) });
-  return new TestPod(config, undefined, undefined, { post });
+  return new TestPod(config, undefined, undefined, { hookClient: { post } });
 }
 
 function remember(_hook, _json, use) {

@@ -92,7 +92,9 @@ export class ReplacingPod extends TestPod {
     resolve?: ResolveAll,
     { hook, ...settings }: Settings = {},
   ) {
-    super(proxyConfig({ ...routing(agents, hasRelay), ...settings }), undefined, resolve, hook);
+    super(proxyConfig({ ...routing(agents, hasRelay), ...settings }), undefined, resolve, {
+      hookClient: hook,
+    });
     this.#agents = agents;
     this.#hasRelay = hasRelay;
     this.pod.relays.start(this.config.targets);

@@ -149,10 +149,10 @@ test.each([
   expect(sentWith({ requestUri }, invite('sip:2345678;npdi@b'), dialing).target.user).toBe(user);
 });
 
-test('identities hold for all headers of the caller, and give other parties only their format', () => {
+test('identities hold for all headers of the caller, and give the history only their format', () => {
   const [callers, others] = [
     ['P-Preferred-Identity', 'Remote-Party-ID'],
-    ['Diversion', 'History-Info', 'Referred-By'],
+    ['Diversion', 'History-Info'],
   ];
   const rewrite = {
     from: { user: 'account' },
@@ -161,10 +161,10 @@ test('identities hold for all headers of the caller, and give other parties only
   };
   const sent = sentWith(
     rewrite,
-    invite('sip:1@b', ...[...callers, ...others].map((name) => `${name}: <sip:040654321@b>`)),
+    invite('sip:1@b', ...[...callers, ...others, 'Referred-By'].map((name) => `${name}: <sip:040654321@b>`)),
   );
   expect(sent.from).toBe('<sip:account@c.example>;tag=1');
-  for (const name of ['P-Asserted-Identity', ...callers])
+  for (const name of ['P-Asserted-Identity', 'Referred-By', ...callers])
     expect(sent.allNamed(name)).toEqual(['<sip:+4940654321@c.example>']);
   for (const name of others) expect(sent.allNamed(name)).toEqual(['<sip:+4940654321@b>']);
 });

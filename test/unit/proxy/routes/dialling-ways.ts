@@ -73,7 +73,7 @@ export function inviteTo(user: string, to = 'c'): string {
 export function called(config, invite: string, answer: object = {}): TestPod {
   const post = (_hook, _json, use) => void use(JSON.stringify(answer));
   const pod = new TestPod(config, undefined, undefined, {
-    post: (...all) => post(...all) ?? (() => undefined),
+    hookClient: { post: (...all) => post(...all) ?? (() => undefined) },
   });
   pod.receive(invite);
   return pod;

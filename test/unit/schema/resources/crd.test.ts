@@ -53,7 +53,7 @@ function withDefaults(given: unknown, schema: StructuralSchema): unknown {
 }
 
 /** Settings that take a text or a list, which no type of a structural schema allows. */
-const PATTERN_OR_LIST = /\.match\.(?:requestUris|from|to|assertedIdentity|headers\W+)$/;
+const PATTERN_OR_LIST = /\.match\.(?:account|requestUris|from|to|assertedIdentity|headers\W+)$/;
 
 describe.each<[string, CustomResourceDefinition]>([
   ['SipCluster', sipClusterDefinition],
