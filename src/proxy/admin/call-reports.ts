@@ -44,19 +44,14 @@ export interface CallReportsParts {
   readonly tokens: TokenKeys;
 }
 
-/** Lists dialogs of this pod, oldest first. */
-function reportDialogs(listed: CallReportsParts, filter: PagedFilter, nowMs: number): DialogsReport {
-  return reportOf(listed, selected(listed, filter, nowMs), filter, nowMs);
-}
-
-/** The same with the packets that their relays have got. */
+/** Lists dialogs of this pod with the packets that their relays have got. */
 export async function reportWithPackets(
   pod: CallReportsParts & { readonly livePackets: LivePackets },
   filter: PagedFilter,
   nowMs: number,
 ): Promise<DialogsReport> {
   const calls = selected(pod, filter, nowMs);
-  const report = reportOf(pod, calls, filter, nowMs);
+  const report = reportDialogs(pod, filter, nowMs, calls);
   const found = await pod.livePackets.of(calls.slice(0, filter.limit).map(({ record }) => record));
   return {
     ...report,
@@ -64,11 +59,12 @@ export async function reportWithPackets(
   };
 }
 
-function reportOf(
+/** Lists dialogs of this pod, oldest first. */
+export function reportDialogs(
   pod: CallReportsParts,
-  calls: readonly Call[],
   filter: PagedFilter,
   nowMs: number,
+  calls: readonly Call[] = selected(pod, filter, nowMs),
 ): DialogsReport {
   const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(pod, call, nowMs));
   return { pod: pod.mesh.pod, total: calls.length, dialogs, ...partialMatches(calls, filter) };

@@ -92,7 +92,6 @@ const callCount = shape({
   key: [1, text],
   calls: [2, uint],
 });
-type CallCount = Decoded<typeof callCount>;
 
 /** A media relay that works, in the site of the pod that says so. */
 const relayNote = shape({
