@@ -75,13 +75,14 @@ export class OutgoingCall {
     }
     if (response?.isSuccess) this.#confirm(response);
     this.#state = 'over';
-    if (response && !this.#isImpatient) this.#answerChallenge(response);
+    if (response) this.#answerChallenge(response);
   }
 
   #answerChallenge(response: SipText): void {
-    const login = loginFor(response, this.#uri);
+    // A caller who has lost patience cancels the next INVITE.
+const login = loginFor(response, this.#uri);
     if (login && ++this.#logins <= 2 * MAX_CHALLENGES) this.#send([...this.#forServer, login]);
-    if (response.status !== 401 || ++this.#challenges > MAX_CHALLENGES) return;
+    if (this.#isImpatient || response.status !== 401 || ++this.#challenges > MAX_CHALLENGES) return;
     const proof = 'username="phone", uri="sip:callee.test", response="0"';
     this.#forServer = [['Authorization', `${response.get('WWW-Authenticate')}, ${proof}`]];
     this.#send(this.#forServer);
