@@ -121,7 +121,12 @@ export class RelaySessions {
   /** The callee is lost. */
   shutOut(record: DialogRecord): Promise<void> {
     record.media = { target: 'relays', relay: this.relay.at };
-    const call = { record, [EDIT]: record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false };
+    const call = {
+      record,
+      [EDIT]: record,
+      outbox: new Outbox(fakeRuntime(systemClock)),
+      hasLostMedia: false,
+    };
     return new Promise((resolve) => {
       this.#newServers.shutOut(call, 1, `branch-${String(++record.version)}`, resolve);
     });

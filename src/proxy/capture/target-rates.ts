@@ -75,7 +75,8 @@ export class TargetRates {
 
   ended(record: DialogRecord, { cause, status }: CallOutcome = { cause: '', status: 0 }): void {
     if (record.answeredMs > 0 || !hasFailed(record)) return;
-    const isOfSubscriber = OF_SUBSCRIBER.has(status) || (record.ringMs > 0 && (status === 408 || cause === 'unanswered'));
+    const isOfSubscriber =
+      OF_SUBSCRIBER.has(status) || (record.ringMs > 0 && (status === 408 || cause === 'unanswered'));
     this.#failed(record.target, OF_TARGET.has(cause) && !isOfSubscriber);
   }
 
