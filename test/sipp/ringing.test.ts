@@ -5,6 +5,13 @@ import { Fleet, hangUp, holdAndResume } from './fleet.ts';
 
 const TIMEOUT_MS = 300_000;
 
+/** The next owner also sends a BYE, in case the callee has picked up, so the state of the call does not tell. */
+async function cancelled({ ledger }: PhoneCall): Promise<void> {
+  const final = () => ledger.entries.find(({ method, status }) => method === 'INVITE' && status >= 200);
+  await until(() => final() !== undefined, TIMEOUT_MS, 'the end of the ringing');
+  expect(final()?.status).toBe(487);
+}
+
 describe('a call that rings when its pod is killed', () => {
   let fleet: Fleet;
 
@@ -33,7 +40,7 @@ describe('a call that rings when its pod is killed', () => {
       const [caller, first] = await killWhileRinging();
       const call = await fleet.answered(caller, fleet.pod(0));
       expect(call.callee).not.toBe(first);
-      expect(first.state).toBe('failed');
+      await cancelled(first);
       await holdAndResume(call, 'caller');
       await holdAndResume(call, 'callee');
       await hangUp(call, 'callee');
@@ -63,7 +70,7 @@ describe('a call that rings when its pod is killed', () => {
       fleet = await Fleet.start({ caller: { transport: 'TCP' } });
       const [caller, first] = await killWhileRinging();
       expect(await caller.established).toBe(503);
-      expect(first.state).toBe('failed');
+      await cancelled(first);
       expect(fleet.callees.named(caller.name)).toBe(first);
     },
     TIMEOUT_MS,
