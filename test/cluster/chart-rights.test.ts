@@ -217,12 +217,13 @@ describe('the role for the commands', () => {
     }
   });
 
-  test('has two permissions, and is part of no standard role', async () => {
+  test('has three permissions, and is part of no standard role', async () => {
     const role = await outputOf(kubectl('get', 'clusterrole', `${SYSTEM}:wide-commands`, '-o', 'json'));
     expect(role).not.toContain('aggregate-to');
     expect(JSON.parse(role).rules).toEqual([
       { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
       { apiGroups: [''], resources: ['pods/proxy'], verbs: ['get'] },
+      { apiGroups: ['sip.rehome.dev'], resources: ['sipclusters'], verbs: ['list'] },
     ]);
   });
 

@@ -63,7 +63,10 @@ function problemsOf(parsed: Parsed<unknown>): readonly Problem[] {
 
 /** The second Service of the full spec needs its listener with TCP. */
 function specOf(change: Record<string, unknown>): Record<string, unknown> {
-  return { ...fullSpec(), ...('listeners' in change && { services: [] }), ...change };
+  const full = fullSpec();
+  // These depend on the listeners of the full spec.
+  const without = { services: [], targets: full.targets.filter((target) => !('account' in target)) };
+  return { ...full, ...('listeners' in change && without), ...change };
 }
 
 test.each(ACCEPTED)('the operator and the API server accept $what', async ({ change }) => {

@@ -248,7 +248,17 @@ test(
         .split('\n')
         .map((line) => line.split(/ {2,}/));
     const clusters = await cells('sipc', 'shown');
-    expect(clusters[0]).toEqual(['NAME', 'READY', 'PODS', 'DIALOGS', 'PHASE', 'APPLIED', 'AGE']);
+    expect(clusters[0]).toEqual([
+      'NAME',
+      'READY',
+      'PODS',
+      'DIALOGS',
+      'PHASE',
+      'APPLIED',
+      'AGE',
+      'UPTODATE',
+      'HEALTHY',
+    ]);
     expect(clusters[1]?.slice(0, 5)).toEqual(['shown', '2', '3', '42', 'Ready']);
     const shards = await cells('dsh', 'shown');
     expect(shards[0]).toEqual(['NAME', 'OWNER', 'EPOCH', 'STANDBYS', 'DIALOGS', 'LAST MOVE', 'AGE']);

@@ -159,13 +159,13 @@ export const REFUSED: readonly RefusedForm[] = [
   {
     what: 'a target without addresses and Service',
     change: { routes: [], targets: [{ ...MEDIA, addresses: [] }] },
-    says: 'a target needs either addresses or a service',
+    says: 'a target needs either addresses, a service or an account',
     at: 'spec.targets[0].addresses',
   },
   {
     what: 'a target with addresses and a Service',
     change: { routes: [], targets: [{ ...MEDIA, service: { name: 'pbx', port: 5060 } }] },
-    says: 'a target needs either addresses or a service',
+    says: 'a target needs either addresses, a service or an account',
     at: 'spec.targets[0].addresses',
   },
   {

@@ -103,7 +103,7 @@ export function objectContract(implementation: Implementation): void {
           ...cluster(),
           status: { phase: 'Ready' },
         } as unknown as SipCluster);
-        expect(await its.api.get(SIP_CLUSTERS, EDGE)).not.toHaveProperty('status');
+        expect(await its.api.get(SIP_CLUSTERS, EDGE)).not.toHaveProperty('status.phase');
         const status = { phase: 'Ready', conditions: [] };
         const written = { ...cluster({ replicas: 99 }), status } as unknown as SipCluster;
         await its.api.apply(SIP_CLUSTERS, written, { fieldManager: 'status', subresource: 'status' });
