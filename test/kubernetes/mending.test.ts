@@ -3,7 +3,7 @@ import { until } from '../../workbench/until.ts';
 import { CLUSTER, E2eCluster } from './e2e-cluster.ts';
 import { helm, kubectl, tryKubectl } from './kubectl.ts';
 import { doToNode, nodesCan } from './nodes.ts';
-import { mustRun } from './run-command.ts';
+import { mustRun, runCommand } from './run-command.ts';
 import { faultsWhile, Scene } from './scene.ts';
 
 const START_MS = 300_000;
@@ -48,8 +48,10 @@ describe('a cluster that deployment tools and quotas act on', () => {
         '--rollback-on-failure',
         '--timeout=100s',
       );
+      // The new pod does not answer, so the command exits with 1.
+      const status = () => runCommand('bin/rehome', ['status', ...inNamespace], { timeoutMs: TIMEOUT_MS });
       const isNamed = async (): Promise<boolean> =>
-        /^WARNING: SipCluster edge: .*image/.test(await rehome('status'));
+        /^WARNING: SipCluster edge: .*image/.test((await status()).stdout);
       const named = until(isNamed, 100_000, 'the status to name the image');
       await expect(upgrade).rejects.toThrow(/rolled back/);
       await named;
