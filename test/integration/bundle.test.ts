@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { OWN_NETWORK } from '../own-network.ts';
-import { readFile, ROOT } from '../repo/repository.ts';
+import { readFile, ROOT } from '../../scripts/repository.ts';
 import { sampleDocument } from '../unit/schema/sample-document.ts';
 
 const run = promisify(execFile);

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
 import { OWN_NETWORK } from '../own-network.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { sampleDocument } from '../unit/schema/sample-document.ts';
 import { copyRepository, installGlobally, installLocally, pack, type Installation } from './installation.ts';
 import { Machine } from './machine.ts';

@@ -2,7 +2,7 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import { readFile } from '../repo/repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const { engines } = JSON.parse(readFile('package.json')) as { engines: { node: string } };
 

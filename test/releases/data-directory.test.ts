@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { SavedTables } from '../../src/proxy/numbers/saved-tables.ts';
 import { newLogger } from '../../src/runtime/logger.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { callsIn, TABLE_FILE, unpack, type DataRecording } from './data-directory.ts';
 import { recorded, releasesWith } from './recordings.ts';
 

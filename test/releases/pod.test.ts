@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { decodeVoterFile } from '../../src/mesh/protocol/voter-file.ts';
 import { VERSION } from '../../src/runtime/version.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { shapeOf } from './leaves.ts';
 import { recorded, RELEASES } from './recordings.ts';
 import { read, runSinglePod, type PodRecording } from './single-pod.ts';

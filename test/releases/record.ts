@@ -1,7 +1,7 @@
 // Records what a release promises: node test/releases/record.ts NAME [CHECKOUT]. The checkout is this one by default.
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { cdrStoresOf } from './cdr-stores.ts';
 import { commandsOf } from './commands.ts';
 import { dataDirectoryOf } from './data-directory.ts';

@@ -4,7 +4,7 @@ import { readIntroduction } from '../../src/mesh/node/introduction.ts';
 import { KeyRing } from '../../src/mesh/node/key-ring.ts';
 import { ProbeSeal } from '../../src/mesh/node/probe-seal.ts';
 import { TokenKeys } from '../../src/proxy/base/keys.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { envelopesOf, KEYS, RECEIVER, RESET_VOTER, SENDER, VOTER } from './fixed-bytes.ts';
 import { formatsOf } from './formats.ts';
 import { leavesOf } from './leaves.ts';

@@ -3,7 +3,7 @@ import { upgradedArguments } from '../../src/compat/commands.ts';
 import { isKubectlCommand } from '../../src/compat/kubectl.ts';
 import { CommandLine } from '../../src/cli/command-line.ts';
 import { COMMANDS, type CommandName } from '../../src/cli/command-table.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { recorded, RELEASES } from './recordings.ts';
 import { resultsOf } from './sip-calls.ts';
 import { sipEntryOf, surfaceOf, type Surface } from './surface.ts';

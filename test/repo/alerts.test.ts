@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { headingsUnder } from './markdown.ts';
-import { readFile } from './repository.ts';
+import { headingsUnder } from '../../scripts/generate/markdown.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const FOLDER = 'helm/rehome-operator/files/monitoring';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
-import { chartValues } from './chart-readme.ts';
-import { readFile } from './repository.ts';
+import { chartValues } from '../../scripts/generate/chart-readme.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const { version } = JSON.parse(readFile('package.json')) as { version: string };
 

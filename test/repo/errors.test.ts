@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { CONTROL_CODES } from '../../src/schema/reports/control-codes.ts';
-import { firstCells } from './markdown.ts';
-import { ROOT, readFile } from './repository.ts';
+import { firstCells } from '../../scripts/generate/markdown.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 const page = readFile('docs/reference/errors.md');
 

@@ -10,7 +10,7 @@ import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import type { Problem } from '../../src/schema/base/problem.ts';
 import { loadDocuments } from '../../src/runtime/load-config.ts';
 import { parseAllDocuments } from 'yaml';
-import { ROOT, readFile } from './repository.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 function configOf(file: string): ProxyConfig {
   const loaded = loadDocuments(`${ROOT}examples/${file}`);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { readFile } from './repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 /** The rows of README.md's table of figures, and those of docs/internals/benchmarks.md that they are taken from, by how they begin. */
 const FROM: Readonly<Record<string, string>> = {

@@ -3,8 +3,8 @@ import { parse } from 'yaml';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { fieldsOf } from '../../src/schema/base/field-names.ts';
 import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
-import { chartValues } from './chart-readme.ts';
-import { readFile } from './repository.ts';
+import { chartValues } from '../../scripts/generate/chart-readme.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const PAGES = [
   'README.md',

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { depcruise } from './folder-picture.ts';
-import { readFile, ROOT } from './repository.ts';
+import { depcruise } from '../../scripts/generate/folder-picture.ts';
+import { readFile, ROOT } from '../../scripts/repository.ts';
 
 /** ARCHITECTURE.md: the folders that each may import, apart from itself and `common`. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { ROOT, readFile } from './repository.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 // People read the manual, and look things up in docs/reference. When a group is full, move its corner cases there.
 

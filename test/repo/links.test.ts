@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { COMMANDS } from '../../src/cli/command-table.ts';
-import { ROOT, readFile } from './repository.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 const PAGES = [
   ...readdirSync(ROOT),

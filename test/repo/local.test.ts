@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { firstCells } from './markdown.ts';
-import { ROOT, readFile } from './repository.ts';
+import { firstCells } from '../../scripts/generate/markdown.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 const page = readFile('docs/start/local.md');
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { ROOT } from './repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 
 const CLOCK = 'export const now = Date.now();';
 const OFFENCES = [

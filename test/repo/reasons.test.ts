@@ -8,8 +8,8 @@ import {
   MOVE_CAUSES,
   SHARD_CONDITIONS,
 } from '../../src/schema/status/reasons.ts';
-import { reasonsPage } from './reasons-page.ts';
-import { ROOT, readFile } from './repository.ts';
+import { reasonsPage } from '../../scripts/generate/reasons-page.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 /** Returns the source code of these folders as one text. */
 function sourcesOf(...folders: string[]): string {

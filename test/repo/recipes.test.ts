@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { previewInvite } from '../../src/proxy/routes/preview.ts';
-import { readFile } from './repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 test('docs/configure/recipes/rolling-servers.md shows the SipCluster of its manifests', () => {
   const [, yaml] =

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { ROOT, readFile } from './repository.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 /** A citation: `protocol §3`, `design §7 and §8`, `promise 2`, `trace 14`. */
 interface Citation {

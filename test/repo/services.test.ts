@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import ts from 'typescript';
-import { ROOT } from './repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 
 const MAX_SERVICES = 20;
 const BUILDER = /\/(services|pod|main)\.ts$/;

@@ -3,8 +3,8 @@ import { parse } from 'yaml';
 import { fieldsOf } from '../../src/schema/base/field-names.ts';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
-import { firstCells } from './markdown.ts';
-import { readFile } from './repository.ts';
+import { firstCells } from '../../scripts/generate/markdown.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const essentials = readFile('docs/start/essentials.md');
 const comparison = readFile('docs/start/from-opensips.md');

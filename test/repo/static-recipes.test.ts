@@ -6,7 +6,7 @@ import type { Parsed } from '../../src/schema/base/problem.ts';
 import type { ProxyConfig } from '../../src/schema/config/proxy-config.ts';
 import { sharedSettings } from '../../src/schema/config/shared-settings.ts';
 import { parseSipClusterSpec, type SipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
-import { ROOT, readFile } from './repository.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 
 /** Fields that say where something is, which differs between Kubernetes and one machine. */
 const PLACES = [

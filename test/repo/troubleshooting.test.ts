@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { CLUSTER_CONDITIONS, CONDITION_REASONS } from '../../src/schema/status/reasons.ts';
-import { firstCells, headingsUnder } from './markdown.ts';
-import { readFile } from './repository.ts';
+import { firstCells, headingsUnder } from '../../scripts/generate/markdown.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const page = readFile('docs/operate/troubleshooting.md');
 

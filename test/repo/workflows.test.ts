@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { readFile } from './repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 const CI = './.github/workflows/ci.yml';
 

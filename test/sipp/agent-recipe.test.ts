@@ -10,7 +10,7 @@ import { at } from '../../workbench/free-network.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { until } from '../../workbench/until.ts';
-import { readFile, ROOT } from '../repo/repository.ts';
+import { readFile, ROOT } from '../../scripts/repository.ts';
 import { testNetwork } from './network.ts';
 
 const WITHIN_MS = 30_000;

@@ -5,7 +5,7 @@ import { printableJson } from '../../src/common/printable.ts';
 import type { DeliveryFailure } from '../../src/proxy/cdr/cdr-delivery.ts';
 import { PostgresReceiver } from '../../src/proxy/cdr/postgres-receiver.ts';
 import { pause, until } from '../../workbench/until.ts';
-import { readFile } from '../repo/repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 import { Fleet } from './fleet.ts';
 import { testNetwork } from './network.ts';
 import { PASSWORD, Postgres } from './postgres.ts';

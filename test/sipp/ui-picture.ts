@@ -2,7 +2,7 @@
 // Run it with: node_modules/.bin/node test/sipp/ui-picture.ts
 import { join } from 'node:path';
 import { pause } from '../../workbench/until.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { Fleet, type HeldCall } from './fleet.ts';
 import { openUi } from './ui-page.ts';
 import { findChromium } from './web-page.ts';

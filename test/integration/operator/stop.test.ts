@@ -9,7 +9,7 @@ import type { MemoryKubernetes } from '../../../workbench/kubernetes/api/memory-
 import { kubeconfigText } from '../../../workbench/kubernetes/machine/kubeconfig-file.ts';
 import { until } from '../../../workbench/until.ts';
 import { OWN_NETWORK } from '../../own-network.ts';
-import { ROOT } from '../../repo/repository.ts';
+import { ROOT } from '../../../scripts/repository.ts';
 import { newKubernetes, sipCluster } from '../../unit/operator/memory.ts';
 
 const LIMIT_MS = 300_000;

@@ -6,7 +6,7 @@ import { parseSipClusterSpec } from '../../../src/schema/resources/sip-cluster.t
 import { closedListeners } from '../../../src/compat/stored/closed-listeners.ts';
 import * as fields from '../../../src/compat/stored/deprecated-fields.ts';
 import { specDeprecations } from '../../../src/compat/stored/warnings.ts';
-import { readFile } from '../../repo/repository.ts';
+import { readFile } from '../../../scripts/repository.ts';
 
 const listeners = [{ name: 'public' }];
 

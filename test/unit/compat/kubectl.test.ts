@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, expect, test } from '@jest/globals';
 import { kubectlArguments } from '../../../src/compat/kubectl.ts';
-import { ROOT } from '../../repo/repository.ts';
+import { ROOT } from '../../../scripts/repository.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rehome-kubectl-'));
 afterAll(() => {

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { readFile } from '../../repo/repository.ts';
+import { readFile } from '../../../scripts/repository.ts';
 import { SimulatedSite, SITES } from './sim-site.ts';
 import { SimulatedCluster } from './world.ts';
 

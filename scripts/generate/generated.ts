@@ -12,7 +12,7 @@ import { folderPicture } from './folder-picture.ts';
 import { limitsPage } from './limits-page.ts';
 import { metricsPage } from './metrics-page.ts';
 import { reasonsPage } from './reasons-page.ts';
-import { readFile } from './repository.ts';
+import { readFile } from '../repository.ts';
 import { settingsPage } from './settings-page.ts';
 
 const PICTURE = /(<!-- picture: made by npm run generate -->\n)[\s\S]*?(\n<!-- end of picture -->)/;

@@ -4,7 +4,7 @@ import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
 import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
 import { FIXED_LIMITS, type FixedLimit } from './fixed-limits.ts';
 import { markdownTable } from './markdown.ts';
-import { readFile } from './repository.ts';
+import { readFile } from '../repository.ts';
 
 const INTRO = `# Limits
 

@@ -51,6 +51,22 @@ const EXAMPLE: Cdr = {
   calleePackets: 52_388,
   mos: 4.3,
   lastAlive: '2026-03-02T09:31:40.871Z',
+  account: '',
+  attempts: [
+    {
+      target: 'pbx',
+      address: '10.0.0.9:5060',
+      status: 200,
+      outcome: 'answered',
+      start: '2026-03-02T09:14:07.120Z',
+      durationMs: 4914,
+    },
+  ],
+  row: '',
+  prefix: '',
+  rate: '',
+  headers: {},
+  fields: {},
 };
 
 const INTRO = `# Call detail records

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { ROOT } from './repository.ts';
+import { ROOT } from '../repository.ts';
 
 /** Who imports whom among the folders of src, as a mermaid diagram; throws Error if it cannot be drawn. */
 export function folderPicture(): string {

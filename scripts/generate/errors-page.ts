@@ -1,7 +1,7 @@
 import { CONTROL_CODES } from '../../src/schema/reports/control-codes.ts';
 import { PROBLEM_CODES } from '../../src/schema/base/problem.ts';
 import { markdownTable } from './markdown.ts';
-import { readFile } from './repository.ts';
+import { readFile } from '../repository.ts';
 
 /** Returns docs/reference/errors.md with the tables that are generated from src/schema. */
 export function errorsPage(): string {

@@ -1,5 +1,5 @@
 import { isMap, isScalar, parseDocument, type Pair, type YAMLMap } from 'yaml';
-import { readFile } from './repository.ts';
+import { readFile } from '../repository.ts';
 
 const TABLE = /(<!-- values: made by npm run generate -->\n)[\s\S]*?(\n<!-- end of values -->)/;
 

@@ -2,10 +2,15 @@
 export function withRewriteOnce(rows: readonly string[][]): string[][] {
   return rows
     .filter(isFirstOfKind)
-    .map(([path, type, fallback, doc]) => [path, type, fallback, doc + referenceOf(path, type)]);
+    .map(([path = '', type = '', fallback = '', doc = '']) => [
+      path,
+      type,
+      fallback,
+      doc + referenceOf(path, type),
+    ]);
 }
 
-export function isFirstOfKind([path]: readonly string[]): boolean {
+export function isFirstOfKind([path = '']: readonly string[]): boolean {
   return !/targets\[\]\.rewrite\.|\.rewrite\.(?!requestUri\.)\w+\./.test(path);
 }
 
