@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { readFile } from '../repo/repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 import { outputOf, runTool } from './chart-tools.ts';
 
 const PROMTOOL = process.env['REHOME_PROMTOOL'] ?? 'promtool';

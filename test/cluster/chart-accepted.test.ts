@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { podObject } from '../../src/reconcile/pods/pod-template.ts';
 import { ChartApi } from './chart-api.ts';
-import { HELM, objectsIn, outputOf, runTool, type Rendered } from './chart-tools.ts';
+import { HELM, objectsIn, outputOf, runTool, type Rendered, untilCrdsEstablished } from './chart-tools.ts';
 import { MEDIA_RELAYS, VALUES_CASES, type ValuesCase } from './chart-values.ts';
 import { fullSpec } from './full-spec.ts';
 
@@ -67,7 +67,7 @@ beforeAll(async () => {
   await outputOf(
     api.kubectl(['apply', '--server-side', '-f', '-'], textOf([namespace, ...MONITORING, ...crds])),
   );
-  await outputOf(api.kubectl(['wait', '--for=condition=Established', '--timeout=30s', 'crd', '--all']));
+  await untilCrdsEstablished((args) => api.kubectl(args));
 });
 
 afterAll(async () => {

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { until } from '../../workbench/until.ts';
 import { ChartApi } from './chart-api.ts';
 import { HELM, outputOf, runTool, type Ended, type Rendered } from './chart-tools.ts';

@@ -8,7 +8,7 @@ import { COMMANDS } from '../../src/cli/command-table.ts';
 import { hangUpAccess } from '../../src/cli/hang-up-access.ts';
 import { processContext } from '../../src/cli/process-context.ts';
 import { until } from '../../workbench/until.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { ChartApi } from './chart-api.ts';
 import { HELM, outputOf, runTool, type Ended } from './chart-tools.ts';
 

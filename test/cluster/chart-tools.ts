@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { parseAllDocuments } from 'yaml';
 import type { KubeObject } from '../../src/schema/resources/object-type.ts';
-import { ROOT } from '../repo/repository.ts';
+import { until } from '../../workbench/until.ts';
+import { ROOT } from '../../scripts/repository.ts';
 
 /** From PATH by default. */
 export const HELM: string = process.env['REHOME_HELM'] ?? 'helm';
@@ -58,4 +59,15 @@ export function objectsIn(text: string): Rendered[] {
   return parseAllDocuments(text)
     .map((document) => document.toJS() as Rendered | null)
     .filter((object) => object !== null);
+}
+
+/** Resolves when the API server serves all its CRDs. `kubectl wait` would fail for one that has no conditions yet. */
+export async function untilCrdsEstablished(kubectl: (args: string[]) => Promise<Ended>): Promise<void> {
+  const areEstablished = async (): Promise<boolean> => {
+    const { items } = JSON.parse(await outputOf(kubectl(['get', 'crds', '--output=json'])));
+    return items.every(({ status }) =>
+      status?.conditions?.some((each) => each.type === 'Established' && each.status === 'True'),
+    );
+  };
+  await until(areEstablished, COMMAND_LIMIT_MS, 'all CRDs to be established');
 }

@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { readFile } from '../repo/repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 
 /** The SipClusters of docs/configure/recipes/clouds.md, all named `calls`. */
 export function cloudManifests(): { spec: Record<string, unknown> }[] {

@@ -7,7 +7,7 @@ import type { SipClusterStatus } from '../../src/schema/resources/sip-cluster.ts
 import { podAt } from '../../workbench/demo/demo-view.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { until } from '../../workbench/until.ts';
-import { readFile } from '../repo/repository.ts';
+import { readFile } from '../../scripts/repository.ts';
 import { PUBLIC_PORT } from '../sipp/local/talking-fleet.ts';
 import { cloudManifests } from './clouds-recipe.ts';
 import { ClusterFleet, NAMESPACE } from './cluster-fleet.ts';

@@ -11,7 +11,7 @@ import type { StructuralSchema } from '../../src/schema/resources/structural-sch
 import { KubeError } from '../../src/kube/api.ts';
 import { HttpTransport } from '../../src/kube/http-transport.ts';
 import { ChartApi } from './chart-api.ts';
-import { outputOf } from './chart-tools.ts';
+import { outputOf, untilCrdsEstablished } from './chart-tools.ts';
 import { fullShardSpec, fullSpec } from './full-spec.ts';
 import { ACCEPTED, ONLY_PARSER } from './accepted-forms.ts';
 import { REFUSED } from './refused-forms.ts';
@@ -24,7 +24,7 @@ let transport: HttpTransport | undefined;
 beforeAll(async () => {
   await api.start();
   await outputOf(api.kubectl(['apply', '-f', 'crds']));
-  await outputOf(api.kubectl(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']));
+  await untilCrdsEstablished((args) => api.kubectl(args));
   const { url, caFile, adminToken } = api.address;
   transport = new HttpTransport({
     server: url,

@@ -3,7 +3,7 @@ import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import type { Condition } from '../../src/schema/status/status-schema.ts';
 import { MAX_EPOCH } from '../../src/common/epoch.ts';
 import { ChartApi } from './chart-api.ts';
-import { outputOf, type Ended } from './chart-tools.ts';
+import { outputOf, type Ended, untilCrdsEstablished } from './chart-tools.ts';
 import { fullShardSpec, fullSpec } from './full-spec.ts';
 
 const START_MS = 120_000;
@@ -36,7 +36,7 @@ function writeStatus(kind: string, name: string, status: unknown): Promise<Ended
 beforeAll(async () => {
   await api.start();
   created = await api.kubectl(['apply', '-f', 'crds']);
-  await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
+  await untilCrdsEstablished((args) => api.kubectl(args));
 }, START_MS);
 afterAll(() => api.stop());
 

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { ChartApi } from './chart-api.ts';
-import { outputOf } from './chart-tools.ts';
+import { outputOf, untilCrdsEstablished } from './chart-tools.ts';
 import { cloudManifests } from './clouds-recipe.ts';
 
 // The command-line tools are slow on a busy machine.
@@ -14,7 +14,7 @@ const api = new ChartApi();
 beforeAll(async () => {
   await api.start();
   await outputOf(api.kubectl(['apply', '--server-side', '-f', 'helm/rehome-operator/files/crds']));
-  await outputOf(api.kubectl(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']));
+  await untilCrdsEstablished((args) => api.kubectl(args));
 });
 afterAll(async () => {
   await api.stop();

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 
 const PROGRAMS = ['etcd', 'kube-apiserver', 'kubectl', 'helm'];
 

@@ -10,7 +10,7 @@ import type { ApiUnderTest, Implementation } from '../integration/kube/api-under
 import { deletionContract } from '../integration/kube/contract-deletion.ts';
 import { objectContract } from '../integration/kube/contract-objects.ts';
 import { watchContract } from '../integration/kube/contract-watches.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { ApiServerProcess } from './api-server-process.ts';
 
 const START_MS = 120_000;

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { DemoCluster } from '../../workbench/demo/demo-cluster.ts';
 import { until } from '../../workbench/until.ts';
 import { testNetwork } from '../sipp/network.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { KUBECTL, outputOf, runTool, type Ended } from './chart-tools.ts';
 
 // The command-line tools are slow on a busy machine.

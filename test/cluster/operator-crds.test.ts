@@ -7,7 +7,7 @@ import { nightlyTest } from '../nightly.ts';
 import { manifestOf } from '../sipp/local/local-fleet.ts';
 import { ApiProxy } from './api-proxy.ts';
 import { ChartApi } from './chart-api.ts';
-import { HELM, outputOf, runTool } from './chart-tools.ts';
+import { HELM, outputOf, runTool, untilCrdsEstablished } from './chart-tools.ts';
 import { OperatorProcess } from './operator-process.ts';
 
 const TIMEOUT_MS = 240_000;
@@ -106,7 +106,7 @@ describe('an operator without its CustomResourceDefinitions', () => {
       expect(await pods()).toEqual([]);
       expect(operator.hasEnded).toBe(false);
       await kubectl('apply', '-f', 'crds');
-      await kubectl('wait', '--for=condition=Established', '--timeout=60s', '-f', 'crds');
+      await untilCrdsEstablished((args) => api.kubectl(args));
       await makeCluster();
       expect(operator.log()).not.toContain('UNCAUGHT');
     },

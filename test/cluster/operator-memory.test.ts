@@ -21,7 +21,7 @@ import { nightlyDescribe } from '../nightly.ts';
 import { manifestOf } from '../sipp/local/local-fleet.ts';
 import { ApiProxy } from './api-proxy.ts';
 import { ApiServerProcess } from './api-server-process.ts';
-import { KUBECTL, outputOf, runTool } from './chart-tools.ts';
+import { KUBECTL, outputOf, runTool, untilCrdsEstablished } from './chart-tools.ts';
 import { OperatorProcess } from './operator-process.ts';
 
 const TIMEOUT_MS = 600_000;
@@ -54,7 +54,7 @@ nightlyDescribe('the peak memory of an operator', () => {
     writeFileSync(tokenFile, server.address.adminToken);
     const env = { KUBECONFIG: server.address.kubeconfig };
     await outputOf(runTool(KUBECTL, ['create', '-f', 'crds'], { env }));
-    await outputOf(runTool(KUBECTL, ['wait', '--for=condition=Established', 'crds', '--all'], { env }));
+    await untilCrdsEstablished((args) => runTool(KUBECTL, args, { env }));
     const input = manifestOf({}, '127.0.0.2:5060');
     await outputOf(runTool(KUBECTL, ['create', '-f', '-'], { env, input }));
     // The first start compiles the sources, which takes memory.

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HTTP_PORT } from '../../src/schema/resources/pod-ports.ts';
 import { until } from '../../workbench/until.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 
 const ENDS_WITHIN_MS = 30_000;
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { readFile, ROOT } from '../repo/repository.ts';
+import { readFile, ROOT } from '../../scripts/repository.ts';
 import { HELM, KUBECTL, objectsIn, outputOf, runTool } from './chart-tools.ts';
 
 // The command-line tools are slow on a busy machine.

@@ -3,13 +3,13 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { ClusterRecording } from '../releases/local-cluster.ts';
 import { pathOf, recorded, RELEASES } from '../releases/recordings.ts';
 import { ChartApi } from './chart-api.ts';
-import { outputOf } from './chart-tools.ts';
+import { outputOf, untilCrdsEstablished } from './chart-tools.ts';
 
 const api = new ChartApi();
 beforeAll(async () => {
   await api.start();
   await outputOf(api.kubectl(['apply', '--server-side', '-f', 'crds']));
-  await outputOf(api.kubectl(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']));
+  await untilCrdsEstablished((args) => api.kubectl(args));
 });
 afterAll(async () => {
   await api.stop();

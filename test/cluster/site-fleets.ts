@@ -11,7 +11,7 @@ import { DemoCalls } from '../../workbench/demo/demo-calls.ts';
 import { at, FIRST_POD_HOST } from '../../workbench/free-network.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { pause, until } from '../../workbench/until.ts';
-import { ROOT } from '../repo/repository.ts';
+import { ROOT } from '../../scripts/repository.ts';
 import { testNetwork } from '../sipp/network.ts';
 import { PATIENT } from '../sipp/patient-phones.ts';
 import { INTERNET, Wan } from '../wan/wan.ts';
