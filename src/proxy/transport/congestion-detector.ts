@@ -12,26 +12,34 @@ export const ONSET_MS = 2000;
 /** An episode of late or lost markers ends after this long without one, in ms. */
 export const EPISODE_GAP_MS = 1000;
 
+/** A pod that has waited for input during this share of the onset has only paused, as it does while its heap grows. */
+const SPARE_SHARE = 0.2;
+
+/** The monotonic clock, and how long the event loop has waited for input so far, in ms. */
+interface LoopClock extends Pick<Clock, 'nowMs'> {
+  idleMs(): number;
+}
+
 /**
  * Detects that datagrams arrive at a UDP socket faster than the pod reads them. Node reports neither the length of a receive queue nor its
  * drops, so the socket sends numbered markers to itself, which wait in that queue like all other datagrams. If no marker ever arrives, the
  * socket is never congested.
  */
 export class CongestionDetector {
-  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #clock: LoopClock;
   readonly #sendMarker: (text: string) => void;
   /** Starts each marker. It is secret, so that nobody else can send one. */
   readonly #prefix = `${randomUUID()} `;
   #datagrams = 0;
   #lastSent = 0;
   #lastReceived = 0;
-  #episodeStartMs = -Infinity;
+  #episodeStart = { atMs: -Infinity, idleMs: 0 };
   #lateOrLostAtMs = -Infinity;
   /** Whether the last marker that has arrived was late, or followed a lost one. */
   #isBehind = false;
 
   /** `sendMarker` sends a datagram to the socket itself. */
-  constructor(clock: Pick<Clock, 'nowMs'>, sendMarker: (text: string) => void) {
+  constructor(clock: LoopClock, sendMarker: (text: string) => void) {
     this.#clock = clock;
     this.#sendMarker = sendMarker;
   }
@@ -69,13 +77,17 @@ export class CongestionDetector {
   }
 
   #noteBehind(nowMs: number): void {
-    if (nowMs - this.#lateOrLostAtMs > EPISODE_GAP_MS) this.#episodeStartMs = nowMs;
+    const idleMs = this.#clock.idleMs();
+    const hadSpareTime =
+      !this.#hasLasted(nowMs) && idleMs - this.#episodeStart.idleMs >= SPARE_SHARE * ONSET_MS;
+    if (hadSpareTime || nowMs - this.#lateOrLostAtMs > EPISODE_GAP_MS)
+      this.#episodeStart = { atMs: nowMs, idleMs };
     this.#lateOrLostAtMs = nowMs;
   }
 
   /** Whether an episode is under way that is too long for a burst or a pause. */
   #hasLasted(nowMs: number): boolean {
     const atMs = this.#lateOrLostAtMs;
-    return atMs - this.#episodeStartMs >= ONSET_MS && nowMs - atMs <= EPISODE_GAP_MS;
+    return atMs - this.#episodeStart.atMs >= ONSET_MS && nowMs - atMs <= EPISODE_GAP_MS;
   }
 }

@@ -168,7 +168,8 @@ export class Transports implements Sockets {
   }
 
   async #openUdp({ bind, name, port }: BoundListener): Promise<void> {
-    const detector = new CongestionDetector(systemClock, (marker) => {
+    const clock = { ...systemClock, idleMs: () => performance.nodeTiming.idleTime };
+    const detector = new CongestionDetector(clock, (marker) => {
       socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
     });
     // Consecutive datagrams of one sender share their flow, which each transaction keeps for 32 s.

@@ -14,11 +14,15 @@ const LATE_MS = MAX_DELAY_MS + 50;
 let clock: ManualClock;
 let detector: CongestionDetector;
 let markers: string[];
+let idleMs: number;
 
 beforeEach(() => {
   clock = new ManualClock();
   markers = [];
-  detector = new CongestionDetector(clock, (marker) => markers.push(marker));
+  idleMs = 0;
+  detector = new CongestionDetector({ nowMs: () => clock.nowMs(), idleMs: () => idleMs }, (marker) =>
+    markers.push(marker),
+  );
 });
 
 /** Receives datagrams until a marker is sent, and returns it. */
@@ -62,6 +66,24 @@ test('markers must be late for some time', () => {
 
 test('lost markers count like late ones', () => {
   run(2 * ONSET_MS, 10, true);
+  expect(detector.isCongested).toBe(true);
+});
+
+test('short pauses that lose markers are no congestion while the pod waits for input between them', () => {
+  for (let pause = 0; pause < 40; pause++) {
+    run(10, 10, true);
+    expect(detector.isCongested).toBe(false);
+    clock.advance(EPISODE_GAP_MS / 2);
+    idleMs += EPISODE_GAP_MS / 4;
+  }
+  run(2 * ONSET_MS, 10, true);
+  expect(detector.isCongested).toBe(true);
+});
+
+test('a pod that is congested stays so when its refusals leave it some time', () => {
+  run(2 * ONSET_MS, LATE_MS);
+  idleMs += ONSET_MS;
+  run(LATE_MS, LATE_MS);
   expect(detector.isCongested).toBe(true);
 });
 
