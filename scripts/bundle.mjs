@@ -12,10 +12,11 @@ if (folder === undefined) {
   process.exit(1);
 }
 
-/** The image has no shell, so it cannot run the repository's bin/rehome. It gives Node the same options. */
+/** The image has no shell, so it cannot run the repository's bin/rehome. It gives Node the same options and variables. */
 function startScript() {
-  const [, options] = /^options='(.*)'$/m.exec(readFileSync(join(ROOT, 'bin/rehome'), 'utf8'));
-  return `#!/usr/bin/env -S node ${options} --enable-source-maps\nimport '../dist/main.js';\n`;
+  const script = readFileSync(join(ROOT, 'bin/rehome'), 'utf8');
+  const [, options, variables] = /^options='(.*)'\nexport (.*)$/m.exec(script);
+  return `#!/usr/bin/env -S ${variables} node ${options} --enable-source-maps\nimport '../dist/main.js';\n`;
 }
 
 /** A package.json whose dependencies are those that the bundle contains. */

@@ -6,6 +6,7 @@ import { overview } from './cli/help-text.ts';
 import { runCommand, type Command } from './cli/run-command.ts';
 import { failureText } from './runtime/failure-text.ts';
 import { fileState } from './runtime/followed-file.ts';
+import { keepHeapSmall } from './runtime/heap-growth.ts';
 import { catchReloadSignal } from './runtime/reload-signal.ts';
 import { untilShutdownSignal } from './runtime/shutdown-signal.ts';
 import { drainStandardOutput } from './runtime/standard-output.ts';
@@ -87,6 +88,7 @@ function signalling(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Command {
 
 async function runProxy(line: CommandLine): Promise<number> {
   catchReloadSignal();
+  keepHeapSmall();
   const file = line.text('config');
   const { problemsText, readProxyConfig, verdictLine } = await import('./cli/proxy-config-file.ts');
   // Taken before the file is read, so that no change is missed.

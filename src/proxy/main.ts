@@ -5,8 +5,9 @@ import { TUNED_SECTIONS } from '../mesh/node/mesh-config.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
-import { systemClock } from '../runtime/clock.ts';
+import { sharedClock, systemClock } from '../runtime/clock.ts';
 import { FollowedFile, type ReadFile } from '../runtime/followed-file.ts';
+import { growHeapWithLoad } from '../runtime/heap-growth.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
 import { MEMORY_BYTES, MEMORY_SHARES, PROCESS_MEMORY } from '../runtime/memory-shares.ts';
@@ -117,6 +118,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   reportReceiveBuffers(runtime, { mesh: node.receiveBuffer, sip: transports.receiveBuffer });
   const warmUp = buildWarmUp(pod, node);
   warmUp.start();
+  growHeapWithLoad(sharedClock, () => runtime.lag.messages);
   await stop;
   warmUp.stop();
 
@@ -270,7 +272,7 @@ function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: A
     // Of a file that has changed meanwhile, this may be a half.
     if (await isWanted()) reload.apply(config);
   };
-  return new FollowedFile(file.path, read, systemClock);
+  return new FollowedFile(file.path, read, sharedClock);
 }
 
 /** Makes what surrounds the pod follow the config in force. */

@@ -18,6 +18,19 @@ export const systemClock: Clock = {
   },
 };
 
+/** The grid on which checks that never end share their wake-ups, in ms. */
+const SHARED_STEP_MS = 500;
+
+/** For such checks. Its timers fire at the nearest point of the grid, so their delays should be multiples of its step. */
+export const sharedClock: Clock = {
+  ...systemClock,
+  after: (delayMs, callback) => {
+    const nowMs = performance.now();
+    const dueMs = Math.round((nowMs + delayMs) / SHARED_STEP_MS) * SHARED_STEP_MS;
+    systemClock.after(delayMs < SHARED_STEP_MS ? delayMs : Math.ceil(dueMs - nowMs), callback);
+  },
+};
+
 let batchBeganMs: number | undefined;
 
 /** The same, but it stands still during a batch of messages. Leases must not count by it: the process may be paused meanwhile. */

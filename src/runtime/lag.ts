@@ -59,6 +59,11 @@ export class Lag {
     return this.#stalledMs;
   }
 
+  /** How many messages were read so far. */
+  get messages(): number {
+    return this.#messages;
+  }
+
   /** To be called for the messages that are read from sockets. */
   noteInput(messages = 1): void {
     this.#messages += messages;

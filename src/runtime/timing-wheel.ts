@@ -18,6 +18,7 @@ export interface TimerEntry {
 const TICK_MS = 5;
 /** Timers may also be late by this share of their delay, so that long ones share wake-ups. */
 const TOLERANCE = 0.005;
+const COARSE_MS = 500;
 /** One revolution takes 20 s, so most SIP timers are visited only once. */
 const SLOTS = 4096;
 
@@ -65,6 +66,12 @@ export class TimingWheel {
     this.count++;
     this.wakeBy(dueTick);
     return entry;
+  }
+
+  /** The same for clearing up, which nobody waits for. It may be half a second late, so that the timers of many calls share a wake-up. */
+  setCoarse(delayMs: number, callback: () => void): TimerEntry {
+    const elapsedMs = this.clock.nowMs() - this.startMs;
+    return this.set(Math.ceil((elapsedMs + delayMs) / COARSE_MS) * COARSE_MS - elapsedMs, callback);
   }
 
   /** Cancels a timer, if there is one. Does nothing if it has fired or was cleared. */

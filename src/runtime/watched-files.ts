@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { systemClock, type Clock } from './clock.ts';
+import { sharedClock, type Clock } from './clock.ts';
 import { onReloadSignal } from './reload-signal.ts';
 
 /** The files are polled, because the kubelet updates a volume by replacing a folder behind the same path. */
@@ -27,7 +27,7 @@ export class WatchedFiles<Content> {
   constructor(
     read: () => Promise<Content>,
     events: WatchedFilesEvents<Content>,
-    clock: Pick<Clock, 'after'> = systemClock,
+    clock: Pick<Clock, 'after'> = sharedClock,
   ) {
     this.#read = read;
     this.#events = events;

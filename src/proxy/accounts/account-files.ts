@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
 import type { TableFile } from '../../numbers/read-table.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import { sharedClock } from '../../runtime/clock.ts';
 import { jointState, FollowedFile, type FileState, type ReadFile } from '../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
 import { spareBytes } from '../../runtime/resident-memory.ts';
@@ -63,7 +63,7 @@ export class AccountFiles {
     const file = new FollowedFile(
       stateOf.bind(undefined, resolve(this.#directory, settings.file)),
       read,
-      systemClock,
+      sharedClock,
     );
     const followed: Followed = { file, name: settings.file, table: undefined, problem: undefined };
     this.#followed.set(keyOf(settings), followed);

@@ -1,12 +1,12 @@
 import { CheckedStore } from '../../mesh/node/voter-check.ts';
 import { VoterFile } from '../../mesh/node/voter-file.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import { sharedClock } from '../../runtime/clock.ts';
 import type { Runtime } from '../base/runtime.ts';
 
 /** The voter file of a pod, which shows in the log and in a metric whether it can be written. */
 export function newVoterStore(path: string, { log, metrics }: Runtime): CheckedStore {
   metrics.voterFileWritable.set(1);
-  return new CheckedStore(new VoterFile(path), systemClock, (error) => {
+  return new CheckedStore(new VoterFile(path), sharedClock, (error) => {
     metrics.voterFileWritable.set(error === '' ? 1 : 0);
     if (error === '') log.info('the voter file can be written again', { path });
     else

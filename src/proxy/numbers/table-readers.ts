@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { readTable } from '../../numbers/read-table.ts';
 import { filesOf, NO_MEMORY } from '../../numbers/table-files.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import { sharedClock, systemClock } from '../../runtime/clock.ts';
 import { jointState, FollowedFile } from '../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
 import { spareBytes } from '../../runtime/resident-memory.ts';
@@ -43,7 +43,7 @@ export class TableReaders {
     const paths = tableParts(numbers).map(({ name }) => resolve(this.#directory, name));
     const read = (): Promise<void> =>
       (this.#turn = this.#turn.then(() => this.#read(numbers, source)).catch(onFailure));
-    const file = new FollowedFile(jointState.bind(undefined, paths), read, systemClock);
+    const file = new FollowedFile(jointState.bind(undefined, paths), read, sharedClock);
     this.#files.set(source, file);
     return file.start();
   }

@@ -328,14 +328,14 @@ export class InitialInvite implements SearchUser, Setup {
     const forget = (): void => {
       call.left = this.#left;
     };
-    this.#needed = wheel.set(RELAYS_REPEATS_FOR * t1, () => {
+    this.#needed = wheel.setCoarse(RELAYS_REPEATS_FOR * t1, () => {
       const open = findOpen(call.record, 0, 'INVITE', this.#invite.cseq);
       // The pod could not write an ACK that has an answer or credentials.
       const isPlain = open?.acked === true && !open.lateOffer && !open.credentials;
       if (isPlain && call.phase.name === 'up' && call.record.legs[1].callId === callId) {
         forget();
         this.#handOn();
-      } else this.#needed = wheel.set((64 - RELAYS_REPEATS_FOR) * t1, forget);
+      } else this.#needed = wheel.setCoarse((64 - RELAYS_REPEATS_FOR) * t1, forget);
     });
   }
 

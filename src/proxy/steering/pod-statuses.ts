@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage, AnnouncedStatus } from '../cluster/pod-message.ts';
@@ -5,6 +6,9 @@ import type { Orders } from './orders.ts';
 
 /** How long the status of a pod is valid, in ms; the pod repeats it more often. */
 const VALID_MS = 2_500;
+
+/** A status that has not changed is repeated in the first round after this time, in ms. */
+const REPEAT_MS = 1_500;
 
 export interface PodStatusesParts {
   readonly mesh: MeshView;
@@ -31,7 +35,10 @@ export class PodStatuses {
   }
 
   announce(status: AnnouncedStatus): void {
-    this.#heard.set(this.#parts.mesh.pod, { status, atMs: this.#parts.monotonicMs() });
+    const { mesh, monotonicMs } = this.#parts;
+    const last = this.#heard.get(mesh.pod);
+    if (last && monotonicMs() - last.atMs < REPEAT_MS && isDeepStrictEqual(last.status, status)) return;
+    this.#heard.set(mesh.pod, { status, atMs: monotonicMs() });
     this.#broadcast({ kind: 'status', ...status });
   }
 

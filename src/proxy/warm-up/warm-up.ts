@@ -36,7 +36,7 @@ export const WARM_UP_FINISHED = 'warm-up for takeovers finished';
 /** Shortest pause between these steps, in ms. */
 const STEP_MS = 20;
 /** Interval of the checks whether a warm-up is needed, in ms. */
-const WATCH_MS = 1_000;
+const WATCH_MS = 5_000;
 /** Interval of later steps, because V8 discards code that does not run, in ms. */
 const LATER_STEP_MS = 5_000;
 /** The simulated pod is replaced after this many steps. Otherwise V8 would compile code that fits this one instance only. */
