@@ -31,6 +31,9 @@ const SUITES = ['unit', 'wire', 'sim', 'integration', 'repo', 'releases', ...APA
 /** Tests with the endpoints, registrars and media relays of other projects. */
 const INTEROP = 'test/sipp/(baresip|chromium|media|registrar|replaced-servers)';
 
+/** Suites whose pods, operators and commands run a bundle instead of the sources. */
+const BUNDLED = ['test:sipp', 'test:interop', 'test:cluster'];
+
 /** What each command runs. */
 const COMMANDS = {
   node: [],
@@ -131,6 +134,7 @@ function checkNode() {
 
 /** Variables that make a command faster. Those of the user come first. */
 function variablesOf(name, args) {
+  if (BUNDLED.includes(name)) return { REHOME_BUNDLED: 'true' };
   // V8 counts no runs of functions that come from the cache.
   const counts = args.some((each) => /^--(?:branches|coverage)/.test(each));
   if (counts || !['test', 'sim'].includes(name)) return {};
@@ -161,4 +165,5 @@ if (command === undefined)
 const reason = staleReason();
 if (reason !== undefined) install(reason);
 checkNode();
+if (BUNDLED.includes(name)) await (await import('./bundle-program.mjs')).bundleProgram(join(ROOT, 'dist'));
 run([...command, ...args, ...(LAST[name] ?? [])], variablesOf(name, args));

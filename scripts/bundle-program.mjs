@@ -7,16 +7,18 @@ import { build } from 'esbuild';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 /** The programs of worker threads, which the bundle has as files beside main.js. */
-const WORKERS = readdirSync(join(ROOT, 'src'), { recursive: true })
-  .filter((file) => file.endsWith('.worker.ts'))
-  .map((file) => `src/${file}`);
+function workersIn(root) {
+  return readdirSync(join(root, 'src'), { recursive: true })
+    .filter((file) => file.endsWith('.worker.ts'))
+    .map((file) => `src/${file}`);
+}
 
 /** Sources find workers and files of the repository relative to themselves, and still do in the bundle. */
 const keepPlaces = {
   name: 'keep-places',
-  setup({ onLoad }) {
+  setup({ initialOptions: { absWorkingDir: root }, onLoad }) {
     onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const place = `new URL('../${relative(ROOT, path)}', import.meta.url).href`;
+      const place = `new URL('../${relative(root, path)}', import.meta.url).href`;
       const contents = readFileSync(path, 'utf8')
         // What a source requires at its first use goes into the bundle, too.
         .replaceAll('createRequire(import.meta.url)(', 'require(')
@@ -32,10 +34,10 @@ const keepPlaces = {
 const compiledPage = {
   name: 'compiled-page',
   setup({ onLoad }) {
-    onLoad({ filter: /src\/cli\/ui\/compiled\.ts$/ }, async () => {
+    onLoad({ filter: /src\/cli\/ui\/compiled\.ts$/ }, async ({ path }) => {
       const texts = {};
       for (const entry of ['main.ts', 'page.css', 'ladder.css']) {
-        const entryPoints = [join(ROOT, 'src/cli/ui/page', entry)];
+        const entryPoints = [join(path, '../page', entry)];
         const { outputFiles } = await build({ entryPoints, bundle: true, minify: true, write: false });
         texts[entry] = outputFiles[0].text;
       }
@@ -57,10 +59,10 @@ const withoutUndici = {
  * Writes main.js, its parts and their source maps to `folder`, whose parent must have package.json and bin/rehome.
  * Returns the packages that went into it, as paths such as node_modules/yaml.
  */
-export async function bundleProgram(folder) {
+export async function bundleProgram(folder, root = ROOT) {
   const { metafile } = await build({
-    absWorkingDir: ROOT,
-    entryPoints: ['src/main.ts', ...WORKERS],
+    absWorkingDir: root,
+    entryPoints: ['src/main.ts', ...workersIn(root)],
     entryNames: '[name]',
     outdir: folder,
     bundle: true,

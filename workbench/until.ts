@@ -1,4 +1,5 @@
-const POLL_MS = 20;
+/** A wait that lasts polls less often, because many conditions ask a pod or an API server, which takes CPU time from what is awaited. */
+const POLL = { leastMs: 20, mostMs: 250, shareOfWait: 0.1 };
 
 let stretch = (): number => 1;
 
@@ -16,8 +17,9 @@ export async function until(
   const startMs = performance.now();
   while (!(await condition())) {
     const limitMs = Math.round(timeoutMs * stretch());
-    if (performance.now() - startMs > limitMs) throw new Error(`waited ${String(limitMs)} ms for ${what}`);
-    await pause(POLL_MS);
+    const waitedMs = performance.now() - startMs;
+    if (waitedMs > limitMs) throw new Error(`waited ${String(limitMs)} ms for ${what}`);
+    await pause(Math.min(POLL.mostMs, Math.max(POLL.leastMs, POLL.shareOfWait * waitedMs)));
   }
 }
 

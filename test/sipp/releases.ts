@@ -18,11 +18,12 @@ export class Releases {
 
   constructor(release: string) {
     const archive = join(this.#folder, 'release.tar');
-    const paths = ['bin', 'src', 'workbench', 'package.json'];
+    const paths = ['bin', 'src', 'workbench', 'package.json', 'tsconfig.json'];
     execFileSync('git', ['archive', '--output', archive, release, ...paths], { cwd: ROOT });
     mkdirSync(this.#released);
     execFileSync('tar', ['-xf', archive, '-C', this.#released]);
     symlinkSync(join(ROOT, 'node_modules'), join(this.#released, 'node_modules'));
+    execFileSync(process.execPath, [join(ROOT, 'test/bundle-in-place.mjs'), this.#released]);
   }
 
   program(version: Version): string {
