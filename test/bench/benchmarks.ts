@@ -11,7 +11,7 @@ import { benchLoading, benchManyPods, benchManyShards } from './growth.ts';
 import { benchHeldMemory } from './held-memory.ts';
 import { kamailioThere } from './kamailio.ts';
 import { benchIdlePods, benchManagedIdlePods } from './idle-pods.ts';
-import { benchLongCalls } from './long-calls.ts';
+
 import { benchMediaCost } from './media-cost.ts';
 import { benchMediaGaps } from './media-gaps.ts';
 import { benchMediaReturn } from './media-return.ts';
@@ -21,6 +21,8 @@ import { benchOverload } from './overload.ts';
 import { benchSizing } from './sizing.ts';
 import { benchParse } from './parse.ts';
 import { benchPeer, type PeerOptions } from './peer-ratios.ts';
+import { REAL_LOAD, SHORT_REAL_LOAD } from './real-calls.ts';
+import { benchRealCalls } from './real-costs.ts';
 import { benchReceiverRatio } from './receiver-ratio.ts';
 import { benchRecorded } from './recorded-time.ts';
 import { benchRehomeRatio } from './rehome-ratio.ts';
@@ -38,6 +40,11 @@ export interface Benchmark {
 
 /** The benchmarks of the working tree. */
 export const BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: 'real',
+    isPossible: () => sippThere() && kamailioThere(),
+    run: (short) => benchRealCalls(short ? SHORT_REAL_LOAD : REAL_LOAD),
+  },
   {
     name: 'parse',
     run: () => {
@@ -71,7 +78,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   },
   // A short run would not reach the capacity.
   { name: 'overload', isPossible: sippThere, run: async (short) => (short ? [] : benchOverload()) },
-  { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90, !short) },
+
   {
     name: 'receiver',
     isPossible: sippThere,

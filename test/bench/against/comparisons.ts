@@ -1,7 +1,10 @@
 import { sippThere } from '../../sipp/sipp.ts';
 import type { Benchmark } from '../benchmarks.ts';
+import { REAL_LOAD, SHORT_REAL_LOAD } from '../real-calls.ts';
+import { DEFAULT_HEAP_MIB } from '../real-costs.ts';
 import { compareCallCost } from './call-cost.ts';
 import { compareColdFailover, compareWarmFailover } from './failover-time.ts';
+import { compareRealCalls, compareRest } from './real-costs.ts';
 import { compareSinglePod } from './single-pod.ts';
 import { useScratchFolder } from './scratch-folder.ts';
 import { unpackCommit, WORKING_TREE } from './versions.ts';
@@ -9,12 +12,29 @@ import { unpackCommit, WORKING_TREE } from './versions.ts';
 const CALLS = { perSecond: 500, turnSeconds: 4, warmUpSeconds: 32, awaitsWarmUp: true };
 const SHORT_CALLS = { perSecond: 100, turnSeconds: 2, warmUpSeconds: 2, awaitsWarmUp: false };
 
+const REST = { settleSeconds: 60, seconds: 60 };
+const SHORT_REST = { settleSeconds: 5, seconds: 3 };
+/** With the default pace, the time would be that of the pacer. */
+const LARGE = { calls: 10_000, legsPerSecond: 10_000 };
+const LARGE_ROUNDS = 3;
+
 /** Unpacks a commit, and returns the benchmarks that compare the working tree with it. */
 export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
   const versions = { tree: WORKING_TREE, commit: unpackCommit(revision, useScratchFolder()) };
   // Only the working tree could have a filled cache, which makes a first takeover cheaper. Pods inherit this variable.
   process.env['NODE_DISABLE_COMPILE_CACHE'] = '1';
   return [
+    {
+      name: 'real',
+      isPossible: sippThere,
+      run: (short) => compareRealCalls(versions, short ? SHORT_REAL_LOAD : REAL_LOAD),
+    },
+    {
+      name: 'limit',
+      isPossible: sippThere,
+      run: async (short) => (short ? [] : compareRealCalls(versions, REAL_LOAD, DEFAULT_HEAP_MIB)),
+    },
+    { name: 'rest', run: (short) => compareRest(versions, short ? SHORT_REST : REST) },
     {
       name: 'cost',
       isPossible: sippThere,
@@ -29,7 +49,14 @@ export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
     {
       name: 'kill',
       run: (short) =>
-        short ? compareColdFailover(versions, rounds, 100) : compareWarmFailover(versions, rounds, 1000),
+        short
+          ? compareColdFailover(versions, rounds, 100)
+          : compareWarmFailover(versions, rounds, { calls: 1000 }),
+    },
+    {
+      name: 'large',
+      run: async (short) =>
+        short ? [] : compareWarmFailover(versions, Math.min(rounds, LARGE_ROUNDS), LARGE),
     },
     { name: 'cold', run: (short) => compareColdFailover(versions, rounds, short ? 100 : 1000) },
   ];

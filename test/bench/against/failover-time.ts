@@ -30,11 +30,11 @@ const COLD_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.35 } };
 export async function compareWarmFailover(
   versions: Pair<Version>,
   rounds: number,
-  calls: number,
+  { calls, legsPerSecond }: { calls: number; legsPerSecond?: number },
 ): Promise<Figure[]> {
   const started: Scene[] = [];
   const startWithCalls = async (side: Side): Promise<Scene> => {
-    const scene = await startScene({ program: versions[side].program });
+    const scene = await startScene({ program: versions[side].program, legsPerSecond });
     started.push(scene);
     await scene.holders.hold(calls, CALLS_PER_SECOND, scene.pods[0].place.public);
     return scene;

@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LAST_RELEASE } from '../../sipp/releases.ts';
@@ -26,6 +27,16 @@ export function unpackCommit(revision: string, folder: string): Version {
     if (!existsSync(join(tree, file))) throw new UsageError(`${revision}: this commit has no ${file}`);
   providePackages(name, tree);
   return { name, program: join(tree, PROGRAM) };
+}
+
+/** Bundles a version in a temporary folder, as its image has it, and returns the path of that program. */
+export function bundleOf({ program }: Version): string {
+  const [tree, folder] = [join(program, '../..'), mkdtempSync(join(tmpdir(), 'bundle-'))];
+  for (const path of ['bin', 'src', 'workbench', 'package.json', 'tsconfig.json'])
+    cpSync(join(tree, path), join(folder, path), { recursive: true, verbatimSymlinks: true });
+  symlinkSync(join(tree, 'node_modules'), join(folder, 'node_modules'));
+  execFileSync(process.execPath, [join(ROOT, 'test/bundle-in-place.mjs'), folder]);
+  return join(folder, PROGRAM);
 }
 
 /** The abbreviated hash of a commit, branch or tag. */

@@ -1,0 +1,115 @@
+import { at, freeNetwork } from '../../workbench/free-network.ts';
+import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
+import { placeOf, StaticCluster } from '../../workbench/static/static-cluster.ts';
+import { pause } from '../../workbench/until.ts';
+import { CallLoad } from './call-load.ts';
+import { Kamailio } from './kamailio.ts';
+import { median } from './median.ts';
+import { cpuMsOf, residentBytesOf, wakeUpsOf } from './process-cost.ts';
+import { makeLastAWitness } from './witness.ts';
+
+const FIRST_NETWORK = 60;
+const KAMAILIO = { host: 21, port: 5060 };
+const PER_SECOND = 50;
+const RING_SECONDS = 4;
+
+/** The times of a run, in s. */
+export interface RealLoad {
+  talkSeconds: number;
+  /** How long calls are made before the measurement. */
+  leadSeconds: number;
+  seconds: number;
+}
+
+/** By the end of the lead, calls end as fast as they begin, buffers are full, and the pods have finished their warm-up. */
+export const REAL_LOAD: RealLoad = { talkSeconds: 30, leadSeconds: 120, seconds: 60 };
+export const SHORT_REAL_LOAD: RealLoad = { talkSeconds: 1, leadSeconds: 6, seconds: 3 };
+
+/** A proxy that runs. */
+interface Proxy {
+  address: SocketAddress;
+  pids: readonly number[];
+  stop(): Promise<void>;
+}
+
+/** Starts a proxy in a loopback network, which sends its calls to `callee`. */
+export type StartProxy = (network: number, callee: string) => Promise<Proxy>;
+
+/** What the calls have cost a proxy. Each list has one value for each of its processes. */
+export interface RealCost {
+  cpuMsPerCall: number[];
+  wakeUpsPerCall: number[];
+  /** The median of the resident memory. */
+  megabytes: number[];
+  failed: number;
+}
+
+/** Owner, standby and witness. With `heapMib`, they have the heap of a container with twice as much memory. */
+export function podsOf({ program, heapMib }: { program?: string; heapMib?: number } = {}): StartProxy {
+  const launcher = heapMib === undefined ? [] : ['env', `NODE_OPTIONS=--max-old-space-size=${heapMib}`];
+  return async (network, callee) => {
+    const places = [0, 1, 2].map((index) => ({ ...placeOf(network, index), launcher }));
+    const configure = makeLastAWitness;
+    const cluster = await StaticCluster.start({ callees: [callee], network, places, program, configure });
+    return {
+      address: places[0].public,
+      pids: cluster.pods.map(({ pid }) => pid),
+      stop: () => cluster.stop(),
+    };
+  };
+}
+
+/** One Kamailio, which keeps no copy. */
+export const oneKamailio: StartProxy = async (network, callee) => {
+  const address = at(network, KAMAILIO.host, KAMAILIO.port);
+  const kamailio = await Kamailio.start(address, callee);
+  const stop = async (): Promise<void> => {
+    await kamailio.stop();
+    kamailio.assertHealthy();
+  };
+  return { address, pids: kamailio.pids, stop };
+};
+
+/** Gives all proxies calls that ring and last, at the same time, so that changes in the speed of the machine hit them alike. */
+export async function realCallsThrough(starts: readonly StartProxy[], load: RealLoad): Promise<RealCost[]> {
+  const started: { stop(): Promise<void> }[] = [];
+  try {
+    const scenes: [CallLoad, Proxy][] = [];
+    for (const start of starts) {
+      const network = await freeNetwork(FIRST_NETWORK + scenes.length);
+      const calls = await CallLoad.start(network, { ringSeconds: RING_SECONDS });
+      started.push(calls);
+      const proxy = await start(network, calls.callee);
+      started.push(proxy);
+      scenes.push([calls, proxy]);
+    }
+    return await Promise.all(scenes.map(([calls, proxy]) => costOf(calls, proxy, load)));
+  } finally {
+    for (const each of started) await each.stop();
+  }
+}
+
+async function costOf(calls: CallLoad, { address, pids }: Proxy, load: RealLoad): Promise<RealCost> {
+  const { leadSeconds, seconds, talkSeconds } = load;
+  const [{ failed }, cost] = await Promise.all([
+    calls.run(address, PER_SECOND, leadSeconds + seconds, talkSeconds),
+    pause(leadSeconds * 1000).then(() => measure(pids, seconds)),
+  ]);
+  return { ...cost, failed };
+}
+
+async function measure(pids: readonly number[], seconds: number): Promise<Omit<RealCost, 'failed'>> {
+  const [cpuMs, wakeUps] = [pids.map(cpuMsOf), pids.map(wakeUpsOf)];
+  const startMs = performance.now();
+  const samples: number[][] = [];
+  while (samples.length < seconds) {
+    await pause(1000);
+    samples.push(pids.map((pid) => residentBytesOf(pid) / 1e6));
+  }
+  const calls = (PER_SECOND * (performance.now() - startMs)) / 1000;
+  return {
+    cpuMsPerCall: pids.map((pid, index) => (cpuMsOf(pid) - cpuMs[index]) / calls),
+    wakeUpsPerCall: pids.map((pid, index) => (wakeUpsOf(pid) - wakeUps[index]) / calls),
+    megabytes: pids.map((_, index) => median(samples.map((sample) => sample[index]))),
+  };
+}
