@@ -21,6 +21,8 @@ interface Results {
 
 /** Lines of a failure that are repeated in the summary: what was expected and received, without the stack. */
 const MAX_LINES = 14;
+/** A failed set-up fails every test of its file. What a process writes at its exit must fit into a pipe. */
+const MAX_LINES_OF_FILE = 30;
 
 /** Ends the output with what failed, each line after a ✗, and one plain line of counts for programs to read. */
 export default class Totals {
@@ -28,7 +30,9 @@ export default class Totals {
     // A file that does not load has no tests to fail.
     const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
     const skipped = results.numPendingTests + results.numTodoTests;
-    const lines = results.testResults.flatMap(failuresOf).map((line) => `✗ ${line}\n`);
+    const lines = results.testResults
+      .flatMap((file) => failuresOf(file).slice(0, MAX_LINES_OF_FILE))
+      .map((line) => `✗ ${line}\n`);
     // Jest's own summary comes after all other reporters.
     process.once('exit', () => {
       process.stderr.write(
