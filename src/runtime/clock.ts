@@ -18,6 +18,16 @@ export const systemClock: Clock = {
   },
 };
 
+/** The monotonic time, and how long the event loop has waited for input so far, in ms. */
+export interface LoopClock extends Pick<Clock, 'nowMs'> {
+  idleMs(): number;
+}
+
+export const loopClock: LoopClock = {
+  nowMs: () => performance.now(),
+  idleMs: () => performance.nodeTiming.idleTime,
+};
+
 /** The grid on which checks that never end share their wake-ups, in ms. */
 const SHARED_STEP_MS = 500;
 

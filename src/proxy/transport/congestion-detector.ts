@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock, LoopClock } from '../../runtime/clock.ts';
 
 /** One marker is sent for this many received datagrams. */
 export const DATAGRAMS_PER_MARKER = 128;
@@ -14,11 +14,6 @@ export const EPISODE_GAP_MS = 1000;
 
 /** A pod that has waited for input during this share of the onset has only paused, as it does while its heap grows. */
 const SPARE_SHARE = 0.2;
-
-/** The monotonic clock, and how long the event loop has waited for input so far, in ms. */
-interface LoopClock extends Pick<Clock, 'nowMs'> {
-  idleMs(): number;
-}
 
 /**
  * Detects that datagrams arrive at a UDP socket faster than the pod reads them. Node reports neither the length of a receive queue nor its

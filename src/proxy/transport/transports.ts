@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import { loopClock, systemClock } from '../../runtime/clock.ts';
 import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
@@ -168,8 +168,7 @@ export class Transports implements Sockets {
   }
 
   async #openUdp({ bind, name, port }: BoundListener): Promise<void> {
-    const clock = { ...systemClock, idleMs: () => performance.nodeTiming.idleTime };
-    const detector = new CongestionDetector(clock, (marker) => {
+    const detector = new CongestionDetector(loopClock, (marker) => {
       socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
     });
     // Consecutive datagrams of one sender share their flow, which each transaction keeps for 32 s.

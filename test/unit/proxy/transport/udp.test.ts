@@ -4,7 +4,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { DATAGRAMS_PER_MARKER, MAX_DELAY_MS } from '../../../../src/proxy/transport/congestion-detector.ts';
 import { BURST } from '../../../../src/proxy/transport/message-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
-import { systemClock } from '../../../../src/runtime/clock.ts';
+import { loopClock } from '../../../../src/runtime/clock.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
 
 const closers: (() => unknown)[] = [];
@@ -39,11 +39,13 @@ it.each([
 ])('a listener on %s detects that it falls behind, and passes on no markers', async (bind, address) => {
   const pod = await startPod(bind);
   const peer = await startPeer(address);
-  let nowMs = systemClock.nowMs();
-  // Each reading of the clock is later than the last, so that all markers are late.
-  const clock = jest.spyOn(systemClock, 'nowMs').mockImplementation(() => (nowMs += MAX_DELAY_MS + 1));
+  let nowMs = loopClock.nowMs();
+  // Each reading of the clock is later than the last, so that all markers are late, and the pod never waits.
+  const clock = jest.spyOn(loopClock, 'nowMs').mockImplementation(() => (nowMs += MAX_DELAY_MS + 1));
+  const idle = jest.spyOn(loopClock, 'idleMs').mockReturnValue(0);
   closers.push(() => {
     clock.mockRestore();
+    idle.mockRestore();
   });
   for (let markers = 1; markers <= 15; markers++) {
     for (let index = 0; index < DATAGRAMS_PER_MARKER; index++) peer.socket.send('x', pod.port, address);
