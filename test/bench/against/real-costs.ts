@@ -10,11 +10,8 @@ import { bundleOf } from './versions.ts';
 
 const FIRST_NETWORK = 70;
 
-const FIGURES: [name: string, unit: string, of: (cost: RealCost) => number][] = [
-  ['CPU per call, all pods', 'CPU-ms', ({ cpuMsPerCall }) => sum(cpuMsPerCall)],
-  ['memory of the owner', 'MB', ({ megabytes }) => megabytes[0]],
-  ['memory of the standby', 'MB', ({ megabytes }) => megabytes[1]],
-];
+/** Since 0.4, each INVITE waits for a copy, and a smaller heap is collected more often. */
+const CPU_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.2, aim: 1.05 } };
 
 /** Calls that ring and last, through the bundles of both versions at the same time. */
 export async function compareRealCalls(
@@ -24,9 +21,12 @@ export async function compareRealCalls(
 ): Promise<Figure[]> {
   const starts = SIDES.map((side) => podsOf({ program: bundleOf(versions[side]), heapMib }));
   const [commit, tree] = await realCallsThrough(starts, load);
+  const both = (of: (cost: RealCost) => number): Pair<number> => ({ commit: of(commit), tree: of(tree) });
+  const cpuMs = both(({ cpuMsPerCall }) => sum(cpuMsPerCall));
   return [
-    ...FIGURES.flatMap(([name, unit, of]) =>
-      compared({ name, unit }, versions, { commit: of(commit), tree: of(tree) }),
+    ...compared({ name: 'CPU per call, all pods', unit: 'CPU-ms' }, versions, cpuMs, CPU_ALLOWANCE),
+    ...['owner', 'standby'].flatMap((role, index) =>
+      compared({ name: `memory of the ${role}`, unit: 'MB' }, versions, both(({ megabytes }) => megabytes[index])),
     ),
     mustBeZero('calls that failed', commit.failed + tree.failed),
   ];
@@ -57,7 +57,8 @@ function compared(
   figure: Pick<Figure, 'name' | 'unit'>,
   versions: Pair<Version>,
   values: Pair<number>,
+  allowance = ALLOWANCE,
 ): Figure[] {
   const { sides, ratio } = compareRounds(figure, versions, [values]);
-  return [...sides, { ...ratio, ...ALLOWANCE }];
+  return [...sides, { ...ratio, ...allowance }];
 }
