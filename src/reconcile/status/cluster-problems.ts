@@ -9,6 +9,7 @@ import type { KindOfProblem } from '../../schema/reports/problem-kinds.ts';
 import { CONDITION_REASONS, type ConditionReason } from '../../schema/status/reasons.ts';
 import { presentPods } from '../views/evidence.ts';
 import type { World } from '../views/world.ts';
+import { failingRollout } from './rollout-condition.ts';
 import { unmet, met, type Finding } from './status.ts';
 
 const MAX_LISTED = 20;
@@ -48,7 +49,8 @@ export function statusProblems(world: World, findings: readonly (Finding | undef
   const statuses = presentPods(world).flatMap(({ reachable, report }) =>
     reachable && report ? [report.status] : [],
   );
-  const own = operatorProblems(findings, world.observed.cluster.status?.problems, world.nowMs);
+  const all = [...findings, failingRollout(world)];
+  const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs);
   return worstFirst([...own, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
 }
 

@@ -3,7 +3,7 @@ import { nodeWaitMs, type InPlace } from '../pods/in-place.ts';
 import { presentPods } from '../views/evidence.ts';
 import { rejectionText } from './pod-status.ts';
 import { graceSeconds } from '../pods/pod-template.ts';
-import { troubleOf, type PodView } from '../views/pod-view.ts';
+import { isUnschedulable, troubleOf, type PodView } from '../views/pod-view.ts';
 import { inPlaceRollout } from '../pods/pods-to-drain.ts';
 import { isInMinority } from '../sites/site-reports.ts';
 import { met, unmet, type Finding } from './status.ts';
@@ -32,6 +32,16 @@ export function rolloutFinding(world: World): Finding {
   ];
   const message = parts.filter((part) => part !== undefined).join('; ');
   return unmet(isStuck ? 'RolloutStuck' : 'RollingOut', message);
+}
+
+/** A new pod that fails on its node, as with a missing image. People should know at once; tools wait, since a registry may come back. */
+export function failingRollout(world: World): Finding | undefined {
+  if (world.outdated.size === 0) return undefined;
+  const causes = startingPods(world).flatMap((pod) => {
+    const trouble = troubleOf(pod);
+    return trouble === undefined || isUnschedulable(pod) ? [] : `${pod.name}: ${trouble}`;
+  });
+  return causes.length === 0 ? undefined : unmet('RolloutStuck', causes.join('; '));
 }
 
 /** When new pods have waited long enough for a node, or count as stuck. */

@@ -11,13 +11,13 @@ function condition({ status }: SimulatedCluster, type: string): Condition | unde
 }
 
 /** A cluster at rest after a change to an image that does not start. */
-function stuck(maxSurge: number): SimulatedCluster {
+function stuck(maxSurge: number, rounds = 100): SimulatedCluster {
   const cluster = settled({ rollout: { maxSurge }, image: 'rehome:1' });
   for (const shard of cluster.ownership.values()) shard.dialogs = 10;
   eventCounts(cluster);
   cluster.change({ image: 'rehome:2' });
   cluster.breaks = { trouble: 'its image rehome:2 cannot be pulled', failed: false };
-  cluster.run(100, checkPlan);
+  cluster.run(rounds, checkPlan);
   return cluster;
 }
 
@@ -38,6 +38,15 @@ describe.each([1, 0])('an image that does not start (surge %i)', (maxSurge) => {
     expect(eventCounts(cluster)['RolloutStuck']).toBe(1);
     const { reason } = cluster.status?.pods.find(({ ready }) => !ready) ?? {};
     expect(reason).toBe('its image rehome:2 cannot be pulled');
+  });
+
+  it('is listed as a problem before the rollout counts as stuck', () => {
+    const cluster = stuck(maxSurge, 45);
+    expect(condition(cluster, 'UpToDate')?.reason).toBe('RollingOut');
+    expect(condition(cluster, 'Stalled')?.status).toBe('False');
+    expect(cluster.status?.problems).toContainEqual(
+      expect.objectContaining({ kind: 'RolloutStuck', what: expect.stringContaining('cannot be pulled') }),
+    );
   });
 
   it('can be replaced by the previous one at once, without touching another pod', () => {
