@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { maskSecrets } from '../dialog/mask-secrets.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
 import { TUNED_SECTIONS } from '../mesh/node/mesh-config.ts';
@@ -61,6 +62,8 @@ const MAX_CALL_FILE_BYTES = MEMORY_BYTES / 2;
 /** How often a pod that has drained tells the others that it stops, in ms. */
 const ANNOUNCE_MS = 1_000;
 
+/** How long a pod whose drain has ended calls stays, so that the operator reads their number and writes an Event, in ms. */
+const LAST_REPORT_MS = 3_000;
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
 
@@ -148,8 +151,11 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   const announcing = setInterval(() => {
     pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
   }, ANNOUNCE_MS);
-  // The last report tells the operator of calls that the drain has ended.
-  built.problems.problems.look();
+  if (control && pod.lastCalls.ended > 0) {
+    built.problems.problems.look();
+    feed.touch();
+    await sleep(LAST_REPORT_MS);
+  }
   configWatch.stop();
   keys.stop();
   await control?.stop();
