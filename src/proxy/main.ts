@@ -8,7 +8,7 @@ import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
 import { sharedClock, systemClock } from '../runtime/clock.ts';
 import { FollowedFile, type ReadFile } from '../runtime/followed-file.ts';
-import { growHeapWithLoad } from '../runtime/heap-growth.ts';
+import { HeapGrowth } from '../runtime/heap-growth.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
 import { MEMORY_BYTES, MEMORY_SHARES, PROCESS_MEMORY } from '../runtime/memory-shares.ts';
@@ -64,6 +64,8 @@ const ANNOUNCE_MS = 1_000;
 
 /** How long a pod whose drain has ended calls stays, so that the operator reads their number and writes an Event, in ms. */
 const LAST_REPORT_MS = 3_000;
+/** A pod that takes over a shard with so many records probably gets thousands in all. */
+const MANY_RECORDS = 200;
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
 
@@ -121,7 +123,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   reportReceiveBuffers(runtime, { mesh: node.receiveBuffer, sip: transports.receiveBuffer });
   const warmUp = buildWarmUp(pod, node);
   warmUp.start();
-  growHeapWithLoad(sharedClock, () => runtime.lag.messages);
+
   await stop;
   warmUp.stop();
 
@@ -314,10 +316,12 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 
 function openMesh(
   config: ProxyConfig,
-  { clock, log, metrics, random, wallMs }: Runtime,
+  { clock, lag, log, metrics, random, wallMs }: Runtime,
   { keys, voterFile }: Pick<ProxyProcess, 'keys' | 'voterFile'>,
   built: () => { listed: ListedShards | undefined; pod: Pod },
 ): Promise<MeshNode> {
+  const heap = new HeapGrowth(sharedClock);
+  heap.follow(() => lag.messages);
   return MeshNode.open({
     config,
     log,
@@ -338,6 +342,7 @@ function openMesh(
     source: { read: (shard, key) => built().pod.records.read(shard, key) },
     onEffect: (effect) => {
       const { listed, pod } = built();
+      if (effect.kind === 'takenOver' && effect.records.length >= MANY_RECORDS) heap.expectLoad();
       listed?.update(effect);
       pod.meshEvents.dispatch(effect);
     },

@@ -14,11 +14,8 @@ interface Growth {
 }
 
 const QUIET: Growth = { fromMessagesPerSecond: 0, youngBytes: 0, oldPercent: 50 };
-/** The highest load first. A call has six messages or more. */
-const GROWTHS: readonly Growth[] = [
-  { fromMessagesPerSecond: 1_000, youngBytes: Infinity, oldPercent: 0 },
-  { fromMessagesPerSecond: 100, youngBytes: 24 * MIB, oldPercent: 100 },
-];
+const MODERATE: Growth = { fromMessagesPerSecond: 100, youngBytes: 12 * MIB, oldPercent: 50 };
+const BUSY: Growth = { fromMessagesPerSecond: 1_000, youngBytes: Infinity, oldPercent: 0 };
 
 /** What is read from V8, and told to it. */
 export interface Heap {
@@ -36,18 +33,42 @@ export function keepHeapSmall(): void {
   V8_HEAP.setFlags(flagsFor(QUIET, V8_HEAP));
 }
 
-/** Lets the heap grow as far as the load needs it (docs/operate/tuning.md). `messages` returns how many have arrived so far. */
-export function growHeapWithLoad(clock: Clock, messages: () => number, heap: Heap = V8_HEAP): void {
-  let last = { atMs: clock.nowMs(), count: messages(), flags: flagsFor(QUIET, heap) };
-  const look = (): void => {
-    const [atMs, count] = [clock.nowMs(), messages()];
-    const perSecond = (1_000 * (count - last.count)) / (atMs - last.atMs);
-    const flags = flagsFor(GROWTHS.find((each) => perSecond >= each.fromMessagesPerSecond) ?? QUIET, heap);
-    if (flags !== last.flags) heap.setFlags(flags);
-    last = { atMs, count, flags };
-    clock.after(LOOK_MS, look);
-  };
-  clock.after(LOOK_MS, look);
+/** Lets the heap grow as far as the load needs it (docs/operate/tuning.md). */
+export class HeapGrowth {
+  readonly #clock: Clock;
+  readonly #heap: Heap;
+  #flags: string;
+  #busyUntilMs = -Infinity;
+
+  constructor(clock: Clock, heap: Heap = V8_HEAP) {
+    this.#clock = clock;
+    this.#heap = heap;
+    this.#flags = flagsFor(QUIET, heap);
+  }
+
+  /** `messages` returns how many have arrived so far. */
+  follow(messages: () => number): void {
+    const [sinceMs, before] = [this.#clock.nowMs(), messages()];
+    this.#clock.after(LOOK_MS, () => {
+      const nowMs = this.#clock.nowMs();
+      const perSecond = (1_000 * (messages() - before)) / (nowMs - sinceMs);
+      const growth = [BUSY, MODERATE].find((each) => perSecond >= each.fromMessagesPerSecond) ?? QUIET;
+      if (nowMs >= this.#busyUntilMs) this.#allow(growth);
+      this.follow(messages);
+    });
+  }
+
+  /** A takeover needs its memory before the first response arrives. */
+  expectLoad(): void {
+    this.#busyUntilMs = this.#clock.nowMs() + 2 * LOOK_MS;
+    this.#allow(BUSY);
+  }
+
+  #allow(growth: Growth): void {
+    const flags = flagsFor(growth, this.#heap);
+    if (flags !== this.#flags) this.#heap.setFlags(flags);
+    this.#flags = flags;
+  }
 }
 
 /** V8 reads these flags each time it sizes its heap. */

@@ -17,7 +17,10 @@ export const MAGIC_COOKIE = 'z9hG4bK';
 
 const NO_CSEQ: CSeq = { number: NaN, method: '' };
 
-/** A SIP message as received. What identifies it is parsed at once, any other header on first use. */
+/**
+ * A SIP message as received: one latin1 string, so that lengths count bytes and unchanged headers leave byte for byte. What identifies it is
+ * parsed at once, any other header on first use. A substring keeps the whole message in memory, so what lasts must be a copy.
+ */
 export class SipMessage {
   /** The message in latin1, without leading line breaks and without bytes beyond Content-Length. */
   readonly text: string;

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { ROOT } from '../../../scripts/repository.ts';
-import { growHeapWithLoad } from '../../../src/runtime/heap-growth.ts';
+import { HeapGrowth } from '../../../src/runtime/heap-growth.ts';
 import { ManualClock } from '../proxy/fakes.ts';
 
 const MIB = 2 ** 20;
@@ -10,24 +10,28 @@ test('the heap may grow as far as the rate of messages needs it', () => {
   const clock = new ManualClock();
   let [messages, youngMib, flags] = [0, 8, ''];
   const heap = { youngBytes: () => youngMib * MIB, setFlags: (text) => (flags = text) };
-  growHeapWithLoad(clock, () => messages, heap);
+  const growth = new HeapGrowth(clock, heap);
+  growth.follow(() => messages);
   const growthAt = (perSecond) => {
     messages += perSecond;
     clock.advance(1000);
     return flags.match(/\d+/g)?.map(Number);
   };
   expect(growthAt(50)).toBeUndefined();
-  expect(growthAt(300)).toEqual([2, 100]);
+  expect(growthAt(300)).toEqual([2, 50]);
   youngMib = 32;
-  expect(growthAt(300)).toEqual([1, 100]);
+  expect(growthAt(300)).toEqual([1, 50]);
   expect(growthAt(5000)).toEqual([2, 0]);
+  expect(growthAt(0)).toEqual([1, 50]);
+  growth.expectLoad();
+  expect(growthAt(0)).toEqual([2, 0]);
   expect(growthAt(0)).toEqual([1, 50]);
 });
 
 test('V8 follows these flags in a running process', () => {
   const program = `
     import { getHeapSpaceStatistics } from 'node:v8';
-    import { growHeapWithLoad, keepHeapSmall } from '${ROOT}src/runtime/heap-growth.ts';
+    import { HeapGrowth, keepHeapSmall } from '${ROOT}src/runtime/heap-growth.ts';
     const kept = new Array(100_000);
     function youngBytesAfterWork() {
       for (let count = 0; count < 5_000_000; count++) kept[count % kept.length] = { count };
@@ -35,10 +39,7 @@ test('V8 follows these flags in a running process', () => {
     }
     keepHeapSmall();
     const small = youngBytesAfterWork();
-    let [nowMs, look] = [0];
-    growHeapWithLoad({ nowMs: () => nowMs, after: (_, callback) => (look = callback) }, () => 5 * nowMs);
-    nowMs = 1000;
-    look();
+    new HeapGrowth({ nowMs: () => 0 }).expectLoad();
     console.log(JSON.stringify([small, youngBytesAfterWork()]));`;
   const options = ['--min-semi-space-size=4', '--max-semi-space-size=32', '--no-allocation-site-pretenuring'];
   const [small, busy] = JSON.parse(
