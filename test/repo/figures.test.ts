@@ -3,8 +3,8 @@ import { readFile } from '../../scripts/repository.ts';
 
 /** The rows of README.md's table of figures, and those of docs/internals/benchmarks.md that they are taken from, by how they begin. */
 const FROM: Readonly<Record<string, string>> = {
-  'CPU of a call': '`standby`: CPU per call',
-  'memory of a live call': '`memory`: per held dialog',
+  'CPU of a call': '`real`: CPU per call',
+  'memory of the pod': '`real`: memory',
   'kill -9 of a pod': '`kill`: 1,000 calls',
   'drain of a pod': '`drain`: 1,000 calls',
 };

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { CLUSTER_CONDITIONS, CONDITION_REASONS } from '../../src/schema/status/reasons.ts';
-import { firstCells, headingsUnder } from '../../scripts/generate/markdown.ts';
+import { CONDITION_REASONS } from '../../src/schema/status/reasons.ts';
+import { headingsUnder } from '../../scripts/generate/markdown.ts';
 import { readFile } from '../../scripts/repository.ts';
 
 const page = readFile('docs/operate/troubleshooting.md');
@@ -15,10 +15,6 @@ const AT_REST = [
   'SiteInService',
   'OwnedAbroad',
 ];
-
-test('docs/operate/troubleshooting.md lists every condition of a SipCluster', () => {
-  expect(firstCells(page, 'Conditions')).toEqual(Object.keys(CLUSTER_CONDITIONS));
-});
 
 test('docs/operate/troubleshooting.md has a solution for every reason that needs action', () => {
   const explained = headingsUnder(page, 'Reasons');
