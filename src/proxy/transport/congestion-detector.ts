@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Clock, LoopClock } from '../../runtime/clock.ts';
+import type { LoopClock } from '../../runtime/clock.ts';
 
 /** One marker is sent for this many received datagrams. */
 export const DATAGRAMS_PER_MARKER = 128;

@@ -26,7 +26,11 @@ export async function compareRealCalls(
   return [
     ...compared({ name: 'CPU per call, all pods', unit: 'CPU-ms' }, versions, cpuMs, CPU_ALLOWANCE),
     ...['owner', 'standby'].flatMap((role, index) =>
-      compared({ name: `memory of the ${role}`, unit: 'MB' }, versions, both(({ megabytes }) => megabytes[index])),
+      compared(
+        { name: `memory of the ${role}`, unit: 'MB' },
+        versions,
+        both(({ megabytes }) => megabytes[index]),
+      ),
     ),
     mustBeZero('calls that failed', commit.failed + tree.failed),
   ];
