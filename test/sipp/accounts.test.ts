@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
@@ -19,11 +18,10 @@ import { PhoneRegistration } from './phone-registration.ts';
 import { specOfRecipe } from './recipe.ts';
 import { Sipp, sippThere } from './sipp.ts';
 import { findChromium, WebPage } from './web-page.ts';
+import { untilReplicated } from './replication.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;
-/** By then, the calls have been replicated. */
-const PROTECTED_AFTER_MS = 300;
 const WEB_PORT = 8080;
 const NAMES = ['office', 'agent', 'page', 'sipp'];
 /** The recipe leads this number to the office. */
@@ -128,6 +126,7 @@ function tableOf(names: readonly string[]): string {
     expect(await sippLogsIn('call', sippAt, place.public, directory)).toBe(0);
     // It counts each probe of its flow as a call.
     const sipp = new Sipp({ side: 'callee', steps: 'uas', local: sippAt, calls: 100 });
+    await sipp.listening();
     const toSipp = carrier.place(place.internal, 'sipp');
     expect([await toSipp.established, (await toSipp.bye()).status]).toEqual([200, 200]);
     sipp.stop();
@@ -149,7 +148,7 @@ function tableOf(names: readonly string[]): string {
     async () => {
       const before = await callEach(0, 'before');
       expect(desk.named(NUMBER)?.state).toBe('answered');
-      await pause(PROTECTED_AFTER_MS);
+      await untilReplicated(fleet.pods);
       await fleet.pod(0).kill();
       for (const call of before)
         await until(

@@ -4,16 +4,16 @@ import { afterEach, expect, test } from '@jest/globals';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { openTls } from '../../workbench/phones/phone-socket.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { pause, until } from '../../workbench/until.ts';
+import { until } from '../../workbench/until.ts';
 import { pemIn, TestAuthority } from '../test-authority.ts';
 import { Carrier } from './carrier.ts';
 import { ENDS, Fleet, hangUp, holdAndResume } from './fleet.ts';
 import { testNetwork } from './network.ts';
 import { targetOfRecipe } from './recipe.ts';
+import { untilReplicated } from './replication.ts';
 
 const TIMEOUT_MS = 180_000;
 const REGISTERED_WITHIN_MS = 60_000;
-const PROTECTED_AFTER_MS = 300;
 const ACCOUNT = { user: '4930123', password: 'of the trunk', realm: 'carrier.example' };
 
 /** The settings of the listener towards the carrier, given a directory with a certificate. */
@@ -96,7 +96,7 @@ test.each(FORMS)(
     const outgoing = running.callees.place(first.place.internal, '4930987654');
     expect(await outgoing.established).toBe(200);
     const contactAtPbx = outgoing.farContact;
-    await pause(PROTECTED_AFTER_MS);
+    await untilReplicated(running.pods);
     await first.kill();
     const next = await registered(
       carrier,

@@ -6,11 +6,12 @@ import { Phone, type PhoneOptions, type PlaceOptions } from '../../workbench/pho
 import { StaticCluster, type StaticClusterOptions } from '../../workbench/static/static-cluster.ts';
 import type { ConfigDocument, PodPlace } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { pause, until } from '../../workbench/until.ts';
+import { until } from '../../workbench/until.ts';
 import { testNetwork } from './network.ts';
 import { QUICK_TIMERS } from './quick-timers.ts';
 import { LeakCheck } from './leak-check.ts';
 import { ackFaults, knownLeg, reinviteFaults, type KnownLeg } from './rehome-checklist.ts';
+import { untilReplicated } from './replication.ts';
 
 /** Both ends of a call. */
 export interface HeldCall {
@@ -30,7 +31,6 @@ const QUICK_PHONE = { t1Ms: 100, t2Ms: 400 };
 const ANSWERED_WITHIN_MS = 60_000;
 /** A phone that does not respond takes 64*T1 + 5 s; a 500 may request 10 s more (RFC 3261 §14.2). */
 const REHOMED_WITHIN_MS = 90_000;
-const PROTECTED_AFTER_MS = 300;
 const PLACED_WITHIN_MS = 30_000;
 const STARTS = 4;
 
@@ -104,7 +104,7 @@ export class Fleet {
   async hold(count: number, pod: StaticPod, options: PlaceOptions = {}): Promise<HeldCall[]> {
     const callers = Array.from({ length: count }, () => this.ring(pod, options));
     const held = await Promise.all(callers.map((caller) => this.answered(caller, pod)));
-    await pause(PROTECTED_AFTER_MS);
+    await untilReplicated(this.pods);
     return held;
   }
 

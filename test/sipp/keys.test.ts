@@ -2,12 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { ConfigDocument } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { pause } from '../../workbench/until.ts';
 import { ENDS, Fleet, hangUp, holdAndResume, requestThrough, type HeldCall } from './fleet.ts';
+import { untilProtected } from './replication.ts';
 
 const TIMEOUT_MS = 300_000;
 const CALLS = 5;
-const IN_SYNC_AFTER_MS = 1500;
 const OLD = { id: 'local', secret: 'a-key-of-this-machine-only-32-bytes' };
 const NEW = { id: 'next', secret: 'another-key-of-this-machine-32-bytes' };
 
@@ -36,7 +35,7 @@ async function restartAllWith(keys: readonly { id: string; secret: string }[]): 
     await pod.kill();
     pod.start();
     await fleet.cluster.ready();
-    await pause(IN_SYNC_AFTER_MS);
+    await untilProtected(fleet.pods);
   }
 }
 

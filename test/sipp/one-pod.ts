@@ -2,14 +2,12 @@ import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort, type SocketAddress } from '../../workbench/phones/phone-address.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { pause } from '../../workbench/until.ts';
 import { testNetwork } from './network.ts';
 import { LeakCheck } from './leak-check.ts';
 import { Sipp, type SippOptions, type SippResult } from './sipp.ts';
 import type { Step } from './sipp-steps.ts';
 
 const SIP_PORT = 5060;
-const CALLEE_STARTS_MS = 300;
 
 /** Options of a pair of scenarios. */
 export interface PairOptions {
@@ -66,7 +64,7 @@ export class OnePod {
       local: this.callee,
       ...(pair.calleeTransport === undefined ? {} : { transport: pair.calleeTransport }),
     });
-    await pause(CALLEE_STARTS_MS);
+    await callee.listening();
     const caller = new Sipp({
       ...common,
       side: 'caller',

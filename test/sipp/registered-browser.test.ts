@@ -4,18 +4,17 @@ import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { pause, until } from '../../workbench/until.ts';
+import { until } from '../../workbench/until.ts';
 import { TestAuthority } from '../test-authority.ts';
 import { Browser } from './browser.ts';
 import { EventEnd } from './event-end.ts';
 import { Kamailio, kamailioThere, PASSWORD } from './kamailio.ts';
 import { testNetwork } from './network.ts';
 import { PhoneRegistration } from './phone-registration.ts';
+import { untilReplicated } from './replication.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;
-/** By then, the call has been replicated, and its ACK has arrived. */
-const PROTECTED_AFTER_MS = 300;
 const DOMAIN = 'example.com';
 const runs = kamailioThere() ? describe : describe.skip;
 
@@ -97,7 +96,7 @@ runs('a browser that registers through the pods', () => {
       const call = alice.place(pod(0).place.public, 'bob');
       expect(await call.established).toBe(200);
       const [bobs] = bob.phone.calls;
-      await pause(PROTECTED_AFTER_MS);
+      await untilReplicated(cluster.pods);
       await pod(1).kill();
       await register(mallory, pod(2));
       await register(bob, pod(2));
@@ -122,7 +121,7 @@ runs('a browser that registers through the pods', () => {
       const server = new EventEnd(notifier);
       expect(await lamp.subscribe(600)).toBe(200);
       expect(await server.notify('active;expires=600')).toBe(200);
-      await pause(PROTECTED_AFTER_MS);
+      await untilReplicated(cluster.pods);
       await pod(1).kill();
       const isMoved = (): boolean => server.farAddress !== hostPort(place.internal);
       await until(isMoved, WITHIN_MS, 'the next owner to refresh the subscription');

@@ -5,16 +5,16 @@ import { openUdp, type OpenSocket } from '../../workbench/phones/phone-socket.ts
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
-import { pause, until } from '../../workbench/until.ts';
+import { until } from '../../workbench/until.ts';
 import { EventEnd } from './event-end.ts';
 import { Kamailio, kamailioThere, PASSWORD } from './kamailio.ts';
 import { testNetwork } from './network.ts';
 import { QUICK_TIMERS } from './quick-timers.ts';
 import { PhoneRegistration } from './phone-registration.ts';
+import { untilReplicated } from './replication.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 60_000;
-const PROTECTED_AFTER_MS = 300;
 const CALLS = 4;
 const DOMAIN = 'example.com';
 /** A NAT that lets in only what comes from where the phone has sent something. */
@@ -102,7 +102,7 @@ runs('phones that register at Kamailio through the pods', () => {
       const shown = new EventEnd(bob);
       expect(await lamp.subscribe(600)).toBe(200);
       expect(await shown.notify('active')).toBe(200);
-      await pause(PROTECTED_AFTER_MS);
+      await untilReplicated(cluster.pods);
       await first.kill();
       await until(() => shown.received.length > 1, 10_000, 'the next pod to refresh the subscription');
       expect(await shown.notify('active')).toBe(200);
@@ -137,7 +137,7 @@ runs('phones that register at Kamailio through the pods', () => {
       const all = (isSo: (call: PhoneCall) => boolean, what: string): Promise<void> =>
         until(() => carol.calls.length === CALLS && carol.calls.every(isSo), WITHIN_MS, what);
       await all(({ state }) => state === 'answered', 'each ACK to reach Carol');
-      await pause(PROTECTED_AFTER_MS);
+      await untilReplicated(cluster.pods);
       await second.kill();
       await until(() => nat.rejected.size > 0, WITHIN_MS, 'the next pod to try');
       const [next] = nat.rejected;

@@ -6,6 +6,8 @@ import { hostPort, type SocketAddress } from '../../workbench/phones/phone-addre
 import { renderScenario } from './sipp-scenario.ts';
 import type { Step } from './sipp-steps.ts';
 import type { Side } from './sipp-message.ts';
+import { until } from '../../workbench/until.ts';
+import { hasBound } from './bound-port.ts';
 
 /** Whether sipp is installed. Without it, the tests fail in CI and are skipped elsewhere. */
 export function sippThere(): boolean {
@@ -48,6 +50,7 @@ export interface SippResult {
 }
 
 const DEFAULT_TIMEOUT_S = 30;
+const STARTS_WITHIN_MS = 60_000;
 /** On an overloaded machine, sipp may hang past its timeout. It is killed this much later, in s. */
 const KILL_AFTER_S = 30;
 /** With its default of 64 kB, sipp loses messages at 1,000 calls per second. */
@@ -57,9 +60,11 @@ const SOCKET_BUFFER_BYTES = 1_048_576;
 export class Sipp {
   readonly result: Promise<SippResult>;
   readonly #child: ChildProcess;
+  readonly #port: number;
 
   constructor(options: SippOptions) {
     const dir = mkdtempSync(join(tmpdir(), 'rehome-sipp-'));
+    this.#port = options.local.port;
     this.#child = spawn('sipp', arguments_(options, dir), { cwd: dir, stdio: ['ignore', 'ignore', 'pipe'] });
     let complaint = '';
     this.#child.stderr?.on('data', (bytes: Buffer) => {
@@ -81,6 +86,16 @@ export class Sipp {
         resolve({ exitCode: code ?? -1, ...counted, errors });
       });
     });
+  }
+
+  /** Waits until the process has opened its port, or has ended. */
+  async listening(): Promise<void> {
+    const isOver = (): boolean => (this.#child.exitCode ?? this.#child.signalCode) !== null;
+    await until(
+      () => isOver() || hasBound(this.#child.pid ?? 0, this.#port),
+      STARTS_WITHIN_MS,
+      'sipp to listen',
+    );
   }
 
   /** Kills the process. */

@@ -11,7 +11,6 @@ import { Fleet, hangUp } from './fleet.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;
-const PROTECTED_AFTER_MS = 300;
 
 const authority = new TestAuthority();
 let carrier: Server;
@@ -70,7 +69,6 @@ test(
   async () => {
     const [call] = await fleet.hold(1, fleet.pod(0));
     if (!call) throw new Error('no call');
-    await new Promise((resolve) => setTimeout(resolve, PROTECTED_AFTER_MS));
     await call.pod.kill();
     await fleet.allRehomed([call]);
     await hangUp(call, 'callee');

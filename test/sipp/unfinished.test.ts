@@ -3,9 +3,11 @@ import type { SipMessage } from '../../src/sip/index.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { nightlyTest } from '../nightly.ts';
 import { ENDS, Fleet, hangUp, holdAndResume, otherEnd, type HeldCall } from './fleet.ts';
+import { untilReplicated } from './replication.ts';
 
 const TIMEOUT_MS = 300_000;
-const COPIED_AFTER_MS = 400;
+/** Time in which a BYE that must not come would show. */
+const QUIET_MS = 400;
 
 describe('a call survives the kill of its pod', () => {
   let fleet: Fleet;
@@ -32,7 +34,7 @@ describe('a call survives the kill of its pod', () => {
       fleet.callers.loss = (message, way) => way === 'received' && isInviteOk(message);
       const caller = fleet.ring(victim);
       await until(() => fleet.callees.named(caller.name)?.state === 'answered', TIMEOUT_MS, 'the callee');
-      await pause(COPIED_AFTER_MS);
+      await untilReplicated(fleet.pods);
       await victim.kill();
       fleet.callers.loss = undefined;
       const call = await fleet.answered(caller, victim);
@@ -49,7 +51,7 @@ describe('a call survives the kill of its pod', () => {
       fleet.callers.loss = (message, way) => way === 'sent' && message.method === 'ACK' && message.isRequest;
       const caller = fleet.ring(victim);
       const call = await fleet.answered(caller, victim);
-      await pause(COPIED_AFTER_MS);
+      await untilReplicated(fleet.pods);
       await victim.kill();
       fleet.callers.loss = undefined;
       await works(call);
@@ -71,7 +73,7 @@ describe('a call survives the kill of its pod', () => {
       };
       const pending = call[end].reinvite();
       await until(() => asked > 0, TIMEOUT_MS, 'the re-INVITE');
-      await pause(COPIED_AFTER_MS);
+      await untilReplicated(fleet.pods);
       await victim.kill();
       expect((await pending).status).toBeGreaterThanOrEqual(200);
       await works(call);
@@ -92,7 +94,7 @@ describe('a call survives the kill of its pod', () => {
       };
       const pending = call[end].update('sendrecv');
       await until(() => asked > 0, TIMEOUT_MS, 'the UPDATE');
-      await pause(COPIED_AFTER_MS);
+      await untilReplicated(fleet.pods);
       await victim.kill();
       expect((await pending).status).toBeGreaterThanOrEqual(200);
       await works(call);
@@ -111,7 +113,7 @@ describe('a call survives the kill of its pod', () => {
       await victim.kill();
       await fleet.rehomed(call, end);
       await hangUp(call, end);
-      await pause(COPIED_AFTER_MS);
+      await pause(QUIET_MS);
       expect(call[end].ledger.requests('received', 'BYE')).toHaveLength(0);
       expect([...call.caller.ledger.errors, ...call.callee.ledger.errors]).toEqual([]);
     },

@@ -9,6 +9,7 @@ import { until } from '../../workbench/until.ts';
 import { ENDS, Fleet, type HeldCall } from './fleet.ts';
 import { PATIENT } from './patient-phones.ts';
 import { LAST_RELEASE, MESH_RELEASES, Releases, type Version } from './releases.ts';
+import { untilProtected } from './replication.ts';
 
 const CALLS_PER_STEP = 4;
 const WITHIN_MS = 90_000;
@@ -45,17 +46,8 @@ describe.each(MESH_RELEASES)('static pods of release %s, with live calls,', (rel
     releases.install(version);
     pod.start();
     await fleet.cluster.ready();
-    await until(isProtected, WITHIN_MS, 'all shards to have a copy');
+    await untilProtected(fleet.pods);
     calls.push(...(await fleet.hold(CALLS_PER_STEP, pod)));
-  }
-
-  async function isProtected(): Promise<boolean> {
-    const reports = await Promise.all(fleet.pods.map((pod) => pod.status()));
-    const owned = reports.flatMap((report) => report?.shards.filter(({ role }) => role === 'owner') ?? []);
-    return (
-      owned.length === reports[0]?.shards.length &&
-      owned.every(({ standbysInSync }) => standbysInSync.length > 0)
-    );
   }
 
   /** Stops and starts each pod while both ends of all calls send requests; returns their faults. */
