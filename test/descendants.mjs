@@ -1,7 +1,22 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import process from 'node:process';
 
-/** The ids of the processes that a process has started, and of theirs, parents first. Empty on a system without /proc. */
-export function descendantsOf(pid) {
+/** Returns a function that kills the processes that this one will have started by then, and theirs. It needs /proc. */
+export function watchDescendants() {
+  const earlier = new Set(descendantsOf(process.pid));
+  return () => {
+    for (const pid of descendantsOf(process.pid).filter((each) => !earlier.has(each))) {
+      try {
+        process.kill(pid, 'SIGKILL');
+      } catch {
+        // It has ended meanwhile.
+      }
+    }
+  };
+}
+
+/** Parents come first. */
+function descendantsOf(pid) {
   return childrenOf(pid).flatMap((child) => [child, ...descendantsOf(child)]);
 }
 

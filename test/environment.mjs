@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import process from 'node:process';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
-import { descendantsOf } from './descendants.mjs';
+import { watchDescendants } from './descendants.mjs';
 
 const FIRST_NETWORK = 64;
 const LAST_NETWORK = 191;
@@ -16,7 +16,7 @@ process.env.TEST_NETWORK = await reserveNetwork();
  * or `Infinity` slow. Each worker also has a loopback network of its own, which `TEST_NETWORK` names.
  */
 export default class WorkerEnvironment extends TestEnvironment {
-  #earlier = new Set(descendantsOf(process.pid));
+  #killLeftovers = watchDescendants();
   constructor(config, context) {
     const { createContext } = vm;
     vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
@@ -29,13 +29,7 @@ export default class WorkerEnvironment extends TestEnvironment {
 
   /** A test that times out never reaches its own clean-up. Its pods would take addresses and CPU time from all later files. */
   async teardown() {
-    for (const pid of descendantsOf(process.pid).filter((each) => !this.#earlier.has(each))) {
-      try {
-        process.kill(pid, 'SIGKILL');
-      } catch {
-        // It has ended meanwhile.
-      }
-    }
+    this.#killLeftovers();
     await super.teardown();
   }
 }

@@ -59,6 +59,20 @@ function newWheel(): { clock: VirtualClock; wheel: TimingWheel } {
 }
 
 describe('TimingWheel', () => {
+  it('lets the coarse timers of a second share three wake-ups, and fires none early or over half a second late', () => {
+    const { clock, wheel } = newWheel();
+    const waitedMs: number[] = [];
+    for (let count = 0; count < 50; count++) {
+      const setMs = clock.now;
+      wheel.setCoarse(2_000, () => waitedMs.push(clock.now - setMs));
+      clock.advance(20);
+    }
+    const wakesBefore = clock.wakes;
+    clock.advance(5_000);
+    expect(waitedMs).toHaveLength(50);
+    expect(waitedMs.filter((ms) => ms < 2_000 || ms > latestMs(2_500))).toEqual([]);
+    expect(clock.wakes - wakesBefore).toBeLessThanOrEqual(3);
+  });
   it.each([0, 1, 4.9, 5, 500, 20_480, 32_000, 100_000])(
     'fires a timer of %d ms once and never early',
     (delayMs) => {
