@@ -1,17 +1,19 @@
 import { basename } from 'node:path';
 
-/** The files that take longest, longest first: started last, one would run alone at the end. */
+/**
+ * The files that take longest, longest first: started last, one would run alone at the end. Those of `rehome local` stay away from those of
+ * sites. Each of its pods is a session, to which Linux may give as much CPU time as to all other tests, and the WAN then delays by seconds.
+ */
 const LONG = [
   'cluster/faults-api',
   'cluster/sites',
   'cluster/operator-narrow',
-  'sipp/upgrade',
-  'sipp/local/upgrade',
-  'sipp/sites',
-  'sipp/local/operator-killed',
-  'sipp/local/failures',
   'cluster/operator',
   'cluster/faults-objects',
+  'sipp/upgrade',
+  'sipp/local/upgrade',
+  'sipp/local/operator-killed',
+  'sipp/local/failures',
   'sipp/local/changes',
   'sipp/local/moves',
   'sipp/warm-up',
@@ -19,8 +21,9 @@ const LONG = [
   'sipp/routes',
   'sipp/flows',
   'sipp/problems',
-  'sipp/sites-kills',
   'sipp/unfinished',
+  'sipp/sites',
+  'sipp/sites-kills',
   'groups/pods',
   'groups/operator',
   'groups/proxy',
