@@ -37,12 +37,12 @@ export class ChildProcesses implements ProcessRunner {
     mkdirSync(folder, { recursive: true });
     if (existsSync(logFile)) renameSync(logFile, previousLog(logFile));
     const log = openSync(logFile, 'a');
-    const { PATH = '' } = process.env;
+    const { PATH = '', REHOME_BUNDLED } = process.env;
     const [program = '', ...args] = [...this.#launcher, this.#programs.get(image) ?? REHOME, ...argv];
     const child = spawn(program, args, {
       stdio: ['ignore', log, log],
-      // Pods do not inherit the environment of this process.
-      env: { PATH, HOME: folder, ...env },
+      // Of the environment of this process, pods inherit only what bin/rehome needs.
+      env: { PATH, REHOME_BUNDLED, HOME: folder, ...env },
       cwd: folder,
       detached: true,
     });
