@@ -55,6 +55,19 @@ const withoutUndici = {
   },
 };
 
+/** An `import` of node:http reads all its exports, and so loads Node's own undici. A `require` does not. */
+const requiredHttp = {
+  name: 'required-http',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:http$/ }, ({ kind, path }) =>
+      kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
+    );
+    onLoad({ filter: /^/, namespace: 'required' }, ({ path }) => ({
+      contents: `module.exports = require('${path}');`,
+    }));
+  },
+};
+
 /**
  * Writes main.js, its parts and their source maps to `folder`, whose parent must have package.json and bin/rehome.
  * Returns the packages that went into it, as paths such as node_modules/yaml.
@@ -80,7 +93,7 @@ export async function bundleProgram(folder, root = ROOT) {
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
-    plugins: [compiledPage, keepPlaces, withoutUndici],
+    plugins: [compiledPage, keepPlaces, withoutUndici, requiredHttp],
   });
   const packageOf = (file) => file.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? [];
   return [...new Set(Object.keys(metafile.inputs).flatMap(packageOf))].sort();
