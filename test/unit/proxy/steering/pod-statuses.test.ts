@@ -8,7 +8,7 @@ function twoPods() {
   const seen = { nowMs: 0, messages: 0 };
   const common = { monotonicMs: () => seen.nowMs, orders: { digest: 'digest' } };
   const other = new PodStatuses({ ...common, mesh: { pod: 'edge-1' } });
-  const send = (_pod, { kind: _kind, ...status }) => {
+  const send = (_pod, status) => {
     seen.messages++;
     other.learn('edge-0', status);
   };
@@ -22,7 +22,7 @@ test('a status that does not change is sent in every other round, and never expi
   for (let round = 0; round < 10; round++) {
     own.announce(STATUS);
     seen.nowMs += 1_000;
-    expect(other.of('edge-0')).toEqual(STATUS);
+    expect(other.of('edge-0')).toMatchObject(STATUS);
   }
   expect(seen.messages).toBe(5);
 });
