@@ -104,10 +104,16 @@ export class CallCloser {
     noteHangUp(call[EDIT], by, message, this.#runtime.wallMs());
   }
 
-  /** The same for a BYE, which may be older than it seems. */
-  noteBye(call: Call, by: LegIndex, { flow, request }: Pick<ServerHandle, 'flow' | 'request'>): void {
-    this.noteHangUp(call, by, request);
-    this.#gaps.noteBye(call[EDIT].legs[by], flow);
+  /** The same for a BYE that was read at `readMs`, and may be older still. It may have overtaken the answer. */
+  noteBye(
+    call: Call,
+    by: LegIndex,
+    { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
+    readMs: number = this.#runtime.wallMs(),
+  ): void {
+    const record = call[EDIT];
+    noteHangUp(record, by, request, Math.max(record.answeredMs, readMs));
+    this.#gaps.noteBye(record.legs[by], flow);
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */

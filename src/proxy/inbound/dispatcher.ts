@@ -193,6 +193,7 @@ export class Dispatcher {
   }
 
   #receiveRequest(request: SipMessage, flow: Flow): void {
+    if (request.method === 'BYE') this.#parts.marks.noteBye(request);
     const location = this.#parts.locator.locate(request, flow);
     if (mayBeInCall(location, request)) this.#act(location, request, flow);
     else if (

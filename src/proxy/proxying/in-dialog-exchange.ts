@@ -191,10 +191,10 @@ export class InDialogExchange implements WaitingRequest {
 
   #applyRequest(record: EditableRecord, hop: Hop): { applied: Applied; forwarded: ForwardedRequest } {
     const { call, from, request, server } = this.#start;
-    const { closer, gateways, mesh } = this.#parts;
+    const { closer, gateways, marks, mesh } = this.#parts;
     const sender = record.legs[from];
     const forwarded = forwardRequest(record, from, request, hop);
-    if (request.method === 'BYE') closer.noteBye(call, from, server);
+    if (request.method === 'BYE') closer.noteBye(call, from, server, marks.readMsOf(server.request));
     gateways.noteRequest(sender, server.flow);
     const { connectedTo, peer, transport } = sourceOf(server.flow, sender, mesh);
     const context = { ...forwarded, vias: request.vias, connectedTo, peer, transport };

@@ -30,6 +30,7 @@ export class RequestMarks {
   readonly formerRecords: WeakMap<SipMessage, DialogRecord> = new WeakMap();
   readonly #resumed = new WeakSet<SipMessage>();
   readonly #late = new WeakSet<SipMessage>();
+  readonly #byesReadMs = new WeakMap<SipMessage, number>();
   /** By key, because a retransmission may get to the owner first. */
   readonly #postponed = new RecentIds(MAX_POSTPONED);
 
@@ -40,6 +41,16 @@ export class RequestMarks {
   add(request: SipMessage, { isLate, isResumed }: Partial<PodMessage & { kind: 'handle' }>): void {
     if (isResumed === true) this.#resumed.add(request);
     if (isLate === true) this.#late.add(request);
+  }
+
+  /** A call ends when its BYE is read, however long that then waits for its turn. */
+  noteBye(bye: SipMessage): void {
+    if (!this.#byesReadMs.has(bye)) this.#byesReadMs.set(bye, this.#parts.runtime.wallMs());
+  }
+
+  /** When this pod has first read a BYE, by the wall clock. */
+  readMsOf(bye: SipMessage): number | undefined {
+    return this.#byesReadMs.get(bye);
   }
 
   /** The other endpoint has rejected the CSeq with which this pod passed a request on. */

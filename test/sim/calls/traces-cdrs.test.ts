@@ -165,6 +165,20 @@ describe('the CDR of a call whose caller hangs up at 10 s', () => {
   });
 });
 
+test('a call ends when its BYE arrives, although that waits behind digits whose copies nobody acknowledges', async () => {
+  const run = new CallWorld(1, 3, { replication: { protectTimeout: '200ms' } });
+  await run.run(4_000);
+  const call = run.call('A');
+  await run.run(5_900);
+  for (const standby of ['B', 'C']) run.proxy(standby).loop.stop(4_000);
+  await run.run(100);
+  for (let digit = 0; digit < 10; digit++) call.caller.send('INFO');
+  call.caller.hangUp();
+  await run.settle(() => run.people.areDone);
+  const [{ end, endGuessed }] = run.cdrs;
+  expect([endGuessed, Math.floor(Date.parse(end) / 100)]).toEqual([false, 100]);
+});
+
 test('after a restart, a long call without any message is known to have been up until shortly before the crash', async () => {
   const run = new CallWorld(1, 1);
   const file = useCallFile(run.world.node('A'), run.world.network);
