@@ -307,7 +307,7 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
     const { beganMs, leastMs, mostMs } = spans.get(call_id);
     const hasTrueDuration = leastMs - 100 <= duration_ms && duration_ms <= mostMs + 100;
     // A BYE that follows the death of a pod may have been repeated, and so may an INVITE whose answer was slow.
-    const mayBeGuess = owners.length > 1 || (Number(setup_ms) >= 399 && duration_ms <= 301);
+    const mayBeGuess = owners.length > 1 || (Number(setup_ms) >= 399 && duration_ms <= 801);
     return (
       cause === 'bye' &&
       (!end_guessed || mayBeGuess || followsStall(beganMs + mostMs)) &&

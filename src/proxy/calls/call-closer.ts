@@ -36,8 +36,8 @@ const OVERDUE_MS = 5_000;
 const CERTAIN_MS = 1_000;
 /** By then, a BYE that follows the answer at once has been sent four times, in ms. */
 const AT_ONCE_MS = 4_000;
-/** A BYE that leaves together with the ACK comes within this time, in ms. */
-const WITH_ACK_MS = 300;
+/** A BYE that leaves together with the ACK comes within this time, in ms, even if it or the answer is lost once. */
+const WITH_ACK_MS = 800;
 /** An answer that takes less leaves no time for a repeat of the INVITE, in ms. */
 const REPEATED_MS = 400;
 

@@ -111,23 +111,34 @@ it('Trace 101: both sides of a partition answer one INVITE, and the second bill 
   ]);
 });
 
-it('Trace 102: a load balancer changes pods after a lost 100, and the second bill says that it is a guess', async () => {
-  const run = new CallWorld(1);
-  await run.run(4_000);
-  run.sip.servicePod = 'A';
-  run.sip.connect(PHONES, { receive: () => undefined });
-  const call = run.call('A', { to: SERVICE, ringMs: 2_000 });
-  await run.run(200);
-  run.sip.servicePod = 'B';
-  run.sip.connect(PHONES, run.people.phones);
-  await run.run(5_000);
-  call.caller.hangUp();
-  await run.finish();
-  expect(run.cdrs.map(({ endGuessed, pods }) => [pods[0], endGuessed])).toEqual([
-    ['B', true],
-    ['A', false],
-  ]);
-});
+it.each([
+  ['arrives', false],
+  ['is lost once', true],
+])(
+  'Trace 102: a load balancer changes pods after a lost 100, and the second bill says that it is a guess, if its 200 %s',
+  async (_how, isLost) => {
+    const run = new CallWorld(1);
+    const deaf = { receive: () => undefined };
+    await run.run(4_000);
+    run.sip.servicePod = 'A';
+    run.sip.connect(PHONES, deaf);
+    const call = run.call('A', { to: SERVICE, ringMs: 2_000 });
+    await run.run(200);
+    run.sip.servicePod = 'B';
+    run.sip.connect(PHONES, run.people.phones);
+    await run.run(2_200);
+    if (isLost) run.sip.connect(PHONES, deaf);
+    await run.run(300);
+    run.sip.connect(PHONES, run.people.phones);
+    await run.run(2_500);
+    call.caller.hangUp();
+    await run.finish();
+    expect(run.cdrs.map(({ endGuessed, pods }) => [pods[0], endGuessed])).toEqual([
+      ['B', true],
+      ['A', false],
+    ]);
+  },
+);
 
 it('Trace 80: a call that a hook routes as a partition begins does not wait for the other sites', async () => {
   const answers = [];
