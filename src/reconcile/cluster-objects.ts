@@ -8,7 +8,7 @@ import { configMap, SHARED_CONFIG, type StartShard } from './config/config-map.t
 import { isEqual } from './equal.ts';
 import { withListenerContacts } from './network/service-contact.ts';
 import { withFormerNames } from './network/former-names.ts';
-import { areSeveralToDrain } from './pods/node-drain.ts';
+import { isDrainAhead } from './pods/node-drain.ts';
 import { presentPods } from './views/evidence.ts';
 import { foreignObjects } from './views/foreign-objects.ts';
 import type { PlacementView } from './shards/assignment.ts';
@@ -88,8 +88,7 @@ export function budgetSteps(world: PlacementView): Step[] {
   const isCovered =
     possibleStandbys(world) > 0 &&
     world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.remote !== undefined);
-  const mayGo =
-    isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world) && !areSeveralToDrain(world);
+  const mayGo = isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world) && !isDrainAhead(world);
   const minAvailable = mayGo ? all - 1 : all;
   if (observed.cluster.disruptionBudget?.minAvailable === minAvailable) return [];
   const object: Resource<'PodDisruptionBudget', V1PodDisruptionBudget, 'spec'> = {

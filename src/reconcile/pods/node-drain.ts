@@ -23,6 +23,11 @@ export function drainReason(pod: Pick<PodView, 'node'>, world: World): string | 
  */
 export function reasonToWait(pod: PodView, world: World): string | undefined {
   if (isDraining(pod, world)) return undefined;
+  const forBudget = awaitsBudget(world) ? 'the PodDisruptionBudget must forbid evictions first' : undefined;
+  return reasonAmongPods(pod, world) ?? forBudget;
+}
+
+function reasonAmongPods(pod: PodView, world: World): string | undefined {
   const others = world.pods.filter((other) => other !== pod && !other.dead);
   const going = others.find((other) => isAnotherDrain(other, world) || hasPriority(other, pod, world));
   if (going !== undefined)
@@ -32,20 +37,20 @@ export function reasonToWait(pod: PodView, world: World): string | undefined {
   if (isNeededVoter(pod, world)) return 'its loss would cost the majority of the voters';
   if (isInMinority(world)) return 'the site hears no majority of the voters';
   const newcomer = others.find((other) => isStartingUp(other, world));
-  if (newcomer !== undefined) return `${newcomer.name} must become ready first`;
-  return awaitsBudget(world) ? 'the PodDisruptionBudget must forbid evictions first' : undefined;
+  return newcomer && `${newcomer.name} must become ready first`;
 }
 
-/** Whether several pods are on nodes to drain, so that one could be evicted while another one is drained. */
-export function areSeveralToDrain(world: World): boolean {
-  return presentPods(world).filter((pod) => drainReason(pod, world) !== undefined).length > 1;
+/** Whether one pod could be evicted while another one is drained. A second node may be cordoned before the operator sees it. */
+export function isDrainAhead(world: World): boolean {
+  const toDrain = presentPods(world).filter((pod) => drainReason(pod, world) !== undefined);
+  return toDrain.length > 1 || toDrain.some((pod) => reasonAmongPods(pod, world) === undefined);
 }
 
 /** Whether the budget still allows such an eviction. No drain waits for a budget that the operator cannot write. */
 function awaitsBudget(world: World): boolean {
   const { cluster, contestedObjects = [], rejectedObjects = [] } = world.observed;
   const isOpen = (cluster.disruptionBudget?.minAvailable ?? Infinity) < presentPods(world).length;
-  if (!isOpen || !areSeveralToDrain(world)) return false;
+  if (!isOpen) return false;
   const unwritable = [
     ...foreignObjects(world).map(({ kind, name }) => `${kind} ${name}`),
     ...rejectedObjects.map(({ name }) => name),

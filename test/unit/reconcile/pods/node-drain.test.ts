@@ -55,10 +55,14 @@ describe('when nodes are drained,', () => {
     expect(eventCounts(cluster)['CallsLost']).toBeUndefined();
   });
 
-  it('an eviction that overtakes the first plan leaves two pods ready', () => {
+  it.each([
+    ['both cordons', ['n1', 'n2']],
+    ['only the first cordon', ['n1']],
+  ])('an eviction that overtakes a plan that has seen %s leaves two pods ready', (_seen, cordoned) => {
     const cluster = settled();
-    for (const name of ['n1', 'n2']) cluster.node(name).unschedulable = true;
+    for (const name of cordoned) cluster.node(name).unschedulable = true;
     const first = cluster.plan();
+    cluster.node('n2').unschedulable = true;
     cluster.delete('edge-1');
     cluster.perform(first);
     expect(cluster.budget?.minAvailable).toBe(3);
