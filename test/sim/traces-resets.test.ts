@@ -94,6 +94,17 @@ describe('Trace 25: a majority is given up while it is cut off, and comes back',
     expect(records?.get('old 2')?.isStale).toBe(false);
   });
 
+  test('the new owner asks the endpoints of a call that both have changed, since the old one may have re-homed it last', () => {
+    const world = divided();
+    const owner = world.actor() ?? '';
+    for (const pod of ['A', owner]) world.put(pod, 'old 1');
+    world.run(1000);
+    world.network.healAll();
+    world.run(5000);
+    const records = world.node(owner).records.get('T');
+    expect(['old 1', 'old 2'].map((key) => records?.get(key)?.isStale)).toEqual([true, false]);
+  });
+
   test('a given-up pod that restarts acts for no shard, and is not removed a second time', () => {
     const world = divided();
     world.network.healAll();

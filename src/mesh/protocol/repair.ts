@@ -1,4 +1,5 @@
 import { NO_BYTES } from '../../common/codec-reader.ts';
+import { resetsOf } from '../../common/epoch.ts';
 import { hasRoomForBulk, sendBulk, sendBulkNow } from './bulk.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
@@ -109,7 +110,7 @@ export class Repairs {
 
   #compare(state: ShardState, peer: Peer, repair: Repair, buckets: Bits): void {
     const { store } = state;
-    if (this.#core.guests.has(peer.pod)) this.#markStale(state, store.liveAmong(repair.theirEnds));
+    if (this.#core.guests.has(peer.pod)) this.#markStale(state, doubtfulKeys(state, repair));
     else this.#takeEnds(state, peer, repair.theirEnds.encode(buckets, this.#core.nowMs, store.ended));
     for (const [key, theirs] of repair.theirs) {
       const mine = store.version(key);
@@ -133,7 +134,7 @@ export class Repairs {
     this.#forwardEnds(state, peer, newEnds);
   }
 
-  /** A guest may have ended calls only because it was partitioned from their endpoints, so these are asked. */
+  /** Has the endpoints of these calls asked. */
   #markStale(state: ShardState, keys: readonly string[]): void {
     for (const key of keys) {
       const version = state.store.version(key);
@@ -205,6 +206,16 @@ export class Repairs {
     }
     this.#core.wakeAt(this.#core.nowMs);
   }
+}
+
+/**
+ * The calls that a guest has ended, perhaps only because it was partitioned from their endpoints, and those that a majority from before a
+ * reset may have re-homed once more: some endpoints accept any CSeq.
+ */
+function doubtfulKeys({ store }: ShardState, { theirEnds, theirs }: Repair): string[] {
+  const mayBeRehomed = ([key, { epoch }]: [string, { epoch: number }]): boolean =>
+    resetsOf(epoch) < resetsOf(store.version(key)?.epoch ?? 0);
+  return [...store.liveAmong(theirEnds), ...[...theirs].filter(mayBeRehomed).map(([key]) => key)];
 }
 
 /** Adds a change to the owner's log; returns its sequence. */
