@@ -134,7 +134,7 @@ export class Repairs {
     this.#forwardEnds(state, peer, newEnds);
   }
 
-  /** Has the endpoints of these calls asked. */
+  /** Makes the program check these calls by re-INVITE. */
   #markStale(state: ShardState, keys: readonly string[]): void {
     for (const key of keys) {
       const version = state.store.version(key);
