@@ -50,7 +50,7 @@ async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
   });
   try {
     // The phones of the held calls need the address of sipp.
-    const perCallMs = await callCost(cluster.pods.slice(1), load, options).finally(() => load.stop());
+    const perCallMs = await callCost(cluster.pods, load, options).finally(() => load.stop());
     const perDialogMs = await dialogCost(cluster.pods, network, options.held);
     const name = `CPU per re-homed dialog over that per call, ${String(options.held)} held calls`;
     return { ...ratioOf(name, perDialogMs, perCallMs), bar: { atMost: options.bar }, shortRunBar: 1 };
@@ -59,12 +59,13 @@ async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
   }
 }
 
-/** Warms up the pods, and returns the CPU time per call of the last one in ms. */
+/** Warms up all pods but the first, and returns the CPU time per call of the last one in ms. */
 async function callCost(
-  pods: readonly StaticPod[],
+  all: readonly StaticPod[],
   load: CallLoad,
   { awaitsWarmUp, perSecond, seconds, warmUpSeconds }: RehomeRatioOptions,
 ): Promise<number> {
+  const pods = all.slice(1);
   const last = pods.at(-1);
   if (last?.pid === undefined) throw new Error('no pod');
   const meter = new CpuMeter([last.pid]);
@@ -77,7 +78,7 @@ async function callCost(
   const callAll = async (): Promise<void> => {
     for (const { place } of pods) await load.run(place.public, perSecond, TURN_SECONDS);
   };
-  if (awaitsWarmUp) await untilWarm(() => areWarm(pods), callAll);
+  if (awaitsWarmUp) await untilWarm(() => areWarm(all), callAll);
   const { result, perProcessMs } = await meter.measure(() => load.run(last.place.public, perSecond, seconds));
   return sum(perProcessMs) / result.successful;
 }

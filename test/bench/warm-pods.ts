@@ -8,9 +8,9 @@ import { pause } from '../../workbench/until.ts';
 const WARM_WITHIN_MS = 300_000;
 const POLL_MS = 1000;
 
-/** Whether all pods have finished their warm-up. A witness takes over no calls, and so needs none. */
-export function areWarm(pods: readonly StaticPod[]): boolean {
-  return pods.every(({ files }) => {
+/** Whether the standbys of the first pod, which gets the calls, have finished their warm-up. A witness needs none. */
+export function areWarm([, ...standbys]: readonly StaticPod[]): boolean {
+  return standbys.every(({ files }) => {
     const { role } = JSON.parse(readFileSync(files.config, 'utf8')) as ConfigDocument;
     return role === 'witness' || readFileSync(files.log).includes(WARM_UP_FINISHED);
   });

@@ -88,7 +88,7 @@ export class WarmUp {
   #run(lateMs: number): number {
     const { config, node, rehoming } = this.#options.real;
     const report = node.report();
-    const hasFewRecords = recordsOf(report) < (this.#simulation ? STOP_BELOW_RECORDS : START_AT_RECORDS);
+    const hasFewRecords = copiesOf(report) < (this.#simulation ? STOP_BELOW_RECORDS : START_AT_RECORDS);
     if (hasFewRecords || config.failover.warmUp === false) {
       this.#simulation = undefined;
       this.#steps = 0;
@@ -134,8 +134,9 @@ function isChangingOwners({ members, shards }: MeshReport): boolean {
   return shards.some(({ owner, phase }) => phase === 'gathering' || phase === 'paused' || isDead(owner?.pod));
 }
 
-/** How busy the cluster is: its live records, and those that have ended in the last ten minutes. 0 if this is its only proxy. */
-function recordsOf({ members, shards }: MeshReport): number {
-  if (!members.some(({ role }) => role === 'proxy')) return 0;
-  return shards.reduce((sum, { ended, records }) => sum + ended + records, 0);
+/** How much this pod may have to take over: its copies of live records, and of those that have ended in the last ten minutes. */
+function copiesOf({ shards }: MeshReport): number {
+  return shards
+    .filter(({ role }) => role !== 'owner')
+    .reduce((sum, { ended, records }) => sum + ended + records, 0);
 }

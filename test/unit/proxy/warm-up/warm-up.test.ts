@@ -39,7 +39,7 @@ afterEach(() => {
 });
 
 function setRecords(records: number, ended = 0): void {
-  report = meshReport({ shards: [shardReport({ ended, records })] });
+  report = meshReport({ shards: [shardReport({ ended, records, role: 'standby' })] });
 }
 
 function stepsInAMinute(): number {
@@ -76,8 +76,9 @@ test('only a pod that warms up creates specimens', () => {
   expect(newSpecimens).toHaveBeenCalled();
 });
 
-test('a pod without another proxy does not warm up', () => {
-  report.members = report.members.map((member) => ({ ...member, role: 'witness' }));
+test('a pod does not warm up for its own calls, which it never takes over', () => {
+  setRecords(499);
+  report.shards.push(shardReport({ role: 'owner', records: 10_000, ended: 10_000 }));
   expect(stepsInAMinute()).toBe(0);
 });
 
