@@ -17,10 +17,11 @@ export class TransientMap<Value extends object> {
     this.#boxes.set(key, { value });
   }
 
-  delete(key: string): void {
+  /** False if there is no such key. */
+  delete(key: string): boolean {
     const box = this.#boxes.get(key);
     if (box) box.value = undefined;
-    this.#boxes.delete(key);
+    return this.#boxes.delete(key);
   }
 
   /** In the order in which they came, including those that come meanwhile. */

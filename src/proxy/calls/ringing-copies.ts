@@ -1,3 +1,4 @@
+import { TransientMap } from '../../common/transient-map.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
@@ -55,8 +56,8 @@ export class RingingCopies {
   readonly inherited: Map<string, 'waiting' | 'hungUp'> = new Map();
   readonly #parts: RingingCopyParts;
   readonly #rounds: RepeatedTask;
-  readonly #byServer = new Map<ServerHandle, RingingCopy>();
-  readonly #byKey = new Map<KindKey, RingingCopy>();
+  readonly #byServer = new TransientMap<RingingCopy>();
+  readonly #byKey = new TransientMap<RingingCopy>();
 
   constructor(parts: RingingCopyParts) {
     this.#parts = parts;
@@ -68,11 +69,11 @@ export class RingingCopies {
 
   /** The copy of an INVITE, which is empty at first. `call` is left out while its target is chosen. */
   watch(server: ServerHandle, shard: string, call?: Call): RingingCopy {
-    let copy = this.#byServer.get(server);
-    if (copy?.shard !== shard) {
+    let copy = this.#byServer.get(server.key);
+    if (copy?.server !== server || copy.shard !== shard) {
       if (copy) this.end(copy);
       copy = { shard, server, call, key: '', version: 0, setupVersion: 0, ringing: undefined, reach: 'none' };
-      this.#byServer.set(server, copy);
+      this.#byServer.set(server.key, copy);
       this.#rounds.wake();
     }
     copy.call = call;
@@ -95,7 +96,7 @@ export class RingingCopies {
 
   /** Sends the final response to an INVITE, once a standby can repeat it: a caller that has had a 100 does not ask again. */
   refuse(server: ServerHandle, refusal: CopiedRefusal, then?: () => void): void {
-    const copy = this.#byServer.get(server);
+    const copy = this.#copyOf(server);
     const send = (): void => {
       then?.();
       this.#parts.transactions.respond(server, refusal.status, refusal.text);
@@ -118,7 +119,7 @@ export class RingingCopies {
 
   /** No other pod has anything left to do for the INVITE. */
   end(copy: RingingCopy): void {
-    if (this.#byServer.get(copy.server) === copy) this.#byServer.delete(copy.server);
+    if (this.#copyOf(copy.server) === copy) this.#byServer.delete(copy.server.key);
     if (copy.key !== '' && this.#byKey.delete(copy.key)) this.#parts.mesh.end(copy.shard, copy.key);
     copy.key = '';
     copy.ringing = undefined;
@@ -142,14 +143,21 @@ export class RingingCopies {
 
   /** The calls get new copies if the shard comes back. */
   #letGo(shard: string, reach: 'none' | 'taken'): void {
-    for (const [key, copy] of this.#byKey) {
-      if (copy.shard !== shard) continue;
+    for (const copy of this.#byKey.values()) {
+      const { key } = copy;
+      if (copy.shard !== shard || key === '') continue;
       if (reach === 'none') this.#parts.mesh.end(shard, key);
       if (copy.reach !== 'taken') copy.reach = reach;
       this.#byKey.delete(key);
       copy.key = '';
       copy.setupVersion = 0;
     }
+  }
+
+  /** The repeat of an INVITE whose transaction was abandoned has a new one with the same key. */
+  #copyOf(server: ServerHandle): RingingCopy | undefined {
+    const copy = this.#byServer.get(server.key);
+    return copy?.server === server ? copy : undefined;
   }
 
   #isOver({ call, server }: RingingCopy): boolean {
