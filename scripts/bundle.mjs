@@ -16,7 +16,7 @@ if (folder === undefined) {
 function startScript() {
   const script = readFileSync(join(ROOT, 'bin/rehome'), 'utf8');
   const [, options, variables] = /^options='(.*)'\nexport (.*)$/m.exec(script);
-  return `#!/usr/bin/env -S ${variables} node ${options} --enable-source-maps\nimport '../dist/main.js';\n`;
+  return `#!/usr/bin/env -S ${variables} node ${options}\nimport '../dist/main.js';\n`;
 }
 
 /** A package.json whose dependencies are those that the bundle contains. */
