@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -32,6 +32,16 @@ function write(name: string, content: unknown): string {
   return file;
 }
 
+function configFile(): string {
+  const config = sampleDocument({
+    dataDir: join(folder, 'data'),
+    roster: { members: [{ pod: 'edge-0', mesh: `${HOST}:7946` }] },
+    listeners: [{ name: 'public', bind: HOST }],
+    http: { bind: `${HOST}:9090` },
+  });
+  return write('config.json', config);
+}
+
 describe('the bundle in the image', () => {
   test('has the version of the package', async () => {
     const { version } = JSON.parse(readFile('package.json')) as { version: string };
@@ -47,14 +57,19 @@ describe('the bundle in the image', () => {
     );
   });
 
+  test('runs a proxy without source maps and undici, which would take memory', async () => {
+    const probe = join(folder, 'probe.cjs');
+    const facts = '[process.sourceMapsEnabled, process.moduleLoadList.some((name) => /undici/.test(name))]';
+    writeFileSync(probe, `process.on('exit', () => console.error(JSON.stringify(${facts})));`);
+    const env = { PATH: dirname(process.execPath), NODE_OPTIONS: `--require ${JSON.stringify(probe)}` };
+    const running = run(join(folder, 'bin/rehome'), ['proxy', '--config', configFile()], { env });
+    for await (const line of createInterface(running.child.stdout))
+      if (line.includes('"started"')) running.child.kill();
+    expect(JSON.parse((await running).stderr)).toEqual([false, false]);
+  });
+
   test('runs a proxy with all its metrics', async () => {
-    const config = sampleDocument({
-      dataDir: join(folder, 'data'),
-      roster: { members: [{ pod: 'edge-0', mesh: `${HOST}:7946` }] },
-      listeners: [{ name: 'public', bind: HOST }],
-      http: { bind: `${HOST}:9090` },
-    });
-    const argv = [program, 'proxy', '--config', write('config.json', config)];
+    const argv = [program, 'proxy', '--config', configFile()];
     const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
     const ended = once(child, 'exit');
     for await (const text of child.stdout.setEncoding('utf8')) if (String(text).includes('"started"')) break;
