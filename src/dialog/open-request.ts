@@ -45,6 +45,11 @@ export function isBusy(record: DialogRecord): boolean {
   return record.open.some((open) => !open.acked);
 }
 
+/** An acknowledged INVITE stays among the open requests, so the first of the caller has a 2xx only before the first ACK. */
+export function lacksFirstAck({ open: [first] }: DialogRecord): boolean {
+  return first?.from === 0 && first.answer !== '';
+}
+
 /** Maximum number of unanswered requests of a call. Endpoints have one at a time (RFC 3261 §14.1), and every copy of the record has them all. */
 const MAX_OPEN = 10;
 

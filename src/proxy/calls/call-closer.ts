@@ -1,6 +1,7 @@
 import { maxDurationOf } from '../../dialog/billing.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
-import { lastAliveOf } from '../../dialog/last-alive.ts';
+import { lastAliveOf, noteUnattended } from '../../dialog/last-alive.ts';
+import { lacksFirstAck } from '../../dialog/open-request.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -113,7 +114,15 @@ export class CallCloser {
   ): void {
     const record = call[EDIT];
     noteHangUp(record, by, request, Math.max(record.answeredMs, readMs));
+    if (by === 0 && this.#endsLateAnswer(call, readMs)) noteUnattended(record.legs[0], record.answeredMs);
     this.#gaps.noteBye(record.legs[by], flow);
+  }
+
+  /** The caller ends a dialog whose answer has only just reached it. A pod out of reach may have answered it long before. */
+  #endsLateAnswer({ ackDelayMs, record }: Call, byeMs: number): boolean {
+    const talkMs = byeMs - record.answeredMs;
+    const delayMs = lacksFirstAck(record) ? talkMs : ackDelayMs;
+    return delayMs > CERTAIN_MS && talkMs - delayMs <= AT_ONCE_MS && this.#gaps.wasPodSilent(talkMs);
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */

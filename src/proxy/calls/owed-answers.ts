@@ -1,5 +1,5 @@
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
-import { findOpen } from '../../dialog/open-request.ts';
+import { findOpen, lacksFirstAck } from '../../dialog/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../sip/index.ts';
@@ -108,18 +108,17 @@ export class OwedAnswers {
     if (!this.awaitsFirstAck(call)) repeats.release?.();
   }
 
-  /**
-   * Whether the caller may not know the dialog yet. An acknowledged INVITE stays among the open requests, so the first of the caller has a
-   * 2xx only before the first ACK.
-   */
+  /** The caller's ACK is about to be applied. */
+  noteAck(call: Call): void {
+    if (lacksFirstAck(call.record))
+      call.ackDelayMs = Math.round(this.#parts.runtime.wallMs() - call.record.answeredMs);
+  }
+
+  /** Whether the caller may not know the dialog yet. */
   awaitsFirstAck(call: Call): boolean {
-    const {
-      answeredMs,
-      open: [first],
-    } = call.record;
-    if (first?.from !== 0 || first.answer === '' || !isHere(call)) return false;
+    if (!lacksFirstAck(call.record) || !isHere(call)) return false;
     const limitMs = call.phase.name === 'up' ? FIRST_ACK_MS : FORMER_OWNER_ACK_MS;
-    return this.#parts.runtime.wallMs() - answeredMs < limitMs;
+    return this.#parts.runtime.wallMs() - call.record.answeredMs < limitMs;
   }
 
   #wait(call: Call, repeats: Repeats, intervalMs: number, leftMs: number): void {

@@ -41,6 +41,7 @@ export class ServiceGaps {
   #lastDeath: Gap | undefined;
   #isolation: Gap | undefined;
   #isolations = 0;
+  #lastReturnMs = -Infinity;
 
   constructor(parts: ServiceGapsParts) {
     this.#parts = parts;
@@ -64,6 +65,12 @@ export class ServiceGaps {
     if (fromMs < Infinity) noteUnattended(leg, Math.floor(wallMs() - (nowMs - fromMs)));
   }
 
+  /** Whether another pod has been out of reach within this time. */
+  wasPodSilent(withinMs: number): boolean {
+    const { mesh, monotonicMs } = this.#parts;
+    return monotonicMs() - this.#lastReturnMs <= withinMs || mesh.silentPods().length > 0;
+  }
+
   #died(pod: string): void {
     const { config, leaving, monotonicMs } = this.#parts;
     if (leaving.has(pod)) return;
@@ -82,6 +89,7 @@ export class ServiceGaps {
       const gap = { fromMs, untilMs: nowMs + NEXT_COPY_MS };
       this.#deathsMs.delete(pod);
       this.#returned.set(pod, gap);
+      this.#lastReturnMs = nowMs;
       if (mesh.isolations > this.#isolations) this.#isolation = gap;
     }
     this.#isolations = mesh.isolations;

@@ -142,6 +142,7 @@ export class InDialogRequests {
       call.outbox.after<Flow>(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), (onward) => {
         const hop = listeners.hop(onward.listener, onward.transport);
         if (!hop) return;
+        if (from === 0) this.#parts.owedAnswers.noteAck(call);
         // So that its receiver recognises a repeat (RFC 3261 §16.11).
         const branch = MAGIC_COOKIE + requestHash(given);
         const { applied, text } = writer.edit(call, (record) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import { describeViolations } from './judge.ts';
-import { addressOf, PHONES, SERVICE } from './sip-network.ts';
+import { addressOf, PHONES, podAt, SERVICE } from './sip-network.ts';
 import { SiteWorld } from './sites/site-world.ts';
 
 describe('Trace 70: a caller repeats its INVITE to another site while a pod stalls', () => {
@@ -109,6 +109,30 @@ it('Trace 101: both sides of a partition answer one INVITE, and the second bill 
     [false, false],
     [true, true],
   ]);
+});
+
+it('Trace 104: an answer reaches its caller only after a partition, and that second bill says that it is a guess', async () => {
+  const run = await SiteWorld.start({ pbx: 'public' });
+  const { people, sip } = run.calls;
+  run.cut('fra');
+  await run.run(3_000);
+  sip.servicePod = 'C';
+  sip.connect(PHONES, {
+    receive: (message, from) => {
+      if (podAt(from) !== 'C') people.phones.receive(message, from);
+    },
+  });
+  const call = run.calls.call('C', { to: SERVICE, ringMs: 1_000 });
+  await run.run(200);
+  sip.servicePod = 'A';
+  await run.run(10_000);
+  run.heal();
+  await run.run(8_000);
+  sip.connect(PHONES, people.phones);
+  await run.run(15_000);
+  call.caller.hangUp();
+  await run.finish();
+  expect(run.calls.cdrs.map(({ endGuessed }) => endGuessed)).toEqual([true, false]);
 });
 
 it.each([
