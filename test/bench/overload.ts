@@ -20,9 +20,11 @@ export async function capacityOf(
   let capacity = 0;
   for (let rate = firstRate; ; rate = Math.round(rate * GROWTH)) {
     const startMs = performance.now();
-    const { failed } = await load.run(pod.place.public, rate, STEP_SECONDS);
-    if (failed > 0 || performance.now() - startMs > (STEP_SECONDS + 1) * 1000) return capacity;
-    capacity = rate;
+    const result = await load.run(pod.place.public, rate, STEP_SECONDS);
+    const seconds = (performance.now() - startMs) / 1000;
+    if (result.failed === 0 && seconds <= STEP_SECONDS + 1) capacity = rate;
+    else if (capacity > 0) return capacity;
+    else throw new Error(`the first ${rate} calls/s took ${seconds.toFixed(1)} s: ${JSON.stringify(result)}`);
   }
 }
 
