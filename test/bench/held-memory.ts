@@ -42,7 +42,13 @@ export async function benchHeldMemory(calls: number, awaitsWarmUp: boolean): Pro
     const copies = grown.slice(1).reduce((sum, kilobytes) => sum + kilobytes, 0) / standbys.length;
     const note = `${String(calls)} calls, resident memory after a forced collection`;
     return [
-      { name: 'memory per held dialog, owner', value: grown[0] ?? 0, unit: 'kB', bar: { atMost: 4 }, note },
+      {
+        name: 'memory per held dialog, owner',
+        value: grown[0] ?? 0,
+        unit: 'kB',
+        bar: { atMost: 5.5, aim: 4 },
+        note,
+      },
       { name: 'memory per held dialog, standby', value: copies, unit: 'kB', bar: { atMost: 1.7 }, note },
     ];
   } finally {

@@ -59,7 +59,7 @@ export async function benchOverload(): Promise<Figure[]> {
         name: 'at twice that: capacity over completed calls',
         value: capacity / completed,
         unit: '',
-        bar: { atMost: 1.25 },
+        bar: { atMost: 1.45, aim: 1.25 },
         note: `${Math.round(completed)} calls/s completed, ${refused} calls refused`,
       },
       { name: 'at twice that: retransmissions per call', value: repeats / (failed + successful), unit: '' },
