@@ -9,10 +9,16 @@ const HOLDS = ['callerHolds', 'calleeHolds'] as const;
 
 /** The offer for the next endpoint of a leg: what the present one has got last, with all codecs. Undefined if the media cannot move. */
 export function offerForNewServer(record: DialogRecord, leg: LegIndex): string | undefined {
-  const { sdpReceived, sdpSent } = record.legs[leg];
-  if (sdpSent === '' || !isUsableAnswer(record, sdpReceived)) return undefined;
+  if (!canMediaMove(record, leg)) return undefined;
+  const { sdpSent } = record.legs[leg];
   const formats = replacementAt(record, leg)?.otherFormats?.received ?? '';
   return asOffer(withAudioFormats(asWantedBy(record, otherLeg(leg), sdpSent), formats));
+}
+
+/** Whether there is such an offer. */
+export function canMediaMove(record: DialogRecord, leg: LegIndex): boolean {
+  const { sdpReceived, sdpSent } = record.legs[leg];
+  return sdpSent !== '' && isUsableAnswer(record, sdpReceived);
 }
 
 /** Whether an endpoint can be connected to a server that has this description. */

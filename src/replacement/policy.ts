@@ -1,6 +1,6 @@
 import { replacementAt } from '../dialog/either-leg.ts';
 import type { DialogRecord, LegIndex, ReplacementCause } from '../dialog/record.ts';
-import { offerForNewServer } from '../dialog/server-offer.ts';
+import { canMediaMove } from '../dialog/server-offer.ts';
 import { hasConsent, type ConsentRule } from './consent.ts';
 
 /** The settings of a target for the replacement of its servers. */
@@ -33,5 +33,5 @@ export function obstacleTo(
   const replacement = replacementAt(record, leg);
   if (!hasConsent(replacement, policy.calls)) return 'no_consent';
   if (cause !== 'move' && (replacement?.serversUsed ?? 0) >= policy.maxPerCall) return 'limit';
-  return offerForNewServer(record, leg) === undefined ? 'media' : undefined;
+  return canMediaMove(record, leg) ? undefined : 'media';
 }
