@@ -1,7 +1,6 @@
 import { maxDurationOf } from '../../dialog/billing.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
-import { lastAliveOf, noteUnattended } from '../../dialog/last-alive.ts';
-import { lacksFirstAck } from '../../dialog/open-request.ts';
+import { lastAliveOf } from '../../dialog/last-alive.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -26,6 +25,7 @@ import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
+import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
 import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
 import type { Transfers } from './transfers.ts';
 
@@ -35,12 +35,6 @@ const LEASE_CHECK_MS = 1_000;
 const OVERDUE_MS = 5_000;
 /** An end that is at most this long after the last sign of life is no guess, in ms. */
 const CERTAIN_MS = 1_000;
-/** By then, a BYE that follows the answer at once has been sent four times, in ms. */
-const AT_ONCE_MS = 4_000;
-/** A BYE that leaves together with the ACK comes within this time, in ms, even if it or the answer is lost once. */
-const WITH_ACK_MS = 800;
-/** An answer that takes less leaves no time for a repeat of the INVITE, in ms. */
-const REPEATED_MS = 400;
 
 /** With these causes, the pod only finds out that a call is over. */
 const FOUND_ENDED: readonly EndCause[] = [
@@ -114,15 +108,8 @@ export class CallCloser {
   ): void {
     const record = call[EDIT];
     noteHangUp(record, by, request, Math.max(record.answeredMs, readMs));
-    if (by === 0 && this.#endsLateAnswer(call, readMs)) noteUnattended(record.legs[0], record.answeredMs);
+    noteMissingAck(call);
     this.#gaps.noteBye(record.legs[by], flow);
-  }
-
-  /** The caller ends a dialog whose answer has only just reached it. A pod out of reach may have answered it long before. */
-  #endsLateAnswer({ ackDelayMs, record }: Call, byeMs: number): boolean {
-    const talkMs = byeMs - record.answeredMs;
-    const delayMs = lacksFirstAck(record) ? talkMs : ackDelayMs;
-    return delayMs > CERTAIN_MS && talkMs - delayMs <= AT_ONCE_MS && this.#gaps.wasPodSilent(talkMs);
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */
@@ -198,6 +185,7 @@ export class CallCloser {
   close(call: Call, cause: EndCause, reason = ''): void {
     const { calls, cdrs, lateByes, media, transfers } = this.#parts;
     const record = call[EDIT];
+    noteMissingAck(call);
     if (!calls.end(call)) return;
     if (record.subscription) {
       this.#ends.end(record.shard, record);
@@ -224,23 +212,11 @@ export class CallCloser {
   #endOf(call: Call, cause: EndCause, reason: string): CallEnd & { cause: EndCause } {
     const { record } = call;
     const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
-    if (this.#mayBeSecondAnswer(record, endMs))
-      return { cause, status: 200, reason, isGuess: true, aliveMs: 0 };
     const aliveMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
+    if (mayBeSecondAnswer(call, endMs, (sinceMs) => this.#gaps.wasPodSilent(sinceMs)))
+      return { cause, status: 200, reason, isGuess: true, aliveMs: Math.min(aliveMs, endMs - UNWANTED_MS) };
     const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);
     return { cause, status: 200, reason, isGuess, aliveMs };
-  }
-
-  /**
-   * Another pod may have answered the same INVITE: one that is silent, or one whose 100 was lost just as a load balancer turned away from
-   * it. The caller then ends the later dialog at once (RFC 3261 §13.2.2.4).
-   */
-  #mayBeSecondAnswer({ answeredMs, createdMs, hangUp, legs }: DialogRecord, endMs: number): boolean {
-    const talkMs = endMs - answeredMs;
-    if (hangUp?.by !== 0 || talkMs > AT_ONCE_MS) return false;
-    const mayBeRepeat = legs[0].transport === 'UDP' && answeredMs - createdMs >= REPEATED_MS;
-    if (mayBeRepeat && talkMs <= WITH_ACK_MS) return true;
-    return this.#parts.mesh.silentPods().length > 0 || this.#parts.reachability.hasOutage;
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */

@@ -84,7 +84,7 @@ export class Call implements MediaCall {
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
   /** Written by `OwedAnswers`. */
   repeats: Repeats | undefined;
-  /** How long after the answer the caller's first ACK came, if to this pod. Written by `OwedAnswers`. */
+  /** How long after the answer the caller's first ACK came, if to this pod; Infinity if the call ends without one. */
   ackDelayMs = 0;
   /** The balance key of the call, and the servers at which it counts. Written by `CallKeys`. */
   countedKey: { key: string; servers: Server[] } | undefined;

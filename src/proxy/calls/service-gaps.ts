@@ -6,6 +6,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Reachability } from '../cluster/reachability.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
@@ -29,6 +30,7 @@ export interface ServiceGapsParts {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
+  readonly reachability: Reachability;
   readonly runtime: Runtime;
 }
 
@@ -41,7 +43,7 @@ export class ServiceGaps {
   #lastDeath: Gap | undefined;
   #isolation: Gap | undefined;
   #isolations = 0;
-  #lastReturnMs = -Infinity;
+  #lastJoinMs = -Infinity;
 
   constructor(parts: ServiceGapsParts) {
     this.#parts = parts;
@@ -65,10 +67,10 @@ export class ServiceGaps {
     if (fromMs < Infinity) noteUnattended(leg, Math.floor(wallMs() - (nowMs - fromMs)));
   }
 
-  /** Whether another pod has been out of reach within this time. */
-  wasPodSilent(withinMs: number): boolean {
-    const { mesh, monotonicMs } = this.#parts;
-    return monotonicMs() - this.#lastReturnMs <= withinMs || mesh.silentPods().length > 0;
+  /** Whether another pod has been out of reach since this time of the wall clock. One that has just started was, too. */
+  wasPodSilent(sinceMs: number): boolean {
+    const { mesh, reachability } = this.#parts;
+    return this.#lastJoinMs > sinceMs || mesh.silentPods().length > 0 || reachability.hasOutage;
   }
 
   #died(pod: string): void {
@@ -82,6 +84,7 @@ export class ServiceGaps {
   #heard(): void {
     const { mesh, monotonicMs } = this.#parts;
     const nowMs = monotonicMs();
+    this.#lastJoinMs = this.#parts.runtime.wallMs();
     for (const [pod, { untilMs }] of this.#returned) if (untilMs < nowMs) this.#returned.delete(pod);
     for (const pod of mesh.alivePods()) {
       const fromMs = this.#deathsMs.get(pod);
@@ -89,7 +92,6 @@ export class ServiceGaps {
       const gap = { fromMs, untilMs: nowMs + NEXT_COPY_MS };
       this.#deathsMs.delete(pod);
       this.#returned.set(pod, gap);
-      this.#lastReturnMs = nowMs;
       if (mesh.isolations > this.#isolations) this.#isolation = gap;
     }
     this.#isolations = mesh.isolations;

@@ -164,6 +164,23 @@ it.each([
   },
 );
 
+it.each([
+  ['is a guess if a pod has just restarted, which may have challenged the INVITE', 1_000, true],
+  ['is certain at other times', 20_000, false],
+])('Trace 105: the bill of an answer that its caller ignores %s', async (_what, sinceMs, isGuess) => {
+  const run = new CallWorld(1);
+  await run.run(4_000);
+  run.world.node('B').crash();
+  await run.run(3_000);
+  run.world.node('B').start();
+  await run.run(sinceMs);
+  run.call('A', { ringMs: 1_000 });
+  await run.run(500);
+  run.sip.connect(PHONES, { receive: () => undefined });
+  await run.settle(() => run.cdrs.length > 0);
+  expect(run.cdrs.map(({ status, endGuessed }) => [status, endGuessed])).toEqual([[200, isGuess]]);
+});
+
 it('Trace 80: a call that a hook routes as a partition begins does not wait for the other sites', async () => {
   const answers = [];
   const hookClientOf = () => ({ post: (_hook, _json, use) => void answers.push(use) });

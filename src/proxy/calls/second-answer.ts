@@ -1,0 +1,40 @@
+import { lacksFirstAck } from '../../dialog/open-request.ts';
+import type { Call } from './call.ts';
+
+/** By then, a BYE that follows the answer at once has been sent four times, in ms. */
+const AT_ONCE_MS = 4_000;
+/** A BYE that leaves together with the ACK comes within this time, in ms, even if it or the answer is lost once. */
+const WITH_ACK_MS = 800;
+/** An answer that takes less leaves no time for a repeat of the INVITE, in ms. */
+const REPEATED_MS = 400;
+/** An ACK that takes longer is late, in ms. */
+const LATE_ACK_MS = 1_000;
+/** The INVITE may have waited this long at another pod, in ms. */
+const HELD_MS = 4_000;
+
+/** A dialog that its caller does not want lasts no longer, in ms (RFC 3261 §13.3.1.4). So a caller gains no more by holding its ACK back. */
+export const UNWANTED_MS = 32_000;
+
+/** To be called as a call begins to end: after that, its record no longer shows which ACK is missing. */
+export function noteMissingAck(call: Call): void {
+  if (lacksFirstAck(call.record)) call.ackDelayMs = Infinity;
+}
+
+/**
+ * Whether another pod may have given the same INVITE a final response first: one that was out of reach, or one whose 100 was lost just as
+ * a load balancer turned away from it. The caller then ends the later dialog as soon as it has it (RFC 3261 §13.2.2.4), or ignores it.
+ */
+export function mayBeSecondAnswer(
+  { ackDelayMs, record }: Call,
+  endMs: number,
+  wasPodSilent: (sinceMs: number) => boolean,
+): boolean {
+  const { answeredMs, createdMs, hangUp, legs } = record;
+  const talkMs = endMs - answeredMs;
+  const delayMs = Math.min(talkMs, ackDelayMs);
+  const isLate = delayMs > LATE_ACK_MS;
+  const isUnwanted = hangUp?.by === 0 ? talkMs - delayMs <= AT_ONCE_MS : isLate && ackDelayMs === Infinity;
+  if (!isUnwanted) return false;
+  const mayBeRepeat = legs[0].transport === 'UDP' && answeredMs - createdMs >= REPEATED_MS;
+  return (mayBeRepeat && talkMs <= WITH_ACK_MS) || wasPodSilent(isLate ? createdMs - HELD_MS : endMs);
+}
