@@ -89,8 +89,8 @@ mesh:
     - { id: first, secret: '${key}' }
 http:
   bind: '${formatHostPort(address, HTTP_PORT)}'
-  token: '${token}' # REHOME_TOKEN for all commands but hangup
-  adminToken: '${adminToken}' # also for hangup
+  token: '${token}' # REHOME_TOKEN for all commands but hangup and restart
+  adminToken: '${adminToken}' # also for those
 listeners:
   - name: outside
     bind: '${address}'

@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInit } from '../../../src/cli/commands/init.ts';
+import { UNIT } from '../../../src/cli/init-files.ts';
 import { podsOfConfig } from '../../../src/cli/local-pods.ts';
 import { setupWarnings } from '../../../src/cli/named-files-check.ts';
 import { readProxyConfig } from '../../../src/cli/proxy-config-file.ts';
@@ -86,4 +87,10 @@ test('a check warns about the key of the examples, and a dataDir that cannot be 
     expect.stringContaining('key of the examples'),
     expect.stringContaining('ENOTDIR'),
   ]);
+});
+
+test('the example unit has all settings of the one that is written', () => {
+  const example = readFileSync('examples/static/rehome.service', 'utf8').split('\n');
+  const settings = UNIT.split('\n').filter((line) => !line.startsWith('Exec'));
+  expect(example).toEqual(expect.arrayContaining(settings));
 });
