@@ -136,7 +136,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The rest is not read.',
     },
     {
-      what: 'free memory that reading needs besides the file: seven times its size, up to',
+      what: 'free memory that reading needs besides the file: nine times its size, up to',
       constant: ['numbers/read-table.ts', 'MAX_ROWS_BYTES'],
       unit: 'bytes',
       beyond: 'With less, the previous table stays in force, and the pod or operator tries again every 10 s.',
@@ -316,7 +316,13 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The request gets 503.',
     },
     {
-      what: 'the body of a request to the HTTP server of a pod',
+      what: 'the body of a request to `/hangup` or `/restart`',
+      constant: ['proxy/admin/admin-server.ts', 'MAX_KEYS_BYTES'],
+      unit: 'bytes',
+      beyond: 'The request gets 413.',
+    },
+    {
+      what: 'the body of any other request to the HTTP server of a pod',
       constant: ['proxy/admin/admin-server.ts', 'MAX_BODY_BYTES'],
       unit: 'bytes',
       beyond: 'The request gets 413.',
