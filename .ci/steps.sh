@@ -30,7 +30,7 @@ aside() {
     local pid=$BASHPID
     chrt --idle --pid 0 "$pid" || renice -n 19 -p "$pid"
     "$@"
-  ) >"$work/aside" 2>&1 &
+  ) >>"$work/aside" 2>&1 &
 }
 
 # count CODE OUTPUT: steps that run tests count their tests; all others count as one.
