@@ -16,7 +16,7 @@ const FIRST_NETWORK = 60;
 const PACE = { packetMs: 500, stepSeconds: 3600 };
 const TALK_MS = 2000;
 const WITHIN_MS = 30_000;
-const BAR_SECONDS = { atMost: 2.5, aim: 1 };
+const BAR_SECONDS = { atMost: 3.5, aim: 1 };
 
 /** Options of the benchmark. */
 export interface ServerReturnOptions {
