@@ -6,7 +6,15 @@ import { sum } from '../cpu-meter.ts';
 import { mustBeZero, type Figure } from '../figure.ts';
 import { cpuMsOf } from '../process-cost.ts';
 import { areWarm, untilWarm } from '../warm-pods.ts';
-import { ALLOWANCE, compareRounds, inTurns, roundLine, SIDES, type Pair, type Version } from './rounds.ts';
+import {
+  CALL_ALLOWANCE,
+  compareRounds,
+  inTurns,
+  roundLine,
+  SIDES,
+  type Pair,
+  type Version,
+} from './rounds.ts';
 
 /** The load on each version. */
 export interface CallPlan {
@@ -69,7 +77,7 @@ export async function compareCallCost(
     const { sides, ratio } = compareRounds({ name: 'CPU per call', unit: 'CPU-ms' }, versions, costs);
     return [
       ...sides,
-      { ...ratio, ...ALLOWANCE },
+      { ...ratio, ...CALL_ALLOWANCE },
       ...SIDES.map((side) => mustBeZero(`calls that failed, ${versions[side].name}`, failed[side])),
     ];
   } finally {

@@ -5,13 +5,10 @@ import { sum } from '../cpu-meter.ts';
 import { mustBeZero, type Figure } from '../figure.ts';
 import { percentOfCore } from '../idle-pods.ts';
 import { podsOf, realCallsThrough, type RealCost, type RealLoad } from '../real-calls.ts';
-import { ALLOWANCE, compareRounds, SIDES, type Pair, type Version } from './rounds.ts';
+import { ALLOWANCE, CALL_ALLOWANCE, compareRounds, SIDES, type Pair, type Version } from './rounds.ts';
 import { bundleOf } from './versions.ts';
 
 const FIRST_NETWORK = 70;
-
-/** Since 0.4, each INVITE waits for a copy, and a smaller heap is collected more often. */
-const CPU_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.2, aim: 1.05 } };
 
 /** Calls that ring and last, through the bundles of both versions at the same time. */
 export async function compareRealCalls(
@@ -24,7 +21,7 @@ export async function compareRealCalls(
   const both = (of: (cost: RealCost) => number): Pair<number> => ({ commit: of(commit), tree: of(tree) });
   const cpuMs = both(({ cpuMsPerCall }) => sum(cpuMsPerCall));
   return [
-    ...compared({ name: 'CPU per call, all pods', unit: 'CPU-ms' }, versions, cpuMs, CPU_ALLOWANCE),
+    ...compared({ name: 'CPU per call, all pods', unit: 'CPU-ms' }, versions, cpuMs, CALL_ALLOWANCE),
     ...['owner', 'standby'].flatMap((role, index) =>
       compared(
         { name: `memory of the ${role}`, unit: 'MB' },
