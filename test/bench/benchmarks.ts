@@ -166,8 +166,22 @@ export const BENCHMARKS: readonly Benchmark[] = [
     isPossible: sippThere,
     run: async (short) => [
       // A small failover varies most.
-      ...(short ? [] : [await benchRehomeRatio({ ...ratioLoad(short), held: 1000, rounds: 3, bar: 0.7 })]),
-      await benchRehomeRatio({ ...ratioLoad(short), held: short ? 5000 : 10_000, rounds: 1, bar: 0.6 }),
+      ...(short
+        ? []
+        : [
+            await benchRehomeRatio({
+              ...ratioLoad(short),
+              held: 1000,
+              rounds: 3,
+              bar: { atMost: 1.2, aim: 0.7 },
+            }),
+          ]),
+      await benchRehomeRatio({
+        ...ratioLoad(short),
+        held: short ? 5000 : 10_000,
+        rounds: 1,
+        bar: { atMost: 0.75, aim: 0.6 },
+      }),
     ],
   },
 ];

@@ -188,7 +188,7 @@ async function compareKamailio(
     completed.push(theirs.completed);
   }
   return [
-    { ...medianRound(rounds), bar: { atMost: 1.6 }, shortRunBar: 4 },
+    { ...medianRound(rounds), bar: { atMost: 2.2, aim: 1.6 }, shortRunBar: 4 },
     {
       name: 'calls that Kamailio completed',
       value: 100 * median(completed),

@@ -22,7 +22,7 @@ export interface RehomeRatioOptions {
   /** Number of failovers, each in a new cluster, so that it is the first one of its survivors. */
   rounds: number;
   /** The highest ratio that a full run accepts. */
-  bar: number;
+  bar: Figure['bar'];
 }
 
 const FIRST_NETWORK = 70;
@@ -53,7 +53,7 @@ async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
     const perCallMs = await callCost(cluster.pods, load, options).finally(() => load.stop());
     const perDialogMs = await dialogCost(cluster.pods, network, options.held);
     const name = `CPU per re-homed dialog over that per call, ${String(options.held)} held calls`;
-    return { ...ratioOf(name, perDialogMs, perCallMs), bar: { atMost: options.bar }, shortRunBar: 1 };
+    return { ...ratioOf(name, perDialogMs, perCallMs), bar: options.bar, shortRunBar: 1 };
   } finally {
     await cluster.stop();
   }
