@@ -8,7 +8,7 @@ import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../dialog/in-
 import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { standInResponse } from '../../dialog/stand-in-response.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
-import { formatReason, H, type SipMessage } from '../../sip/index.ts';
+import { clientKeyOf, formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
@@ -144,15 +144,20 @@ export class InDialogExchange implements WaitingRequest {
 
   #withNextHop(use: (onward: Flow) => void): void {
     const { call, from } = this.#start;
-    const { nextHops, stalled, transactions } = this.#parts;
+    const { nextHops, stalled } = this.#parts;
     const { connectedTo } = call.record.legs[otherLeg(from)];
     const find = nextHops.ofCall.bind(nextHops, call, otherLeg(from));
-    // Over a new connection, this request would overtake one that waits at the pod with the old one.
-    if (stalled.has(connectedTo) && transactions.waitsAt(connectedTo, call.transactions))
+    if (this.#wouldOvertake(connectedTo))
       call.outbox.after<Flow>((done) => {
         stalled.wait(connectedTo, find.bind(undefined, done));
       }, use);
     else call.outbox.after(find, use);
+  }
+
+  /** Whether an earlier request waits at a stalled pod, which this one would go around. `key`: its transaction, once it has one. */
+  #wouldOvertake(pod: string, key?: string): boolean {
+    const { stalled, transactions } = this.#parts;
+    return stalled.has(pod) && transactions.waitsAt(pod, this.#start.call.transactions, key);
   }
 
   interrupt(): void {
@@ -237,7 +242,9 @@ export class InDialogExchange implements WaitingRequest {
     const client = { transactions, wheel: this.#runtime.wheel };
     const isOffer = makesOffer(server.request);
     const mayRetransmit = (): boolean =>
-      (!isOffer || this.#mayOffer()) && !mesh.hasLostLeaseInStall(call.record.shard);
+      (!isOffer || this.#mayOffer()) &&
+      !mesh.hasLostLeaseInStall(call.record.shard) &&
+      !this.#wouldOvertake(flow.via ?? '', clientKeyOf(sent.branch, method));
     const request = {
       text: sent.text,
       method,

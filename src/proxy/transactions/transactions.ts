@@ -208,10 +208,12 @@ export class Transactions {
     if (running) this.#notSent(running);
   }
 
-  /** Whether a request of a call has gone to the connection of another pod, and has had no response. */
-  waitsAt(pod: string, call: TransactionAccount): boolean {
-    for (const { account, handle } of this.#overOtherPods.keys())
+  /** Whether a request of a call has gone to the connection of another pod, and has had no response. Only those ahead of `beforeKey` count. */
+  waitsAt(pod: string, call: TransactionAccount, beforeKey?: string): boolean {
+    for (const { account, handle } of this.#overOtherPods.keys()) {
+      if (handle.key === beforeKey) return false;
       if (account === call && handle.flow.via === pod && isWithoutResponse(handle)) return true;
+    }
     return false;
   }
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS, type Habits } from './endpoints/phone-dialog.ts';
+import { alongPath } from './endpoints/phones.ts';
 import { describeViolations } from './judge.ts';
 import { addressOf, PBX, PHONES } from './sip-network.ts';
 
@@ -42,6 +43,26 @@ describe('Trace 84: a digit does not overtake one that waits at a stalled pod', 
     call.callee.send('INFO');
     expect(await harmIn(run)).toEqual([]);
   });
+
+  it.each([100, 300, 500, 700])(
+    'if its receiver has registered at that pod, and it follows after %d ms',
+    async (gapMs) => {
+      const run = await start();
+      const { people } = run;
+      people.phones.register('alice', addressOf('A', PHONES));
+      await run.run(1_000);
+      const wishes = { ...alongPath(people.pbx.paths.get('alice')), isQuiet: true, ringMs: 0, status: 200 };
+      const call = people.call(wishes, people.pbx);
+      await run.run(1_000);
+      run.move(call, 'B');
+      await run.run(1_000);
+      run.proxy('A').loop.stop(4_000);
+      call.caller.send('INFO');
+      await run.run(gapMs);
+      call.caller.send('INFO');
+      expect(await harmIn(run)).toEqual([]);
+    },
+  );
 });
 
 it('Trace 91: a former owner with an open exchange leaves new requests to the pod that has taken over', async () => {
