@@ -6,7 +6,7 @@ import { noteFinalResponse } from './final-response.ts';
 import type { Exchange } from './forward-response.ts';
 import { legOfRequest } from './in-dialog-check.ts';
 import { acknowledge, closeRequest, findOpen, openRequest, type ForwardingDetails } from './open-request.ts';
-import { noteInCall, provesAlive } from './last-alive.ts';
+import { noteInCall, noteSender, provesAlive } from './last-alive.ts';
 import { noteFormats } from './offered-formats.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 import {
@@ -92,7 +92,7 @@ export function applyResponse(
   if (request.toTag !== '' && legOfRequest(record, request) === undefined) return NOTHING;
   if (request.toTag !== '' && provesAlive(response.status)) {
     noteInCall(record.legs[from], sent.nowMs);
-    if (request.method !== 'BYE') noteInCall(record.legs[otherLeg(from)], sent.nowMs);
+    if (request.method !== 'BYE') noteSender(record.legs[otherLeg(from)], sent.nowMs);
   }
   switch (request.method) {
     case 'INVITE':

@@ -1,12 +1,17 @@
 import type { DialogRecord, EditableLeg } from './record.ts';
 
-/** An endpoint repeats its BYE for this long, in ms (RFC 3261 §17.1.2.2). */
-const BYE_REPEATS_MS = 32_000;
+/** An endpoint repeats a request for this long, in ms (RFC 3261 §17.1.2.2). */
+const REPEATS_MS = 32_000;
 
 /** The endpoint of a leg has shown that it is in the call. */
 export function noteInCall(leg: EditableLeg, atMs: number): void {
   leg.aliveMs = atMs;
   leg.isUnconfirmed = false;
+}
+
+/** A request of this endpoint has been answered. It may be an old one, with a BYE behind it. */
+export function noteSender(leg: EditableLeg, answeredMs: number): void {
+  leg.aliveMs = Math.max(leg.aliveMs, answeredMs - REPEATS_MS);
 }
 
 /** Whether a response shows that its sender is in the call. One that has hung up says 481, and some say 5xx. */
@@ -31,7 +36,7 @@ export function lastAliveOf(
   for (const leg of legs) {
     if (!leg.isUnconfirmed && !isFound) continue;
     const hasHungUp = !isFound && hangUp !== undefined && leg === legs[hangUp.by];
-    aliveMs = Math.min(aliveMs, Math.max(leg.aliveMs, hasHungUp ? endMs - BYE_REPEATS_MS : 0));
+    aliveMs = Math.min(aliveMs, Math.max(leg.aliveMs, hasHungUp ? endMs - REPEATS_MS : 0));
   }
   return Math.max(answeredMs, aliveMs);
 }

@@ -155,6 +155,18 @@ describe('the CDR of a call whose caller hangs up at 10 s', () => {
     expect(aliveMs).toBeLessThanOrEqual(10_000);
   });
 
+  test.each([1, 5])(
+    'Trace 106: is a guess if the BYE has waited at a pod behind %d digits',
+    async (digits) => {
+      const { aliveMs, endGuessed } = await cdrAfter((run) => {
+        run.proxy('A').loop.stop(4_500);
+        for (let digit = 0; digit < digits; digit++) run.people.calls[0].caller.send('INFO');
+      });
+      expect(endGuessed).toBe(true);
+      expect(aliveMs).toBeLessThanOrEqual(10_000);
+    },
+  );
+
   test('does not bill the time in which the only pod was down', async () => {
     const { aliveMs, answerMs, endGuessed, endMs } = await cdrAfter((run) => run.world.node('A').crash(), 1);
     expect([endGuessed, endMs > 19_000, answerMs <= aliveMs && aliveMs <= 10_000]).toEqual([
