@@ -14,6 +14,7 @@ import type { RequestMarks } from '../proxying/request-marks.ts';
 import { LATE_ANSWER_MS, mayFollowAnswer } from '../proxying/unknown-dialog.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
+import { senderOf, type PendingRequest } from './pending-request.ts';
 import type { RequestLimits } from './request-limits.ts';
 
 export interface CallRequestParts {
@@ -42,6 +43,8 @@ export class CallRequests {
   readonly #later: LaterTurns;
   /** Requests of which no other pod has a transaction. */
   readonly #claimed = new WeakSet<SipMessage>();
+  /** The requests that have a place in the outbox of their call. */
+  readonly #queued = new WeakMap<Call, Set<PendingRequest>>();
 
   constructor(runtime: Runtime, parts: CallRequestParts, later: LaterTurns) {
     this.#runtime = runtime;
@@ -55,10 +58,25 @@ export class CallRequests {
     if (!limits.admits(request, flow, call)) return;
     writer.prepareRequest(call, request);
     const retry = this.#later.retry.bind(undefined, request, flow);
-    if (call.outbox.isWaiting) call.outbox.admit(retry);
+    if (call.outbox.isWaiting) this.#enqueue(call, { request, flow });
     else if (owedAnswers.isEarly(call, request)) owedAnswers.hold(call, retry);
     else if (this.#awaitsAnswer(call, request)) this.#later.hold(call.record.shard, request, flow);
     else this.#pass(call, request, flow);
+  }
+
+  /** A request that has left the outbox to be held comes back behind later ones of its sender, and gets the first of their turns. */
+  #enqueue(call: Call, pending: PendingRequest): void {
+    const queued = this.#queued.get(call) ?? new Set();
+    const sender = senderOf(pending.request);
+    const retryFirst = (): void => {
+      const first = [...queued]
+        .filter(({ request }) => senderOf(request) === sender)
+        .reduce((lowest, each) => (each.request.cseq < lowest.request.cseq ? each : lowest));
+      queued.delete(first);
+      if (queued.size === 0) this.#queued.delete(call);
+      this.#later.retry(first.request, first.flow);
+    };
+    if (call.outbox.admit(retryFirst)) this.#queued.set(call, queued.add(pending));
   }
 
   /** Whether a request makes sense only after a 2xx that has not come yet. A callee ends no early dialog by BYE (RFC 3261 §15). */

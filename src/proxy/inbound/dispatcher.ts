@@ -123,7 +123,10 @@ export class Dispatcher {
       )
         this.#parts.finals.answer(held.request, held.flow, UNAVAILABLE_FOR_NOW);
       else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
-      else released.push(this.#dispatch.bind(this, held.request, held.flow));
+      else
+        released.push(
+          this.#parts.held.release(held.request, this.#dispatch.bind(this, held.request, held.flow)),
+        );
     this.#parts.backlog.prepend(released);
   }
 

@@ -50,6 +50,8 @@ export class HeldRequests {
   readonly #byShard = new Map<string, Queue>();
   /** All held requests of one sender wait in one queue. `cseq` is the lowest. */
   readonly #bySender = new Map<string | undefined, { queue: Queue; cseq: number }>();
+  /** The requests of each sender that are held no more, but have not had their turn yet. */
+  readonly #released = new Map<string | undefined, Set<SipMessage>>();
   readonly #byPriority = [new Set<Entry>(), new Set<Entry>(), new Set<Entry>(), new Set<Entry>()] as const;
   /** A request that is held again keeps its first deadline. */
   readonly #deadlines = new WeakMap<SipMessage, number>();
@@ -72,6 +74,10 @@ export class HeldRequests {
 
   get size(): number {
     return this.#count;
+  }
+
+  get isIdle(): boolean {
+    return this.#count + this.#released.size === 0;
   }
 
   /** Holds a request, or drops it if there is no room. */
@@ -100,9 +106,24 @@ export class HeldRequests {
     this.#bySender.set(sender, { queue, cseq: Math.min(cseq, this.#bySender.get(sender)?.cseq ?? cseq) });
   }
 
-  /** Whether an earlier request of the same sender is held. */
+  /** Whether an earlier request of the same sender is held, or waits for its turn after that. */
   hasEarlier(request: SipMessage): boolean {
-    return this.#count > 0 && (this.#bySender.get(senderOf(request))?.cseq ?? Infinity) < request.cseq;
+    if (this.isIdle) return false;
+    const sender = senderOf(request);
+    for (const { cseq } of this.#released.get(sender) ?? []) if (cseq < request.cseq) return true;
+    return (this.#bySender.get(sender)?.cseq ?? Infinity) < request.cseq;
+  }
+
+  /** Returns the turn of a request that was taken. Until that has begun, later requests of its sender stay behind it. */
+  release(request: SipMessage, handle: () => void): () => void {
+    const sender = senderOf(request);
+    if (sender === undefined) return handle;
+    const waiting = this.#released.get(sender) ?? new Set();
+    this.#released.set(sender, waiting.add(request));
+    return () => {
+      if (waiting.delete(request) && waiting.size === 0) this.#released.delete(sender);
+      handle();
+    };
   }
 
   /** Whether the INVITE of a new call is held. */

@@ -124,7 +124,7 @@ export class PodLocator {
   /** The location of a request, unless an earlier copy of it or an earlier request of its call has gone another way. */
   inOrder(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const { forwarded, held, remote } = this.#parts;
-    if (held.size + forwarded.size + remote.size === 0) return location;
+    if (held.isIdle && forwarded.size + remote.size === 0) return location;
     return this.#unlessAhead(this.#unlessRepeated(location, request, flow), request);
   }
 

@@ -31,10 +31,12 @@ export class Outbox {
     else run();
   }
 
-  /** The same for a message of which an endpoint can send any number. It is dropped if too many wait. */
-  admit(run: () => void): void {
-    if ((this.#steps?.length ?? 0) < MAX_WAITING) this.add(run);
+  /** The same for a message of which an endpoint can send any number. False if it is dropped, because too many wait. */
+  admit(run: () => void): boolean {
+    const hasRoom = (this.#steps?.length ?? 0) < MAX_WAITING;
+    if (hasRoom) this.add(run);
     else this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
+    return hasRoom;
   }
 
   /** Starts `wait`, and runs a step in its turn with the result. `wait` must call `done` once, within a bounded time. */

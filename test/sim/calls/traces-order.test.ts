@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS, type Habits } from './endpoints/phone-dialog.ts';
@@ -63,6 +63,29 @@ describe('Trace 84: a digit does not overtake one that waits at a stalled pod', 
       expect(await harmIn(run)).toEqual([]);
     },
   );
+});
+
+it('a digit that is held when its turn comes does not fall behind a later one that still waits for its own', async () => {
+  const run = await start();
+  const call = run.call('A');
+  await run.run(1_000);
+  const { calls, mesh } = run.proxy('A').pod;
+  const [{ outbox }] = calls.values();
+  const waits = [];
+  for (let digit = 0; digit < 2; digit++) {
+    outbox.after(
+      (done) => waits.push(done),
+      () => undefined,
+    );
+    call.caller.send('INFO');
+    await run.run(20);
+  }
+  const isReady = jest.spyOn(mesh, 'isReady').mockReturnValue(false);
+  waits[0]();
+  isReady.mockRestore();
+  await run.run(200);
+  waits[1]();
+  expect(await harmIn(run)).toEqual([]);
 });
 
 it('Trace 91: a former owner with an open exchange leaves new requests to the pod that has taken over', async () => {

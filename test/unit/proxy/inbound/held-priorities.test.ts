@@ -78,3 +78,13 @@ test('other requests do not count towards the share of unknown ones', () => {
   hold(1, unknown);
   expect(takeAll()).toEqual({ BYE: LIMIT - 1, NOTIFY: 1 });
 });
+
+test('a released request stays ahead of later ones of its sender until its turn begins', () => {
+  const { request } = withOldToken();
+  const later = message(request.text.replace(/CSeq: \d+/, `CSeq: ${request.cseq + 1}`));
+  const isBehind = [];
+  const turn = held.release(request, () => isBehind.push(held.hasEarlier(later)));
+  isBehind.push(held.hasEarlier(later));
+  turn();
+  expect([isBehind, held.isIdle]).toEqual([[true, false], true]);
+});
