@@ -26,7 +26,7 @@ import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
 import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
-import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
+import { ServiceGaps, type Arrival, type ServiceGapsParts } from './service-gaps.ts';
 import type { Transfers } from './transfers.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
@@ -99,17 +99,17 @@ export class CallCloser {
     noteHangUp(call[EDIT], by, message, this.#runtime.wallMs());
   }
 
-  /** The same for a BYE that was read at `readMs`, and may be older still. It may have overtaken the answer. */
+  /** The same for a BYE, which may be older than it seems. It may have overtaken the answer. */
   noteBye(
     call: Call,
     by: LegIndex,
     { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
-    readMs: number = this.#runtime.wallMs(),
+    arrival: Arrival,
   ): void {
     const record = call[EDIT];
-    noteHangUp(record, by, request, Math.max(record.answeredMs, readMs));
+    noteHangUp(record, by, request, Math.max(record.answeredMs, arrival.readMs));
     noteMissingAck(call);
-    this.#gaps.noteBye(record.legs[by], flow);
+    this.#gaps.noteBye(record.legs[by], flow, arrival);
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */

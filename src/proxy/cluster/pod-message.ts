@@ -119,7 +119,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `handle`: the receiver owns the dialog of this request, or has sent the request that this response answers. The sender adds its record of the dialog if it has one. For a registered phone,
  *   the owner of the registration sends it, with the binding, to the pod with the phone's flow, which sends both back if that flow has ended.
  *   `isResumed`: the callee may have had this INVITE from a pod that died; within a call, the request may not have been carried out.
- *   `isLate`: the caller may have repeated this INVITE to another pod.
+ *   `isLate`: the caller may have repeated this INVITE to another pod. `waitedMs`: how long ago this BYE may have reached its first pod.
  * - `offer`: the sender has nothing that matches a SIP request. `text` is a short one that belongs to the same transaction and dialog. The
  *   receiver answers `accept`, and gets the request by `handle`, or `decline`.
  * - `find`: the sender looks for the call that a Replaces value names. The receiver answers `accept`, with the value as the endpoint that it is
@@ -186,6 +186,7 @@ const podMessage = union({
       binding: [4, optional(bytes)],
       isResumed: [5, optional(flag)],
       isLate: [6, optional(flag)],
+      waitedMs: [7, optional(uint)],
     },
   ],
   offer: [2, { offerId: [1, uint], flow: [2, flowType], text: [3, text] }],

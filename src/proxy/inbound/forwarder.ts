@@ -28,7 +28,7 @@ const LONGEST_WAIT_MS = 12_000;
 type Handle = PodMessage & { kind: 'handle' };
 
 /** What a pod sends along with a request that it forwards. */
-export type ForwardedWith = Pick<Handle, 'binding' | 'isLate' | 'isResumed'>;
+export type ForwardedWith = Pick<Handle, 'binding' | 'isLate' | 'isResumed' | 'waitedMs'>;
 
 export interface ForwarderParts {
   readonly addresses: ClusterAddresses;
@@ -131,6 +131,7 @@ export class Forwarder {
       ...(binding && { binding: encodeBinding(binding) }),
       ...(marks.isResumed(request) && !hasHadIt && { isResumed: true }),
       ...((former !== undefined || marks.checkLate(request)) && { isLate: true }),
+      ...(request.method === 'BYE' && { waitedMs: marks.waitedMsOf(request) }),
     };
   }
 

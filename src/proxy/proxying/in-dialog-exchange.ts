@@ -8,7 +8,7 @@ import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../dialog/in-
 import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { standInResponse } from '../../dialog/stand-in-response.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
-import { clientKeyOf, formatReason, H, type SipMessage } from '../../sip/index.ts';
+import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
@@ -144,20 +144,15 @@ export class InDialogExchange implements WaitingRequest {
 
   #withNextHop(use: (onward: Flow) => void): void {
     const { call, from } = this.#start;
-    const { nextHops, stalled } = this.#parts;
+    const { nextHops, stalled, transactions } = this.#parts;
     const { connectedTo } = call.record.legs[otherLeg(from)];
     const find = nextHops.ofCall.bind(nextHops, call, otherLeg(from));
-    if (this.#wouldOvertake(connectedTo))
+    // Over a new connection, this request would overtake one that waits at the pod with the old one.
+    if (stalled.has(connectedTo) && transactions.waitsAt(connectedTo, call.transactions))
       call.outbox.after<Flow>((done) => {
         stalled.wait(connectedTo, find.bind(undefined, done));
       }, use);
     else call.outbox.after(find, use);
-  }
-
-  /** Whether an earlier request waits at a stalled pod, which this one would go around. `key`: its transaction, once it has one. */
-  #wouldOvertake(pod: string, key?: string): boolean {
-    const { stalled, transactions } = this.#parts;
-    return stalled.has(pod) && transactions.waitsAt(pod, this.#start.call.transactions, key);
   }
 
   interrupt(): void {
@@ -199,7 +194,7 @@ export class InDialogExchange implements WaitingRequest {
     const { closer, gateways, marks, mesh } = this.#parts;
     const sender = record.legs[from];
     const forwarded = forwardRequest(record, from, request, hop);
-    if (request.method === 'BYE') closer.noteBye(call, from, server, marks.readMsOf(server.request));
+    if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
     gateways.noteRequest(sender, server.flow);
     const { connectedTo, peer, transport } = sourceOf(server.flow, sender, mesh);
     const context = { ...forwarded, vias: request.vias, connectedTo, peer, transport };
@@ -242,9 +237,7 @@ export class InDialogExchange implements WaitingRequest {
     const client = { transactions, wheel: this.#runtime.wheel };
     const isOffer = makesOffer(server.request);
     const mayRetransmit = (): boolean =>
-      (!isOffer || this.#mayOffer()) &&
-      !mesh.hasLostLeaseInStall(call.record.shard) &&
-      !this.#wouldOvertake(flow.via ?? '', clientKeyOf(sent.branch, method));
+      (!isOffer || this.#mayOffer()) && !mesh.hasLostLeaseInStall(call.record.shard);
     const request = {
       text: sent.text,
       method,

@@ -1,5 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Arrival } from '../calls/service-gaps.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
@@ -30,7 +31,7 @@ export class RequestMarks {
   readonly formerRecords: WeakMap<SipMessage, DialogRecord> = new WeakMap();
   readonly #resumed = new WeakSet<SipMessage>();
   readonly #late = new WeakSet<SipMessage>();
-  readonly #byesReadMs = new WeakMap<SipMessage, number>();
+  readonly #byes = new WeakMap<SipMessage, Arrival>();
   /** By key, because a retransmission may get to the owner first. */
   readonly #postponed = new RecentIds(MAX_POSTPONED);
 
@@ -38,19 +39,24 @@ export class RequestMarks {
     this.#parts = parts;
   }
 
-  add(request: SipMessage, { isLate, isResumed }: Partial<PodMessage & { kind: 'handle' }>): void {
+  add(request: SipMessage, { isLate, isResumed, waitedMs }: Partial<PodMessage & { kind: 'handle' }>): void {
     if (isResumed === true) this.#resumed.add(request);
     if (isLate === true) this.#late.add(request);
+    if (waitedMs !== undefined) this.noteBye(request, waitedMs);
   }
 
-  /** A call ends when its BYE is read, however long that then waits for its turn. */
-  noteBye(bye: SipMessage): void {
-    if (!this.#byesReadMs.has(bye)) this.#byesReadMs.set(bye, this.#parts.runtime.wallMs());
+  /** A call ends when its BYE is read, however long that then waits for its turn. `waitedMs`: at other pods. */
+  noteBye(bye: SipMessage, waitedMs = 0): Arrival {
+    const { lag, wallMs } = this.#parts.runtime;
+    const readMs = wallMs();
+    const arrival = this.#byes.get(bye) ?? { readMs, earliestMs: readMs - lag.behindMs - waitedMs };
+    this.#byes.set(bye, arrival);
+    return arrival;
   }
 
-  /** When this pod has first read a BYE, by the wall clock. */
-  readMsOf(bye: SipMessage): number | undefined {
-    return this.#byesReadMs.get(bye);
+  /** How long ago a BYE may have reached its first pod, in whole ms. */
+  waitedMsOf(bye: SipMessage): number {
+    return Math.max(0, Math.ceil(this.#parts.runtime.wallMs() - this.noteBye(bye).earliestMs));
   }
 
   /** The other endpoint has rejected the CSeq with which this pod passed a request on. */

@@ -22,13 +22,14 @@ export interface TransactionsServices {
 type Given = BaseServices & TransportServices & ClusterServices;
 
 export function buildTransactions(given: Given): TransactionsServices {
-  const { backlog, config, inbox, live, named, names, runtime, targetHosts } = given;
+  const { backlog, config, inbox, live, named, names, runtime, stalled, targetHosts } = given;
   const send = newSend(given);
   const acks = new EmittedAcks(send);
   const paused = new PausedServers(runtime, targetHosts);
   const largeRequests = new LargeRequests(given, send);
   const transactions = new Transactions(runtime, {
     confirmed: new ConfirmedSources(named, runtime.monotonicMs),
+    isStalled: (pod) => stalled.has(pod),
     largeRequests,
     noteFailure: (flow, unavailable) => {
       names.noteFailure(flow);

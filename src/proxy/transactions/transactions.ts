@@ -35,6 +35,7 @@ const UNAVAILABLE = 503;
 
 export interface TransactionParts {
   readonly confirmed: ConfirmedSources;
+  readonly isStalled: (pod: string) => boolean;
   readonly largeRequests: LargeRequests;
   /** Called with the destination of each request that got no answer, or this 503. */
   readonly noteFailure: (flow: Flow, unavailable?: SipMessage) => void;
@@ -360,11 +361,19 @@ export class Transactions {
       if (running.handle.tx.kind === 'invite-server') this.#repeatToSentBy(running, text);
       return;
     }
+    if (this.#wouldOvertake(running)) return;
     const failed = (): void => {
       this.#notSent(running);
     };
     if (running.transmitter) running.transmitter.transmit(failed);
     else this.#parts.send(running.handle.flow, text, failed);
+  }
+
+  /** A datagram goes around a stalled pod. While an earlier request of its call waits there, it is left to its next retransmission. */
+  #wouldOvertake({ account, handle: { flow, key } }: Running): boolean {
+    const { transport, via } = flow;
+    if (via === undefined || transport !== 'UDP' || !account) return false;
+    return this.#parts.isStalled(via) && this.waitsAt(via, account, key);
   }
 
   /** Sends a repeated final response to the port of the Via, too. After a provisional response, nothing tells the pod that `rport` is stale. */

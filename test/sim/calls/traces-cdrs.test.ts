@@ -4,6 +4,7 @@ import { cdrsIn } from '../../../src/proxy/cdr/recent-cdrs.ts';
 import { useCallFile } from '../call-file.ts';
 import { CallWorld } from './call-world.ts';
 import { SimReceiver } from './sim-receiver.ts';
+import { addressOf, PHONES } from './sip-network.ts';
 
 /** Pod A has had a call and a busy callee while the receiver was down. */
 async function withWaitingCdrs(settings = {}): Promise<[CallWorld, SimReceiver]> {
@@ -190,6 +191,27 @@ test('a call ends when its BYE arrives, although that waits behind digits whose 
   const [{ end, endGuessed }] = run.cdrs;
   expect([endGuessed, Math.floor(Date.parse(end) / 100)]).toEqual([false, 100]);
 });
+
+test.each(['A', 'B'])(
+  'Trace 106: the end of a call of A is a guess if its BYE waits in the socket of %s',
+  async (pod) => {
+    const run = new CallWorld(1);
+    await run.run(4_000);
+    const call = run.call('A');
+    await run.run(6_000);
+    const { loop } = run.proxy(pod);
+    loop.messageMs = 4;
+    call.caller.state.nextHop = addressOf(pod, PHONES);
+    for (let phone = 0; phone < 400; phone++)
+      run.people.phones.register(`phone${phone}`, addressOf(pod, PHONES));
+    await run.run(50);
+    call.caller.hangUp();
+    await run.settle(() => run.people.areDone);
+    const [{ end, endGuessed, lastAlive }] = run.cdrs;
+    expect([endGuessed, Date.parse(end) > 11_500]).toEqual([true, true]);
+    expect(Date.parse(lastAlive)).toBeLessThan(11_000);
+  },
+);
 
 test('after a restart, a long call without any message is known to have been up until shortly before the crash', async () => {
   const run = new CallWorld(1, 1);
