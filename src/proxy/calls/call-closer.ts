@@ -26,7 +26,7 @@ import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
 import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
-import { ServiceGaps, type Arrival, type ServiceGapsParts } from './service-gaps.ts';
+import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
 import type { Transfers } from './transfers.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
@@ -58,6 +58,12 @@ export interface Ending {
   readonly legs?: readonly LegIndex[];
 }
 
+/** When this pod has read a BYE, and when that may have reached the socket of a pod, by the wall clock. */
+export interface Arrival {
+  readonly readMs: number;
+  readonly earliestMs: number;
+}
+
 /** Is told of the end of a call. It may ask for what the media relay has measured, if there is one. */
 type CloseListener = (record: EditableRecord, end: CallEnd, awaitMedia: (measured: Measured) => void) => void;
 
@@ -81,6 +87,8 @@ export class CallCloser {
   readonly #ends: RecordEnds;
   readonly #gaps: ServiceGaps;
   readonly #listeners: CloseListener[] = [];
+  /** For calls whose BYE has waited. A response that was read meanwhile has waited, too, and proves nothing. */
+  readonly #earliestByeMs = new WeakMap<Call, number>();
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
@@ -104,12 +112,14 @@ export class CallCloser {
     call: Call,
     by: LegIndex,
     { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
-    arrival: Arrival,
+    { earliestMs, readMs }: Arrival,
   ): void {
     const record = call[EDIT];
-    noteHangUp(record, by, request, Math.max(record.answeredMs, arrival.readMs));
+    noteHangUp(record, by, request, Math.max(record.answeredMs, readMs));
     noteMissingAck(call);
-    this.#gaps.noteBye(record.legs[by], flow, arrival);
+    this.#gaps.noteBye(record.legs[by], flow);
+    if (earliestMs < readMs)
+      this.#earliestByeMs.set(call, Math.min(earliestMs, this.#earliestByeMs.get(call) ?? Infinity));
   }
 
   /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */
@@ -123,6 +133,7 @@ export class CallCloser {
     const record = call[EDIT];
     call[ENTER]({ name: 'up' });
     record.hangUp = undefined;
+    this.#earliestByeMs.delete(call);
   }
 
   /** Whether BYEs to these legs may leave now: the pod has the lease, and its standbys allow their CSeq numbers. */
@@ -212,7 +223,8 @@ export class CallCloser {
   #endOf(call: Call, cause: EndCause, reason: string): CallEnd & { cause: EndCause } {
     const { record } = call;
     const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
-    const aliveMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
+    const heardMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
+    const aliveMs = Math.min(heardMs, this.#earliestByeMs.get(call) ?? Infinity);
     if (mayBeSecondAnswer(call, endMs, (sinceMs) => this.#gaps.wasPodSilent(sinceMs)))
       return { cause, status: 200, reason, isGuess: true, aliveMs: Math.min(aliveMs, endMs - UNWANTED_MS) };
     const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);

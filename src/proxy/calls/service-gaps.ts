@@ -25,12 +25,6 @@ interface Gap {
   readonly untilMs: number;
 }
 
-/** When this pod has read a BYE, and when that may have reached the socket of a pod, by the wall clock. */
-export interface Arrival {
-  readonly readMs: number;
-  readonly earliestMs: number;
-}
-
 export interface ServiceGapsParts {
   readonly config: ProxyConfig;
   readonly leaving: LeavingPods;
@@ -58,7 +52,7 @@ export class ServiceGaps {
   }
 
   /** The endpoint of a leg hangs up. Notes on the leg if the first copy of its BYE may have reached no pod, or has waited at one. */
-  noteBye(leg: EditableLeg, { via }: Flow, { earliestMs, readMs }: Arrival): void {
+  noteBye(leg: EditableLeg, { via }: Flow): void {
     const { lag, monotonicMs, wallMs } = this.#parts.runtime;
     const nowMs = monotonicMs();
     const stall = lag.lastStall;
@@ -68,7 +62,7 @@ export class ServiceGaps {
       via === undefined ? undefined : this.#returned.get(via),
       hasStableContact(leg) ? this.#lastDeath : undefined,
     ];
-    let fromMs = earliestMs < readMs ? nowMs - (wallMs() - earliestMs) : Infinity;
+    let fromMs = Infinity;
     for (const gap of gaps) if (gap && nowMs < gap.untilMs) fromMs = Math.min(fromMs, gap.fromMs);
     if (fromMs < Infinity) noteUnattended(leg, Math.floor(wallMs() - (nowMs - fromMs)));
   }

@@ -1,6 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Arrival } from '../calls/service-gaps.ts';
+import type { Arrival } from '../calls/call-closer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
@@ -49,7 +49,10 @@ export class RequestMarks {
   noteBye(bye: SipMessage, waitedMs = 0): Arrival {
     const { lag, wallMs } = this.#parts.runtime;
     const readMs = wallMs();
-    const arrival = this.#byes.get(bye) ?? { readMs, earliestMs: readMs - lag.behindMs - waitedMs };
+    const arrival = this.#byes.get(bye) ?? {
+      readMs,
+      earliestMs: readMs - Math.ceil(lag.behindMs) - waitedMs,
+    };
     this.#byes.set(bye, arrival);
     return arrival;
   }

@@ -201,10 +201,13 @@ test.each(['A', 'B'])(
     await run.run(6_000);
     const { loop } = run.proxy(pod);
     loop.messageMs = 4;
+    // The response to this waits there, too.
+    call.callee.send('INFO');
+    await run.run(5);
     call.caller.state.nextHop = addressOf(pod, PHONES);
     for (let phone = 0; phone < 400; phone++)
       run.people.phones.register(`phone${phone}`, addressOf(pod, PHONES));
-    await run.run(50);
+    await run.run(600);
     call.caller.hangUp();
     await run.settle(() => run.people.areDone);
     const [{ end, endGuessed, lastAlive }] = run.cdrs;
