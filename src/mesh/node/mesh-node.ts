@@ -240,6 +240,11 @@ export class MeshNode {
     return this.#mesh.bootOf(pod);
   }
 
+  /** The number of the latest stream to a pod. What is sent on one stream arrives in order. */
+  streamTo(pod: string): number {
+    return this.#mesh.streamTo(pod);
+  }
+
   /** Whether this pod remembers that a record has ended. */
   hasEnded(shard: string, key: string): boolean {
     return this.#mesh.hasEnded(shard, key);

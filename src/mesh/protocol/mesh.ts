@@ -124,6 +124,7 @@ export class Mesh {
     this.#parts.streams.disconnected(pod);
     peer.closedAtMs = -Infinity;
     peer.link = new PeerLink();
+    peer.streamsOpened++;
     this.#core.sendHello(peer, this.#parts.memory.voterId);
     sendForgotten(this.#core, peer, this.#core.shards.values());
     this.#core.sendFrame(peer, this.#parts.roster.frame());
@@ -243,6 +244,11 @@ export class Mesh {
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
   bootOf(pod: string): string {
     return this.#parts.evidence.bootOf(pod);
+  }
+
+  /** The number of the latest stream to a pod. What is sent on one stream arrives in order. */
+  streamTo(pod: string): number {
+    return this.#find(pod)?.streamsOpened ?? 0;
   }
 
   /** Whether this pod remembers that a record has ended. */

@@ -69,6 +69,7 @@ export class Peer {
   repeatAtMs = Infinity;
   tableSentAtMs = -Infinity;
   link: PeerLink | undefined;
+  streamsOpened = 0;
   /** Shards of which it has copies. */
   heldShards = new Set<string>();
 

@@ -16,6 +16,7 @@ export type ViewedMesh = Pick<
   | 'ownerOf'
   | 'silentMembers'
   | 'bootOf'
+  | 'streamTo'
   | 'hasEnded'
   | 'setLeaving'
   | 'setNextOwner'
@@ -218,6 +219,11 @@ export class MeshView {
   /** The boot id of a pod's current process; '' if none is known, or it has provably ended. */
   bootOf(pod: string): string {
     return this.#mesh.bootOf(pod);
+  }
+
+  /** The number of the latest stream to a pod. What is sent on one stream arrives in order. */
+  streamTo(pod: string): number {
+    return this.#mesh.streamTo(pod);
   }
 
   /** Whether this pod remembers that a record has ended. */

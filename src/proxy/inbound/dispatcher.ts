@@ -287,8 +287,9 @@ export class Dispatcher {
   }
 
   #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
-    const { forwarded, forwarder } = this.#parts;
-    for (const earlier of forwarded.overdue(request, to.pod, this.#runtime.monotonicMs()))
+    const { forwarded, forwarder, mesh } = this.#parts;
+    const stream = mesh.streamTo(to.pod);
+    for (const earlier of forwarded.sentBefore(stream, request, to.pod, this.#runtime.monotonicMs()))
       forwarder.forward(to, earlier);
     const isSent = forwarder.forward(to, { request, flow });
     if (isSent) this.#parts.notes.forwarded(request, to.pod);

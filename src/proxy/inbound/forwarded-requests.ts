@@ -8,13 +8,12 @@ import { POD_WAIT_MS, senderOf, type PendingRequest } from './pending-request.ts
 
 /** So many open requests of one sender are kept in order. */
 const MAX_IN_ORDER = 32;
-/** A request without a response is sent again ahead of a later one, but not more often than this, in ms. */
-const RESEND_MS = 250;
 
 interface ForwardedRequest extends PendingRequest {
   pod: string;
   untilMs: number;
-  sentMs: number;
+  /** The stream to that pod on which it was last sent. */
+  stream: number;
   /** If that pod dies, the next owner of the shard goes on with the copy of the ringing call. */
   isCopied: boolean;
   hasProvisional: boolean;
@@ -55,11 +54,11 @@ export class ForwardedRequests {
   }
 
   /** Adds a request, unless it is an ACK, which has no response. */
-  add(pod: string, { request, flow }: PendingRequest, nowMs: number): void {
+  add(pod: string, { request, flow }: PendingRequest, nowMs: number, stream: number): void {
     const key = request.method === 'ACK' ? undefined : clientKey(request);
     if (key === undefined) return;
     const known = this.#byKey.get(key);
-    if (known) known.sentMs = nowMs;
+    if (known) known.stream = stream;
     if (known?.pod === pod) return;
     const returnedBy = this.#returnedBy.get(request) ?? known?.returnedBy;
     this.#forget(key);
@@ -69,7 +68,7 @@ export class ForwardedRequests {
       request,
       flow,
       untilMs,
-      sentMs: nowMs,
+      stream,
       isCopied: false,
       hasProvisional: false,
       returnedBy,
@@ -101,10 +100,10 @@ export class ForwardedRequests {
     );
   }
 
-  /** The earlier requests of the same sender that a broken stream to `pod` may have lost. */
-  overdue(request: SipMessage, pod: string, nowMs: number): PendingRequest[] {
+  /** The earlier requests of the same sender that a broken stream to `pod` may have lost. A pod that is only slow needs no more copies. */
+  sentBefore(stream: number, request: SipMessage, pod: string, nowMs: number): PendingRequest[] {
     this.#dropOld(nowMs);
-    return this.#earlier(request).filter((each) => each.pod === pod && nowMs - each.sentMs >= RESEND_MS);
+    return this.#earlier(request).filter((each) => each.pod === pod && each.stream !== stream);
   }
 
   #earlier(request: SipMessage): ForwardedRequest[] {

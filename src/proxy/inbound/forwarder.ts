@@ -69,7 +69,8 @@ export class Forwarder {
     if (message.isResumed === true) claims.passOn(serverKey(request) ?? '', pod);
     else this.#boots.set(request, mesh.bootOf(pod));
     // If the owner dies, only the pod that the request reached first handles it again.
-    if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
+    if (flow.via === undefined)
+      forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs(), mesh.streamTo(pod));
     else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
     return true;
   }

@@ -149,6 +149,7 @@ function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
     hasJustWoken: () => false,
     silentMembers: () => [],
     bootOf: () => '',
+    streamTo: () => 0,
     hasEnded: () => false,
     setLeaving: () => undefined,
     renewRoster: () => undefined,

@@ -252,6 +252,10 @@ export class FakeMesh implements ViewedMesh {
   }
 
   /** The process of a pod is that of `takenOver` while the pod is alive or silent. */
+  streamTo(): number {
+    return 1;
+  }
+
   bootOf(pod: string): string {
     return this.view.isAlive(pod) || this.silent.includes(pod) ? 'x' : '';
   }

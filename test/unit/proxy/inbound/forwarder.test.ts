@@ -151,6 +151,10 @@ describe('the requests of one endpoint keep their order', () => {
     return all.map((sent) => `${message(sent.message.text).cseq} to ${sent.pod}`);
   }
 
+  function breakStream(): void {
+    jest.spyOn(pod.mesh, 'streamTo').mockReturnValue(2);
+  }
+
   beforeEach(() => {
     const record = pod.newRecord();
     infos = [200, 201, 202].map((cseq) => callersRequest({ record }, 'INFO', cseq));
@@ -185,17 +189,24 @@ describe('the requests of one endpoint keep their order', () => {
       text: infos[0],
       isResumed: true,
     });
-    pod.clock.advance(300);
+    breakStream();
     pod.receive(infos[1], flow);
     expect([handled().length, pod.mesh.sent.filter((sent) => sent.message.isResumed).length]).toEqual([3, 1]);
   });
 
   test('if the stream to the owner has lost the first one', () => {
     pod.receive(infos[0]);
-    pod.clock.advance(300);
+    breakStream();
     pod.receive(infos[1]);
     pod.receive(infos[2]);
     expect(handled()).toEqual(['200 to b', '200 to b', '201 to b', '202 to b']);
+  });
+
+  test('without more copies for an owner that is only slow', () => {
+    pod.receive(infos[0]);
+    pod.clock.advance(2_000);
+    pod.receive(infos[1]);
+    expect(handled()).toEqual(['200 to b', '201 to b']);
   });
 });
 
