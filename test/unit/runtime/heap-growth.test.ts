@@ -35,6 +35,8 @@ test('V8 follows these flags in a running process', () => {
     const kept = new Array(100_000);
     function youngBytesAfterWork() {
       for (let count = 0; count < 5_000_000; count++) kept[count % kept.length] = { count };
+      // On a busy machine, V8 adds pages beyond the capacity, which stay until the next collection.
+      gc({ type: 'minor' });
       return getHeapSpaceStatistics().find((each) => each.space_name === 'new_space').space_size;
     }
     keepHeapSmall();
@@ -43,7 +45,10 @@ test('V8 follows these flags in a running process', () => {
     console.log(JSON.stringify([small, youngBytesAfterWork()]));`;
   const options = ['--min-semi-space-size=4', '--max-semi-space-size=32', '--no-allocation-site-pretenuring'];
   const [small, busy] = JSON.parse(
-    execFileSync(process.execPath, [...options, '--input-type=module'], { input: program, encoding: 'utf8' }),
+    execFileSync(process.execPath, [...options, '--expose-gc', '--input-type=module'], {
+      input: program,
+      encoding: 'utf8',
+    }),
   );
   expect(small).toBeLessThanOrEqual(8 * MIB);
   expect(busy).toBeGreaterThanOrEqual(32 * MIB);
