@@ -32,7 +32,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a password finds the server',
   },
   'a new owner goes on with the next CSeq': {
-    edits: [['dialog/epoch-cseq.ts', 'last + own + (inSync ? 0 : CSEQ_OUT_OF_SYNC)', 'last + 1']],
+    edits: [['dialog/epoch-cseq.ts', 'firstCSeq(localCSeq, localCSeqEpoch, epoch, true)', 'localCSeq + 1']],
     needs: ['crash'],
     shows: 'no CSeq is used twice',
   },
