@@ -25,6 +25,10 @@ interface Waiter {
 
 /** Tracks how far the process is behind its input, so that it does not take its own delay for the silence of others. */
 export class Lag {
+  /** Runs a function once the messages that have been read are handled. Set by whoever queues them. */
+  afterQueued = (run: () => void): void => {
+    run();
+  };
   readonly #wheel: TimingWheel;
   readonly #nowMs: () => number;
   readonly #idleMs: () => number;
@@ -71,6 +75,10 @@ export class Lag {
 
   /** Runs a function once the process has handled all that is in its sockets now. */
   afterInput(run: () => void): void {
+    this.#afterReading(this.afterQueued.bind(undefined, run));
+  }
+
+  #afterReading(run: () => void): void {
     if (this.#waiters.length === 0) this.#stepLater();
     this.#waiters.push({ run, untilMessages: this.#messages + SOCKET_CAPACITY, quietSteps: 0 });
   }
@@ -85,10 +93,17 @@ export class Lag {
       this.#stalledMs += Math.min(lateMs, nowMs - untilMs);
       this.#lastStall = { fromMs: Math.min(nowMs - lateMs, isSame ? fromMs : Infinity), untilMs: nowMs };
     }
-    if (this.#sinceMs < Infinity) return;
-    this.#sinceMs = nowMs - lateMs;
-    this.afterInput(() => {
-      this.#sinceMs = Infinity;
+    if (this.#sinceMs === Infinity) this.#fallBehind(nowMs - lateMs);
+  }
+
+  #fallBehind(sinceMs: number): void {
+    const startMs = this.#nowMs();
+    this.#sinceMs = sinceMs;
+    this.#afterReading(() => {
+      const stall = this.#lastStall;
+      // Another stall may have filled the sockets since they were found empty.
+      if (stall && stall.untilMs - startMs >= STALL_MS) this.#fallBehind(Math.max(stall.fromMs, startMs));
+      else this.#sinceMs = Infinity;
     });
   }
 

@@ -4,7 +4,6 @@ import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Backlog } from '../transport/backlog.ts';
 import type { Call } from './call.ts';
 
 /** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
@@ -13,7 +12,6 @@ const LATE_BYE_MS = 500;
 const MAX_REMEMBERED = 10_000;
 
 export interface LateByesParts {
-  readonly backlog: Backlog;
   readonly mesh: MeshView;
   readonly stalled: StalledPods;
 }
@@ -59,15 +57,12 @@ export class LateByes {
   }
 
   #waitHere(call: Call, done: () => void): void {
-    const { backlog, mesh } = this.#parts;
+    const { mesh } = this.#parts;
     const wasBlocked = mesh.isBlocked(call.record.shard);
     new SilenceTimer(this.#runtime, LATE_BYE_MS, () => {
-      backlog.append(() => {
-        const mayHoldBye =
-          wasBlocked || mesh.isBlocked(call.record.shard) || call.repeats?.early !== undefined;
-        if (mayHoldBye || call.phase.name === 'ending') this.#waitHere(call, done);
-        else done();
-      });
+      const mayHoldBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.repeats?.early !== undefined;
+      if (mayHoldBye || call.phase.name === 'ending') this.#waitHere(call, done);
+      else done();
     });
   }
 }

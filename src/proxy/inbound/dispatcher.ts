@@ -173,7 +173,8 @@ export class Dispatcher {
 
   /** Queues a message, except for a request outside dialogs: its sender would repeat it, and a Service may lead the repeat to another pod. */
   #dispatchInOrder(message: SipMessage, flow: Flow): void {
-    const { backlog } = this.#parts;
+    const { backlog, marks } = this.#parts;
+    if (message.isRequest && message.method === 'BYE') marks.noteBye(message);
     const run = this.#dispatch.bind(this, message, flow);
     if (message.isRequest && message.toTag === '') run();
     else if (isUrgent(message, flow)) backlog.appendUrgent(run, message.text);

@@ -1,4 +1,3 @@
-import { READS_PER_TURN } from '../../runtime/lag.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 
 /** How long the backlog may block the event loop at a time, in ms. A pod that answers probes much later loses its leases. */
@@ -35,6 +34,7 @@ export class Backlog {
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
+    runtime.lag.afterQueued = this.#afterWaiting.bind(this);
   }
 
   get isEmpty(): boolean {
@@ -64,6 +64,15 @@ export class Backlog {
   /** Runs all tasks now, because the pod stops. */
   flush(): void {
     this.#runUntil(Infinity);
+  }
+
+  /** Runs a task after all that wait in both queues. The timers that ask for it bound the number of such tasks. */
+  #afterWaiting(run: () => void): void {
+    const after = (queue: Task[], then: () => void): void => {
+      if (queue.length === 0) then();
+      else queue.push({ run: then, key: '', bytes: 0 });
+    };
+    after(this.#tasks, after.bind(undefined, this.#urgent, run));
   }
 
   #add(queue: Task[], run: () => void, key: string): void {
@@ -102,8 +111,6 @@ export class Backlog {
       }
     }
     this.#isRunning = false;
-    // What is left here is as unread as what is left in a socket.
-    if (!this.isEmpty) this.#runtime.lag.noteInput(READS_PER_TURN);
   }
 
   #takeNext(): Task | undefined {

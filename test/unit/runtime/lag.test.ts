@@ -38,6 +38,17 @@ describe('a process', () => {
     expect(runtime.lag.behindMs).toBe(0);
   });
 
+  test.each([0, 5, 10, 15])('is behind from a second stall that begins %i ms after the first', (afterMs) => {
+    stall(1_005);
+    clock.advance(afterMs);
+    stall(3_005);
+    clock.advance(0);
+    readFullSockets(10);
+    expect(runtime.lag.behindMs).toBeGreaterThanOrEqual(3_000);
+    clock.advance(40);
+    expect(runtime.lag.behindMs).toBe(0);
+  });
+
   test.each([
     ['has caught up if it has also waited for input', 1, 1],
     ['is still behind if it has never waited, however fast it is', 0, 0],

@@ -209,6 +209,25 @@ test('the death of a pod does not overtake the messages that it has passed on', 
   expect(podDied).toHaveBeenCalledWith('b', Infinity);
 });
 
+test.each(['append', 'appendUrgent'])('a pod has caught up only after all tasks from %s', (add) => {
+  const { backlog, runtime } = pod.pod;
+  const task = jest.fn(() => pod.clock.sleep(FORMER_OWNER_MS));
+  const caughtUp = jest.fn(() => task.mock.calls.length);
+  runtime.lag.afterInput(caughtUp);
+  for (let count = 0; count < 400; count++) backlog[add](task, String(count));
+  pod.clock.advance(10_000);
+  expect(caughtUp).toHaveReturnedWith(400);
+});
+
+test('a BYE ends its call when it is read, however long it waits in the backlog', () => {
+  call.record.answeredMs = 1;
+  for (let count = 0; count < 400; count++) pod.pod.backlog.append(() => pod.clock.sleep(FORMER_OWNER_MS));
+  const readMs = pod.pod.runtime.wallMs();
+  pod.receive(callersRequest(call, 'BYE', FIRST_CSEQ));
+  pod.clock.advance(10_000);
+  expect(call.record.hangUp.atMs).toBe(readMs);
+});
+
 test('a pod that stops handles its backlog first', async () => {
   forward(1, 2, 3, 4);
   await pod.pod.stop();
