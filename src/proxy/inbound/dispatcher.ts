@@ -132,8 +132,9 @@ export class Dispatcher {
 
   /** Locates again what was forwarded to a pod that counted as dead. If it `isBack`, it gets the requests again, since its stream may have broken. */
   retryForwarded(pod: string, isBack: boolean): void {
-    for (const { request, flow } of this.#parts.forwarder.leftOpenBy(pod, isBack)) {
-      this.#parts.marks.add(request, { isLate: true, isResumed: !isBack });
+    const { forwarder, marks } = this.#parts;
+    for (const { request, flow } of forwarder.leftOpenBy(pod, isBack)) {
+      marks.add(request, { isLate: true, isResumed: !isBack && !forwarder.hasRival(pod, request) });
       this.#retry(request, flow);
     }
   }

@@ -118,6 +118,12 @@ export class Forwarder {
     });
   }
 
+  /** Whether another pod than `pod` has claimed a new call. The copy that `pod` has got is then only a retransmission. */
+  hasRival(pod: string, request: SipMessage): boolean {
+    const claimant = this.#parts.remote.podOf(serverKey(request) ?? '');
+    return beginsCall(request) && claimant !== undefined && claimant !== pod;
+  }
+
   #write({ binding, call, pod }: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): Handle {
     const { forwarded, marks, mesh } = this.#parts;
     const former = forwarded.podOf(request);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import { describeViolations } from './judge.ts';
 import { addressOf, PHONES, podAt, SERVICE } from './sip-network.ts';
@@ -179,6 +179,25 @@ it.each([
   run.sip.connect(PHONES, { receive: () => undefined });
   await run.settle(() => run.cdrs.length > 0);
   expect(run.cdrs.map(({ status, endGuessed }) => [status, endGuessed])).toEqual([[200, isGuess]]);
+});
+
+it('Trace 107: the repeat of an INVITE was forwarded to a pod that dies, and the refused call does not ring again', async () => {
+  const run = new CallWorld(1);
+  await run.run(4_000);
+  const atB = { kind: 'pod', pod: 'B', shard: 'B1' };
+  jest.spyOn(run.proxy('C').pod.placement, 'place').mockReturnValueOnce(atB);
+  run.proxy('A').loop.stop(700);
+  run.sip.servicePod = 'A';
+  run.call('A', { to: SERVICE, ringMs: 300, status: 486 });
+  await run.run(450);
+  run.sip.servicePod = 'C';
+  run.world.network.cut('C', 'B');
+  await run.run(400);
+  run.proxy('B').loop.stop(20_000);
+  await run.run(25_000);
+  run.world.network.healAll();
+  expect(describeViolations({ violations: await run.finish() })).toEqual([]);
+  expect(run.cdrs).toMatchObject([{ status: 486 }]);
 });
 
 it('Trace 80: a call that a hook routes as a partition begins does not wait for the other sites', async () => {
