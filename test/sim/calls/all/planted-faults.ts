@@ -77,7 +77,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     edits: [
       [
         'proxy/inbound/dispatcher.ts',
-        'this.#parts.forwarder.leftOpenBy(pod, isBack)) {',
+        'forwarder.leftOpenBy(pod, isBack)) {',
         "$& if (request.toTag !== '') continue;",
       ],
     ],
