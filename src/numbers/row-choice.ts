@@ -22,7 +22,7 @@ export interface Choosing {
 
 /**
  * The best row with the further ones, among those of each match, the longest first. Of each target, the longest row in force counts, even if
- * it is blocked. A row that rejects ends the search, so that only longer ones are exceptions to it.
+ * it is blocked. A row that rejects, in whatever state 0.5 has saved it, ends the search, so that only longer ones are exceptions to it.
  */
 export function chooseRows(
   matches: Iterable<readonly TermRow[]>,
@@ -34,7 +34,7 @@ export function chooseRows(
   const open = (): TermRow[] => [...byTarget.values()].filter((row) => termsOf(row).state === 'open');
   for (const rows of matches) {
     const current = inForce(rows, nowMs / MINUTE_MS);
-    const refusal = current.find((row) => row.reject !== undefined && termsOf(row).state === 'open');
+    const refusal = current.find((row) => row.reject !== undefined);
     if (refusal) return ordered(open(), choosing, callId) ?? refusal;
     for (const row of current) if (!byTarget.has(row.target)) byTarget.set(row.target, row);
     if (choosing.order === 'Longest' && open().length > 0) break;
@@ -51,7 +51,7 @@ function inForce(rows: readonly TermRow[], minute: number): TermRow[] {
   const valid = rows.filter((row) => termsOf(row).from <= minute && minute < termsOf(row).until);
   return [...groupBy(valid, ({ target }) => target).values()]
     .flatMap((own) => sortedBy(own, (row) => [-termsOf(row).from]).slice(0, 1))
-    .filter((row) => termsOf(row).state !== 'removed');
+    .filter((row) => row.reject !== undefined || termsOf(row).state !== 'removed');
 }
 
 function ordered(

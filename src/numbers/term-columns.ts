@@ -59,7 +59,7 @@ export class TermColumns {
       from: find('from'),
       until: find('until'),
       weight: find('weight'),
-      reject: find('reject'),
+      reject: names.includes('reject') ? [names.indexOf('reject')] : find('reject').slice(0, 1),
       state: find('state'),
       blocked: find('blocked'),
       enabled: find('enabled'),
@@ -96,15 +96,16 @@ export class TermColumns {
     const one = (column: Column): string =>
       (this.#positions[column].length === 1 ? all(column)[0] : undefined) ?? '';
     try {
-      const state = stateOf(all);
+      const reject = statusIn(one('reject'));
+      const state = reject === 0 ? stateOf(all) : 'open';
       const [first, last] = [this.#dayIn(one('from')), this.#dayIn(one('until'))];
       return {
-        rate: rateIn(one('rate'), this.#order === 'Rate' && state === 'open'),
+        rate: rateIn(one('rate'), this.#order === 'Rate' && state === 'open' && reject === 0),
         from: minuteOf(first?.atMs ?? 0),
         until: last ? minuteOf(endOfDay(last)) : LAST_MINUTE,
         weight: weightIn(one('weight')),
         state,
-        reject: statusIn(one('reject')),
+        reject,
       };
     } catch (error) {
       if (error instanceof CellError) return error.message;

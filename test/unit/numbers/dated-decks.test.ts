@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { readDay } from '../../../src/numbers/day-cell.ts';
 import { readTable, type ReadTable } from '../../../src/numbers/read-table.ts';
+import { chooseRows } from '../../../src/numbers/row-choice.ts';
+import { PLAIN_TERMS } from '../../../src/numbers/row-terms.ts';
 import { openTable } from '../../../src/numbers/table-version.ts';
 import type { RowOrder } from '../../../src/schema/routing/number-settings.ts';
 
@@ -100,6 +102,32 @@ test('a row rejects, unless a longer one names a target', async () => {
     'a',
     '603',
   ]);
+});
+
+test.each([
+  ['comment', 'blocked'],
+  ['status', 'barred'],
+  ['note', 'expired'],
+  ['action', 'delete'],
+  ['blocked', 'yes'],
+  ['enabled', 'no'],
+  ['rate', 'blocked'],
+  ['reject (reason)', 'fraud'],
+])('a row rejects although its column %s has %s', async (name, cell) => {
+  const find = await lookUp({ all: `prefix,target,reject,${name}\n8,a,,\n882,a,yes,${cell}\n` }, null);
+  expect(find('+8821234567')).toBe('403');
+});
+
+test.each(['blocked', 'removed'] as const)('a rejecting row that 0.5 has saved as %s rejects', (state) => {
+  const row = {
+    file: 'n',
+    line: 2,
+    pattern: '+882*',
+    target: '',
+    reject: 403,
+    terms: { ...PLAIN_TERMS, reject: 403, state },
+  };
+  expect(chooseRows([[row]], { order: 'Longest', isWeighted: false }, '', Date.now())).toBe(row);
 });
 
 test('equal rows share the calls by weight', async () => {
