@@ -49,6 +49,8 @@ interface Stream {
 const STREAM_REOPEN_MS: [number, number] = [5, 60];
 /** One-way trips of the handshakes of TCP and TLS. */
 const HANDSHAKE_TRIPS = 5;
+/** The largest packet that passes a path with a wrong MTU. */
+const SMALL_BYTES = 1_400;
 const REFUSAL_MS: [number, number] = [0.2, 3];
 
 /** A simulated network: unreliable datagrams, ordered streams, and connections that can be cut in one or both directions. */
@@ -70,6 +72,9 @@ export class Network {
 
   /** The pairs whose cut has not broken their stream. */
   readonly #hanging = new Set<string>();
+
+  /** The nodes whose paths pass only small packets. */
+  readonly #lowMtu = new Set<string>();
 
   /** The site of each node that has one. */
   readonly sites: Map<string, string> = new Map<string, string>();
@@ -118,6 +123,26 @@ export class Network {
     this.reopen(from, to);
   }
 
+  /** Drops the large packets from and to a node. A stream hangs from its first large write on. */
+  lowerMtu(node: string): void {
+    this.#lowMtu.add(node);
+  }
+
+  /** Undoes `lowerMtu`. */
+  restoreMtu(node: string): void {
+    this.#lowMtu.delete(node);
+    for (const stream of this.#streams.values()) {
+      const [a, b] = stream.ends;
+      this.#deliver(stream, a, b);
+      this.#deliver(stream, b, a);
+    }
+  }
+
+  #passes(from: string, to: string, { length }: Uint8Array): boolean {
+    const isTooLarge = length > SMALL_BYTES && (this.#lowMtu.has(from) || this.#lowMtu.has(to));
+    return !isTooLarge && this.reaches(from, to);
+  }
+
   /** Drops all packets between two sites, in both directions. */
   cutSites(a: string, b: string): void {
     for (const [from, to] of [...this.pairs(a, b), ...this.pairs(b, a)]) this.cut(from, to);
@@ -151,7 +176,7 @@ export class Network {
     const { loss, duplicate, reorder } = this.conditions;
     const copies = this.random() < duplicate ? 2 : 1;
     for (let copy = 0; copy < copies; copy++) {
-      if (this.random() < loss || !this.reaches(from, to)) continue;
+      if (this.random() < loss || !this.#passes(from, to, bytes)) continue;
       const late = this.random() < reorder ? this.between([5, 80]) : 0;
       this.after(this.#delayMs(from, to) + late, () => {
         const endpoint = this.endpoints.get(to);
@@ -239,7 +264,7 @@ export class Network {
   /** Delivers bytes that are due, unless the connection is cut. */
   #deliver(stream: Stream, from: string, to: string): void {
     const queue = stream.queues.get(from) ?? [];
-    while (stream.open && this.reaches(from, to) && (queue[0]?.atMs ?? Infinity) <= this.nowMs) {
+    while (stream.open && queue[0]?.atMs <= this.nowMs && this.#passes(from, to, queue[0].bytes)) {
       const part = queue.shift();
       if (part !== undefined) this.endpoints.get(to)?.bytes(this.#podAt(from), part.bytes);
     }

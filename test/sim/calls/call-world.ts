@@ -9,6 +9,7 @@ import { World, type WorldOptions } from '../world.ts';
 import { People, type CallEnds, type CallWishes } from './endpoints/people.ts';
 import type { Habits, PhoneDialog } from './endpoints/phone-dialog.ts';
 import { judge, type CdrSummary, type Violation } from './judge.ts';
+import { SimDns } from './sim-dns.ts';
 import { SimProxy, type SimProxyParts } from './sim-proxy.ts';
 import { addressOf, PBX, PHONES, podAt, SERVICE, SipNetwork } from './sip-network.ts';
 import { firstCallerOf } from '../../../src/dialog/either-leg.ts';
@@ -51,6 +52,7 @@ export class CallWorld {
   readonly world: World;
   readonly pods: readonly string[];
   readonly sip: SipNetwork;
+  readonly dns: SimDns;
   readonly people: People;
   readonly cdrs: CdrSummary[] = [];
   readonly #proxies = new Map<string, SimProxy>();
@@ -76,6 +78,7 @@ export class CallWorld {
       newProgram: (node) => (node.role === 'witness' ? undefined : this.#start(node)),
     });
     this.sip = new SipNetwork(this.world.network, seed, (pod) => this.#proxies.get(pod));
+    this.dns = new SimDns(this.world.network);
     this.people = new People(
       this.sip.surroundings(PHONES),
       this.sip.surroundings(PBX),
@@ -187,6 +190,7 @@ export class CallWorld {
   #start(node: SimNode): SimProxy {
     const proxy = new SimProxy(node, {
       network: this.world.network,
+      dns: this.dns,
       streamOf: (part) => streamOf(this.#seed, `${node.boot} ${part}`),
       config: this.#configOf(node.name),
       send: this.sip.sendFromPod.bind(this.sip, node.name),

@@ -117,9 +117,9 @@ export class EventLoop {
       this.#perform(task);
       if (task.weight === 1) this.#notify();
       if (this.hasEnded) return;
-      if (this.messageMs === 0 && !this.#isStopped) this.#flush();
+      if (this.messageMs === 0 && !this.isStopped) this.#flush();
       if (this.hasEnded) return;
-      if (this.messageMs > 0 || this.#isStopped) {
+      if (this.messageMs > 0 || this.isStopped) {
         this.#wait(task.weight * this.messageMs);
         return;
       }
@@ -127,7 +127,7 @@ export class EventLoop {
     this.#state = 'idle';
   }
 
-  get #isStopped(): boolean {
+  get isStopped(): boolean {
     return this.#network.nowMs < this.#stoppedUntilMs;
   }
 
@@ -163,7 +163,7 @@ export class EventLoop {
       this.#stoppedUntilMs = 0;
       this.#flush();
       if (this.hasEnded) return;
-      if (this.#isStopped) this.#wait(0);
+      if (this.isStopped) this.#wait(0);
       else this.#run();
     });
   }

@@ -1,5 +1,7 @@
+import { isIP } from 'node:net';
 import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
 import { STALL_LIMIT_MS, type MeshEffect } from '../../../src/mesh/protocol/index.ts';
+import { Readiness } from '../../../src/proxy/admin/readiness.ts';
 import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
@@ -14,10 +16,12 @@ import { fakeRuntime, meshReport, type proxyConfig } from '../../unit/proxy/fake
 import type { Network } from '../network.ts';
 import type { Program, SimNode } from '../node.ts';
 import { EventLoop } from './event-loop.ts';
+import type { SimDns } from './sim-dns.ts';
 
 /** What all processes of a pod have. */
 export interface SimProxyParts {
   readonly accountTables?: Pod['accountTables'];
+  readonly dns: SimDns;
   readonly network: Network;
   /** Returns the random numbers of a part of the process. */
   readonly streamOf: (part: string) => () => number;
@@ -38,6 +42,9 @@ export interface SimProxyParts {
 export class SimProxy implements Program {
   readonly loop: EventLoop;
   readonly pod: Pod;
+  readonly readiness: Readiness;
+  /** The number tables that the process waits for. */
+  readonly tables: { missing: { source: string }[] } = { missing: [] };
   /** For its mesh. */
   readonly random: () => number;
   readonly #node: SimNode;
@@ -60,15 +67,27 @@ export class SimProxy implements Program {
       mesh: new MeshView(node.name, viewedMesh(node, this.loop, parts)),
       relayChannel: this.#newRelayChannel(parts),
       tokens: new TokenKeys([{ id: 'key', secret: 'key' }]),
-      targetHosts: new TargetHosts(
-        runtime,
-        () => Promise.resolve([]),
-        () => Promise.resolve(new Map()),
+      targetHosts: new TargetHosts(runtime, this.#resolve.bind(this, parts.dns), () =>
+        Promise.resolve(new Map()),
       ),
       touchReport: () => undefined,
       sockets: this.#newSockets(parts),
     });
+    // Addresses, certificates and files are never missing here.
+    this.readiness = new Readiness('proxy', {
+      ...this.pod,
+      accountFiles: { missing: [] },
+      assignment: { missing: [] },
+      tables: this.tables,
+      transports: { uncertified: [] },
+      voterFile: { hasWritten: true, trouble: '' },
+    });
     void this.pod.start();
+  }
+
+  /** What `/readyz` says; '' if the pod is ready. */
+  unreadyReason(): string {
+    return this.readiness.unreadyReason(this.pod.mesh.report());
   }
 
   /** A message arrives at a listener; false if it is dropped. */
@@ -103,6 +122,14 @@ export class SimProxy implements Program {
     this.#network.after(afterMs, this.loop.timer.bind(this.loop, close));
   }
 
+  #resolve(dns: SimDns, name: string): Promise<string[]> {
+    return new Promise((resolve, reject) => {
+      dns.lookUp(this.#node.name, name, (addresses) => {
+        this.loop.timer(() => (addresses ? resolve(addresses) : reject(new Error('EAI_AGAIN'))));
+      });
+    });
+  }
+
   #newRelayChannel({ askRelay, network }: SimProxyParts): RelayChannel {
     return {
       ask: (relay, protocol, command, settled) => {
@@ -119,7 +146,7 @@ export class SimProxy implements Program {
       this.#connections.set(address, { isAccepted });
   }
 
-  #newSockets({ send }: SimProxyParts): Sockets {
+  #newSockets({ dns, send }: SimProxyParts): Sockets {
     const connectionTo = ({ address, transport }: Flow) =>
       transport === 'UDP' ? undefined : this.#connections.get(address);
     return {
@@ -143,8 +170,15 @@ export class SimProxy implements Program {
           this.#connections.delete(flow.address);
           if (failed) this.loop.timer(failed);
         };
-        this.#connect(flow, false);
-        this.loop.output(send.bind(undefined, flow, text, refused));
+        const sendTo = (address: string): void => {
+          this.#connect(flow, false);
+          this.loop.output(send.bind(undefined, { ...flow, address }, text, refused));
+        };
+        if (isIP(flow.address) !== 0) sendTo(flow.address);
+        else
+          dns.lookUp(this.#node.name, flow.address, ([address] = []) => {
+            this.loop.timer(address === undefined ? refused : () => sendTo(address));
+          });
       },
     };
   }

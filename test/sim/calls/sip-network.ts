@@ -65,6 +65,10 @@ export class SipNetwork {
   readonly strays: WireEntry[] = [];
   /** The sites that nobody outside reaches. */
   readonly offline: Set<string> = new Set();
+  /** The pods that reach no endpoint, and "pod endpoint" for a single path. Both directions are lost. */
+  readonly brokenPaths: Set<string> = new Set();
+  /** The addresses of the Services that have no ready pod. */
+  readonly emptyServices: Set<string> = new Set();
   /** Whether the private networks of the sites are routed, instead of overlapping. */
   isRouted = false;
   readonly #sites = new Map<string, string>();
@@ -143,6 +147,14 @@ export class SipNetwork {
     };
     const entry = { atMs: this.#network.nowMs, isSent: true, endpoint, pod, message };
     this.wire.push(entry);
+    const meant = message.isOverTcp ? this.connections.endOf(`${endpoint} ${pod}`) : undefined;
+    // An open connection outlasts the readiness of its pod.
+    if (this.emptyServices.has(to) && !meant) {
+      this.lost.push(entry);
+      this.#connected.delete(endpoint);
+      if (message.isOverTcp) this.#network.after(1, () => this.#reset(entry));
+      return;
+    }
     const read = (): void => {
       // The pod may respond before `receive` returns.
       this.tap.push({ ...entry, atMs: this.#network.nowMs });
@@ -152,13 +164,12 @@ export class SipNetwork {
       this.tap.splice(place, 1);
       this.lost.push(entry);
     };
-    const meant = message.isOverTcp ? this.connections.endOf(`${endpoint} ${pod}`) : undefined;
     this.#carry(entry, message.isOverTcp ? this.#offer.bind(this, entry, meant, read) : read);
   }
 
   /** Data of a connection reaches the host of a pod. */
   #offer(entry: WireEntry, meant: SimProxy | undefined, read: () => void): void {
-    const { atMs, endpoint, message, pod } = entry;
+    const { atMs, endpoint, pod } = entry;
     const fate = this.connections.arrive(`${endpoint} ${pod}`, meant, this.#proxyOf(podAt(pod)));
     const waitedMs = this.#network.nowMs - atMs;
     if (fate === 'read') {
@@ -169,10 +180,19 @@ export class SipNetwork {
     } else {
       this.lost.push(entry);
       if (this.#connected.get(endpoint)?.proxy?.loop.hasEnded) this.#connected.delete(endpoint);
-      if (fate === 'waits' || !message.isRequest || message.method === 'ACK') return;
-      const error = writeResponse(message, 503, { toTag: 'none', fields: [[TRANSPORT_ERROR, 'reset']] });
-      this.#deliver({ ...entry, isSent: false, message: error });
+      if (fate === 'reset') this.#reset(entry);
     }
+  }
+
+  #reset(entry: WireEntry): void {
+    const { message } = entry;
+    if (!message.isRequest || message.method === 'ACK') return;
+    const error = writeResponse(message, 503, { toTag: 'none', fields: [[TRANSPORT_ERROR, 'reset']] });
+    this.#deliver({ ...entry, isSent: false, message: error });
+  }
+
+  #isBroken({ endpoint, pod }: WireEntry): boolean {
+    return this.brokenPaths.has(podAt(pod)) || this.brokenPaths.has(`${podAt(pod)} ${endpoint}`);
   }
 
   /** The delay between the sites of pod and endpoint; undefined if the datagram does not arrive. */
@@ -180,6 +200,7 @@ export class SipNetwork {
     const network = this.#network;
     const pod = podAt(entry.pod);
     const [podSite, site] = [network.sites.get(pod), this.#sites.get(entry.endpoint)];
+    if (this.#isBroken(entry)) return undefined;
     if (podSite === undefined || podSite === site) return 0;
     if (site === undefined) return this.offline.has(podSite) ? undefined : 0;
     if (!this.isRouted && !this.strays.includes(entry)) this.strays.push(entry);
@@ -192,18 +213,26 @@ export class SipNetwork {
     else this.#carryDatagram(entry, arrive);
   }
 
-  /** What a pod has sent is lost only if it dies while that waits for a cut to heal. */
+  /** Data waits for a cut to heal. It is lost if its pod dies meanwhile, or if a broken path outlasts the sender's patience. */
   #carryInOrder(entry: WireEntry, arrive: () => void): void {
     const key = `${entry.endpoint} ${entry.pod} ${String(entry.isSent)}`;
     const queue = this.#streams.get(key) ?? [];
     const proxy = this.#proxyOf(podAt(entry.pod));
     let hasWaited = false;
     this.#streams.set(key, queue);
-    queue.push(() => {
+    const deliver = (): void => {
       if (hasWaited && !entry.isSent && proxy?.loop.hasEnded) this.lost.push(entry);
       else arrive();
-    });
+    };
+    queue.push(deliver);
     const attempt = (): void => {
+      if (this.#isBroken(entry) && this.#network.nowMs - entry.atMs > TCP_PATIENCE_MS) {
+        queue.splice(queue.indexOf(deliver), 1);
+        this.lost.push(entry);
+        if (this.#connected.get(entry.endpoint)?.pod === podAt(entry.pod))
+          this.#connected.delete(entry.endpoint);
+        return;
+      }
       const wanMs = this.#wanMs(entry);
       hasWaited ||= wanMs === undefined;
       if (wanMs === undefined) this.#network.after(TCP_RETRY_MS, attempt);

@@ -56,7 +56,7 @@ export class SteeredWorld {
 
   /** Starts the loops of a new process. */
   async steer(pod: string): Promise<void> {
-    const readiness = { cordon: undefined, siteDrain: undefined };
+    const { readiness } = this.calls.proxy(pod);
     this.readiness.set(pod, readiness);
     const reports = { unreadyReason: () => (this.unready.has(pod) ? 'no certificate' : '') };
     const store = {

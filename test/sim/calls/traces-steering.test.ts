@@ -142,17 +142,17 @@ describe('Trace 42: without an operator, orders', () => {
     const calls = await holdCalls(run);
     expect(await run.order('B', CORDON)).toEqual({ changed: true });
     await run.run(4_000);
-    expect([run.shares, run.readiness.get('A')]).toEqual([[0, 3, 3], { cordon: 'new disk' }]);
+    expect([run.shares, run.readiness.get('A').cordon]).toEqual([[0, 3, 3], 'new disk']);
     expect(await run.order('C', CORDON)).toEqual({ changed: false });
     await run.crash('A');
-    expect(run.readiness.get('A')).toEqual({ cordon: 'new disk' });
+    expect(run.readiness.get('A').cordon).toEqual('new disk');
     await run.run(EVEN_MS);
     const late = run.calls.call('A');
     await run.run(1_000);
     expect([run.shares, run.calls.actors(late).includes('A')]).toEqual([[0, 3, 3], false]);
     await run.order('A', { kind: 'cordon', name: 'A' });
     await run.run(EVEN_MS);
-    expect([run.shares, run.readiness.get('A')]).toEqual([[2, 2, 2], { cordon: undefined }]);
+    expect([run.shares, run.readiness.get('A').cordon]).toEqual([[2, 2, 2], undefined]);
     await expectIntact(run, [...calls, late]);
   });
 
@@ -169,7 +169,7 @@ describe('Trace 42: without an operator, orders', () => {
     await run.restart('A');
     await run.run(3_000);
     const inForce = run.calls.pods.flatMap((pod) => run.calls.proxy(pod).pod.orders.inForce);
-    expect([inForce, run.readiness.get('A')]).toEqual([[], { cordon: undefined }]);
+    expect([inForce, run.readiness.get('A').cordon]).toEqual([[], undefined]);
   });
 
   it('keep a pod that shuts down from giving shards to a cordoned one', async () => {

@@ -1,6 +1,7 @@
 import type { Habits } from '../endpoints/phone-dialog.ts';
 import { ATTEMPT } from '../rules/history.ts';
 import { PCMA, PCMU, strictSessions } from '../servers/strict-session.ts';
+import { byName } from '../sim-dns.ts';
 import { INNER_SERVICE, PHONES } from '../sip-network.ts';
 import type { Scenario } from './scenario.ts';
 import { LOGIN } from '../endpoints/login.ts';
@@ -68,6 +69,7 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
       { ...route, to: 'pbx', match: { methods: ['REGISTER'], requestUri: 'callee.test' } },
     ],
     targets: [...targetsOf(scenario, drained), ...targetsOfServers(scenario)],
+    ...(traits.has('keepAlive') && { calls: { keepAlive: {} } }),
     ...(traits.has('maskedCallIds') && { topologyHiding: { callId: 'mask' } }),
     ...(servers === 'routed' && { sites: { reachable: ['10.0.0.0/16'] } }),
   };
@@ -98,9 +100,12 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
     name: 'pbx',
     addresses: serversOf(scenario)
       .filter(({ address }) => address !== drained)
-      .map(({ address, site }) => address + transport + (site ? `;site=${site}` : '')),
-
+      .map(
+        ({ address, site }) =>
+          (traits.has('noDns') ? byName(address) : address) + transport + (site ? `;site=${site}` : ''),
+      ),
     balance,
+    ...(traits.has('probes') && { probe: {} }),
     ...(traits.has('dialing') && { dialing: { country: 'AT' } }),
     ...(traits.has('targetContact') && { contact: INNER_SERVICE }),
     ...((traits.has('replacement') || traits.has('serverDeath')) && {

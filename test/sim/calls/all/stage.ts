@@ -7,7 +7,9 @@ import { streamOf } from '../../random.ts';
 import { CallWorld, type Layout } from '../call-world.ts';
 import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
 import { pick } from '../endpoints/pick.ts';
+import type { LastingFailure } from '../lasting-failures.ts';
 import { SimReceiver } from '../sim-receiver.ts';
+import { SimService } from '../sim-service.ts';
 import { INNER_SERVICE, PHONES, SERVICE } from '../sip-network.ts';
 import { SimRelay } from '../sites/sim-relay.ts';
 import { SteeredWorld } from '../steered-world.ts';
@@ -34,9 +36,11 @@ function siteServiceOf(pod: string, listener: string): string {
 
 /** What has happened to a pod. A fault of several pods is noted for each. */
 export interface Fault {
-  readonly kind: Trouble | Outage | 'join' | 'exit' | 'noTable';
+  readonly kind: Trouble | Outage | LastingFailure | 'join' | 'exit' | 'noTable';
   /** For a server or a relay, its address. */
   readonly pod: string;
+  /** The other end of a broken link or path. */
+  peer?: string | undefined;
   readonly atMs: number;
   untilMs: number;
   /** The calls that the pod had at that moment. */
@@ -49,6 +53,7 @@ export class Stage {
   readonly run: CallWorld;
   readonly network: Network;
   readonly receiver: SimReceiver;
+  readonly service: SimService;
   readonly steered: SteeredWorld;
   readonly faults: Fault[] = [];
   /** By site and host. */
@@ -73,6 +78,8 @@ export class Stage {
     this.run = new CallWorld(scenario.seed, scenario.pods, settingsOf(scenario), this.#layout());
     this.network = this.run.world.network;
     this.receiver = new SimReceiver(this.network);
+    this.service = new SimService(this.run, streamOf(scenario.seed, 'service'));
+    this.service.onChange = (pod) => this.note('service', pod);
     this.steered = new SteeredWorld(this.run);
     this.network.conditions = this.run.sip.conditions = conditionsOf(scenario.network);
     for (const pod of this.run.pods) this.#equip(pod);
@@ -90,7 +97,7 @@ export class Stage {
     return this.run.world.node(pod).mesh !== undefined;
   }
 
-  /** Whether a Service may lead to the pod. */
+  /** Whether those who know the pod's own address use it. Unlike the Service, they do not probe it. */
   isReady(pod: string): boolean {
     const isReached = !this.run.sip.offline.has(this.siteOf(pod));
     return this.isUp(pod) && isReached && !this.draining.has(pod) && !this.#withoutTable.has(pod);
@@ -109,7 +116,8 @@ export class Stage {
 
   /** Ends a process as SIGTERM does. */
   async stop(name: string): Promise<void> {
-    const { loop, pod } = this.run.proxy(name);
+    const { loop, pod, readiness } = this.run.proxy(name);
+    readiness.isDraining = true;
     this.draining.add(name);
     await (this.scenario.traits.has('steering') ? this.steered.drain(name) : pod.newDrain(() => []).run());
     await new Promise<void>((resolve) => {
@@ -151,6 +159,7 @@ export class Stage {
 
   #equip(pod: string): void {
     const { traits } = this.scenario;
+    if (this.#withoutTable.has(pod)) this.run.proxy(pod).tables.missing = [{ source: 'numbers.csv' }];
     if (traits.has('receiver')) this.receiver.serve(this.run.proxy(pod));
     if (traits.has('aftermath')) this.memory.watch(pod, this.run.proxy(pod));
     if (traits.has('callFile'))
@@ -174,6 +183,7 @@ export class Stage {
     this.steered.unready.add(pod);
     this.note('noTable', pod, this.between(500, 8_000), () => {
       this.#withoutTable.delete(pod);
+      this.run.proxy(pod).tables.missing = [];
       this.steered.unready.delete(pod);
       this.run.configureOne(pod, {});
     });

@@ -16,14 +16,14 @@ export const TROUBLES: Record<Trouble, (stage: Stage, pod: string, servers: Serv
   relayDeath: killRelay,
 };
 
-/** A readiness probe, or the operator, may notice the trouble of a pod. */
+/** The operator or a load balancer may notice the trouble of a pod before its readiness probe fails. */
 export function leaveServiceSoon(stage: Stage, pod: string, chance = 0.6): void {
   if (stage.chance(chance)) stage.network.after(stage.between(100, 2_000), () => leaveService(stage, pod));
 }
 
 function leaveService(stage: Stage, pod: string): void {
   const { pods, sip } = stage.run;
-  const others = pods.filter((each) => each !== pod && stage.isReady(each));
+  const others = pods.filter((each) => each !== pod && stage.isReady(each) && stage.service.has(each));
   const near = others.find((each) => stage.siteOf(each) === stage.siteOf(pod));
   for (const [address, behind] of sip.siteServices)
     if (behind === pod && near) sip.siteServices.set(address, near);
