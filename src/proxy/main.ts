@@ -37,6 +37,8 @@ import { ReportFeed } from './control/control-reports.ts';
 import { withState } from './control/desired-state.ts';
 import { buildControl } from './control/services.ts';
 import { ListedShards } from './control/listed-shards.ts';
+import { mountedConfig } from './control/mounted-state.ts';
+import { Mounts } from './control/mounts.ts';
 import { SavedState } from './control/saved-state.ts';
 import { RelayClient } from './media/relay-client.ts';
 import { openNumbers, type NumbersServices } from './numbers/services.ts';
@@ -192,7 +194,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const { targetHosts, targetTls, transports } = await openTransports(config, runtime, memory);
   const numbers = await openNumbers({ config, file, runtime, touchReport: feed.touch });
   const accountFiles = new AccountFiles(runtime, dirname(file.path));
-  await accountFiles.follow(config.listeners);
+  await accountFiles.start(config.listeners);
   const pod: Pod = newPod({
     accountTables: accountFiles.tables,
     config: numbers.tables.config,
@@ -211,7 +213,15 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const network: PodNetwork = { assignment, targetTls, transports };
   const problems = buildProblems(pod, { accountFiles, keys, network, node, numbers, voterFile });
   const restart = new Restart(pod, () => file.read().then((read) => (read.ok ? [] : read.problems)));
-  const admin = buildAdmin(pod, { network, node, numbers, problems: problems.problems, restart, voterFile });
+  const admin = buildAdmin(pod, {
+    accountFiles,
+    network,
+    node,
+    numbers,
+    problems: problems.problems,
+    restart,
+    voterFile,
+  });
   const hep = new HepExport(runtime, { config, events: pod.events });
   followSettings(pod, { accountFiles, hep, keys, node });
   followNetworkSettings(network, pod.live);
@@ -248,7 +258,7 @@ async function restore(
 ): Promise<{ addresses: NonNullable<ControlState['addresses']>; config: ProxyConfig; saved: SavedState }> {
   const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
   const state = written.managed ? await saved.read() : undefined;
-  const config = withState(written, state);
+  const config = state ? mountedConfig(withState(written, state), new Mounts()) : written;
   for (const warning of warningsAbout(config)) log.warn(warning, { code: 'CONFIG_WARNING' });
   return { addresses: state?.addresses ?? {}, config, saved };
 }

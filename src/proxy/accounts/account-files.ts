@@ -20,42 +20,85 @@ interface Followed {
   problem: string | undefined;
 }
 
+/** The accounts of one listener. */
+interface ListenerAccounts {
+  readonly followed: Followed;
+  /** The table of the file that the listener named before. It is in force until the present file has a good content. */
+  inherited: AccountTable | undefined;
+}
+
 /** The tables of accounts that the listeners name, read again after each change. They are kept only in memory. */
 export class AccountFiles {
   readonly #runtime: Runtime;
   /** That of the config file. */
   readonly #directory: string;
   readonly #followed = new Map<string, Followed>();
+  /** By the present and former names of the listeners. */
+  #listeners = new Map<string, ListenerAccounts>();
+  #neededAtStart: readonly string[] = [];
 
   constructor(runtime: Runtime, directory: string) {
     this.#runtime = runtime;
     this.#directory = directory;
   }
 
-  readonly tables: AccountTables = (settings) => this.#followed.get(keyOf(settings))?.table;
+  readonly tables: AccountTables = (listener) => {
+    const accounts = this.#listeners.get(listener);
+    return accounts?.followed.table ?? accounts?.inherited;
+  };
 
-  /** The files that are refused. `isOutdated`: an earlier content is in force. */
+  /** The files that are refused. `isOutdated`: an earlier content or file is in force. */
   get refused(): { file: string; why: string; isOutdated: boolean }[] {
-    return [...this.#followed.values()].flatMap(({ name, problem, table }) =>
-      problem === undefined ? [] : [{ file: name, why: problem, isOutdated: table !== undefined }],
-    );
+    return [...this.#followed.values()].flatMap((followed) => {
+      const { name, problem, table } = followed;
+      const isOutdated = this.#usersOf(followed).every(({ inherited }) => table ?? inherited);
+      return problem === undefined ? [] : [{ file: name, why: problem, isOutdated }];
+    });
+  }
+
+  /**
+   * Why listeners with which the pod has started have never had their accounts. Accounts that are added later do not count: all pods get
+   * them at once, and so would all become unready.
+   */
+  get missing(): string[] {
+    return this.#neededAtStart.flatMap((listener) => {
+      const { followed } = this.#listeners.get(listener) ?? {};
+      return followed && !this.tables(listener) ? (followed.problem ?? `reading ${followed.name}`) : [];
+    });
+  }
+
+  /** Follows the tables with which the pod starts. */
+  start(listeners: ProxyConfig['listeners']): Promise<void> {
+    this.#neededAtStart = listeners.filter(({ accounts }) => accounts).map(({ name }) => name);
+    return this.follow(listeners);
   }
 
   /** Follows the tables of these listeners, and no others. Resolves when the new ones have been read. */
   async follow(listeners: ProxyConfig['listeners']): Promise<void> {
-    const wanted = new Map(
-      listeners.flatMap(({ accounts }) => (accounts ? [[keyOf(accounts), accounts]] : [])),
+    const known = new Set(this.#followed.values());
+    this.#listeners = new Map(
+      listeners.flatMap(({ accounts, formerNames = [], name }) => {
+        if (!accounts) return [];
+        const followed = this.#followed.get(keyOf(accounts)) ?? this.#add(accounts);
+        const entry = { followed, inherited: followed.table ? undefined : this.tables(name) };
+        return [...formerNames, name].map((each) => [each, entry] as const);
+      }),
     );
-    for (const [key, { file }] of this.#followed) {
-      if (wanted.has(key)) continue;
-      file.stop();
+    this.#neededAtStart = this.#neededAtStart.filter((name) => this.#listeners.has(name));
+    for (const [key, followed] of this.#followed) {
+      if (this.#usersOf(followed).length > 0) continue;
+      followed.file.stop();
       this.#followed.delete(key);
     }
-    const added = [...wanted].filter(([key]) => !this.#followed.has(key));
-    await Promise.all(added.map(([, settings]) => this.#open(settings)));
+    const added = [...this.#followed.values()].filter((followed) => !known.has(followed));
+    await Promise.all(added.map(({ file }) => file.start()));
   }
 
-  #open(settings: AccountSettings): Promise<void> {
+  #usersOf(followed: Followed): ListenerAccounts[] {
+    return [...this.#listeners.values()].filter((each) => each.followed === followed);
+  }
+
+  #add(settings: AccountSettings): Followed {
     const read: ReadFile = (isWanted) =>
       this.#read(followed, settings, isWanted).catch(
         reportFailure.bind(undefined, this.#runtime, 'UNCAUGHT'),
@@ -67,7 +110,7 @@ export class AccountFiles {
     );
     const followed: Followed = { file, name: settings.file, table: undefined, problem: undefined };
     this.#followed.set(keyOf(settings), followed);
-    return file.start();
+    return followed;
   }
 
   async #read(
@@ -85,6 +128,7 @@ export class AccountFiles {
     if (!(await isWanted())) return;
     if (error === undefined) {
       followed.table = table;
+      for (const user of this.#usersOf(followed)) user.inherited = undefined;
       log.info('accounts read', { file: settings.file, accounts: table.size, warning });
     } else if (error !== followed.problem) {
       log.error('invalid table of accounts', { code: 'ACCOUNT_TABLE', file: settings.file, error });

@@ -10,6 +10,8 @@ import type { Transports } from '../transport/transports.ts';
 
 /** What must be complete before a pod is ready. */
 export interface ReadinessParts {
+  /** `missing` says why listeners have never had their accounts. */
+  readonly accountFiles: { readonly missing: readonly string[] };
   readonly assignment: AddressAssignment;
   readonly sites: Sites;
   readonly tables: NumberTables;
@@ -61,6 +63,8 @@ export class Readiness {
     if (uncertified.length > 0) return `no valid certificate for listener ${uncertified.join(', ')}`;
     const [table] = this.#parts.tables.missing;
     if (table) return `no number table: ${table.problem ?? `waiting for ${table.source}`}`;
+    const [accounts] = this.#parts.accountFiles.missing;
+    if (accounts !== undefined && this.#role === 'proxy') return `no accounts: ${accounts}`;
     return this.#meshReason(report);
   }
 

@@ -18,7 +18,7 @@ import { answerDrain } from './drain-requests.ts';
 import { reportEndedCalls } from './ended-call-reports.ts';
 import { podDetails } from './pod-details.ts';
 import { PodReports } from './pod-reports.ts';
-import { Readiness } from './readiness.ts';
+import { Readiness, type ReadinessParts } from './readiness.ts';
 import type { Restart } from './restart.ts';
 
 /** Health, metrics and reports over HTTP. */
@@ -30,6 +30,7 @@ export interface AdminServices {
 
 /** What the process has beside its pod. */
 interface ReportedProcess {
+  readonly accountFiles: ReadinessParts['accountFiles'];
   readonly network: PodNetwork;
   readonly node: MeshNode;
   readonly numbers: NumbersServices;
@@ -48,10 +49,10 @@ type Given = Core &
 
 export function buildAdmin(
   given: Given,
-  { network, node, numbers: { tables }, problems, restart, voterFile }: ReportedProcess,
+  { accountFiles, network, node, numbers: { tables }, problems, restart, voterFile }: ReportedProcess,
 ): AdminServices {
   const { config, desk, limitReports, live, recentCdrs, registrations, runtime, traces } = given;
-  const parts = { ...given, ...network, node, problems, tables, voterFile };
+  const parts = { ...given, ...network, accountFiles, node, problems, tables, voterFile };
   const readiness = new Readiness(config.role, parts);
   const reports = new PodReports(runtime, { ...parts, readiness });
   const source: AdminSource = {

@@ -18,7 +18,7 @@ export interface Account {
 export type AccountTable = ReadonlyMap<string, Account>;
 
 /** The table that a listener names; undefined while the pod has none. */
-export type AccountTables = (settings: AccountSettings) => AccountTable | undefined;
+export type AccountTables = (listener: string) => AccountTable | undefined;
 
 /** The accounts of each listener. */
 export class Accounts {
@@ -42,8 +42,7 @@ export class Accounts {
   }
 
   tableAt(listener: string): AccountTable | undefined {
-    const settings = this.settingsAt(listener);
-    return settings && this.#tables(settings);
+    return this.settingsAt(listener) && this.#tables(listener);
   }
 
   /** The account of a flow or leg, as the table has it now. */

@@ -78,6 +78,7 @@ export function controlReport(
     keys: { mesh: keys.mesh.ids, tokens: keys.tokens.ids, tokensInUse },
     callMove: requestedMoves.report(countsMaxAgeMs !== Infinity),
     wantedTables: unlessEmpty(tables.wanted),
+    missingMounts: unlessEmpty(desired.missingMounts),
     missingCredentials: credentials.missing,
     missingCertificates: unlessEmpty(certificateProblems.map(({ directory }) => directory)),
     certificateProblems: unlessEmpty(certificateProblems),

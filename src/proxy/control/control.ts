@@ -7,6 +7,7 @@ import {
   parseControlState,
   readControlStateAhead,
   type ControlReport,
+  type ControlState,
 } from '../../schema/reports/control.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -14,6 +15,8 @@ import type { PlannedMove } from '../takeover/handovers.ts';
 import { controlReport, fingerprintOf, type ControlReportParts, type ReportFeed } from './control-reports.ts';
 import { ControlServer, Refused, type ControlActions } from './control-server.ts';
 import type { StateApplier } from './desired-state.ts';
+import { mountedState } from './mounted-state.ts';
+import { Mounts } from './mounts.ts';
 import type { SavedState } from './saved-state.ts';
 
 /** How often the report is compared, besides after known changes, in ms. */
@@ -115,14 +118,22 @@ export class Control {
       const known = `term ${String(term)}, revision ${String(revision)}`;
       return new Refused(409, outcome, `this pod already follows ${known}`);
     }
-    this.#parts.applier.apply(state);
-    this.#parts.tables.expect(state.numberTables);
-    this.#parts.saved.save(state);
-    this.#parts.feed.refresh();
+    this.#follow(state);
     const { conflict, number } = this.#parts.node.report().roster;
     if (conflict && number === state.roster.number)
       return new Refused(409, 'CONTROL_ROSTER', `another roster has number ${String(number)}`);
     return this.#currentReport();
+  }
+
+  #follow(sent: ControlState): void {
+    const { applier, desired, feed, saved, tables } = this.#parts;
+    const mounts = new Mounts();
+    const state = saved.last ? mountedState(sent, saved.last, mounts) : sent;
+    desired.missingMounts = mounts.missing;
+    applier.apply(state);
+    tables.expect(state.numberTables);
+    saved.save(state);
+    feed.refresh();
   }
 
   async #report(since: string, waitMs: number): Promise<ControlReport> {

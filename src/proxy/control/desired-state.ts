@@ -22,6 +22,8 @@ const MAX_TERM_STEP = 1_000_000;
 
 /** The newest state that an operator wants this pod to have. */
 export class DesiredState {
+  /** The folders that it names, but that only newer pods mount. */
+  missingMounts: readonly string[] = [];
   #state: ControlState | undefined;
 
   /** Undefined before the first. */
@@ -182,11 +184,6 @@ function withListenerSettings(
 ): ListenerConfig {
   const kept = without(running, 'accounts', 'contact', 'dialing', 'origins', 'proxyProtocol', 'sources');
   const { tls, ...others } = wanted;
-  // Other certificates are mounted only in new pods.
-  const isMounted = tls !== undefined && isDeepStrictEqual(directoriesOf(tls), directoriesOf(running.tls));
-  return { ...kept, ...others, ...(isMounted && { tls }), name: running.name };
-}
-
-function directoriesOf(tls: ListenerConfig['tls']): unknown {
-  return [tls?.directories, tls?.clients?.directory];
+  // A listener begins or ceases to offer TLS only with a new pod.
+  return { ...kept, ...others, ...(running.tls && tls && { tls }), name: running.name };
 }

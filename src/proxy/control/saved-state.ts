@@ -14,17 +14,24 @@ export class SavedState {
   readonly #log: Logger;
   readonly #writes = new NewestWrites((state: ControlState) => this.#write(state));
   #saved: unknown;
+  #last: ControlState | undefined;
 
   constructor(store: VoterStore, log: Logger) {
     this.#store = store;
     this.#log = log;
   }
 
+  /** The state that was last read or given, even if it could not be written. */
+  get last(): ControlState | undefined {
+    return this.#last;
+  }
+
   /** Undefined if there is none, or if it cannot be read. */
   async read(): Promise<ControlState | undefined> {
     try {
       const bytes = await this.#store.read();
-      return bytes === undefined ? undefined : stateIn(bytes);
+      this.#last = bytes && stateIn(bytes);
+      return this.#last;
     } catch (error) {
       this.#warn('unreadable saved state; waiting for the operator', error);
       return undefined;
@@ -33,6 +40,7 @@ export class SavedState {
 
   /** Writes a state if it differs in what calls need. */
   save(state: ControlState): void {
+    this.#last = state;
     const { shards, routes, targets, servers, rehoming, addresses, capture, settings } = state;
     const needed = { shards, routes, targets, servers, rehoming, addresses, capture, settings };
     if (isDeepStrictEqual(needed, this.#saved)) return;

@@ -85,6 +85,7 @@ function wasApplied({ observed, generation }: World): boolean {
 }
 
 function hasFormerSettings(pod: PodView, { spec }: World): boolean {
+  if (pod.report?.missingMounts !== undefined) return true;
   return pod.report !== undefined && !followsSettings(pod, spec) && !hasStartedWith(pod, spec);
 }
 

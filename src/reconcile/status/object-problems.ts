@@ -114,8 +114,9 @@ function credentialProblems(
 
 /** Why the operator refuses the newest content of number tables, or else why pods have not taken it. */
 function tableProblems({ observed, pods }: World): string[] {
+  // A table may name a target that only the pods with its Secret have.
   const statuses = pods
-    .filter((pod) => pod.reachable)
+    .filter((pod) => pod.reachable && pod.report?.missingMounts === undefined)
     .flatMap(({ report }) => report?.status.numberTables ?? []);
   return (observed.numberTables ?? []).flatMap(({ digest, problem, source }) => {
     const behind = statuses.filter((each) => each.source === source && each.digest !== digest);

@@ -307,6 +307,11 @@ export const controlReportSchema = object({
     doc: 'Digests of the number tables of the state that the pod lacks; absent if there are none.',
     optional: true,
   },
+  missingMounts: {
+    schema: list(anyText),
+    doc: 'Folders that the state names, but that the pod does not mount. It keeps the former values of the settings that need them. Absent if there are none.',
+    optional: true,
+  },
   missingCredentials: {
     schema: list(
       object({

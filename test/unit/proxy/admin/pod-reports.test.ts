@@ -7,6 +7,7 @@ import { meshReport, POD, SHARD, shardReport } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 
 const NO_MISSING = {
+  accountFiles: { missing: [] },
   assignment: { missing: [] },
   sites: { exist: false },
   tables: { missing: [] },
@@ -167,6 +168,14 @@ describe('a pod', () => {
     expect(cordoned.unreadyReason(meshReport())).toBe('cordoned: node drained');
     const closed = new Readiness('proxy', { ...NO_MISSING, assignment: { missing: ['public'] } });
     expect(closed.unreadyReason(meshReport())).toContain('assign public');
+  });
+
+  test('is not ready if it has never had its accounts, unless it is a witness', () => {
+    const parts = { ...NO_MISSING, accountFiles: { missing: ['accounts.csv has no rows'] } };
+    expect(new Readiness('proxy', parts).unreadyReason(meshReport())).toBe(
+      'no accounts: accounts.csv has no rows',
+    );
+    expect(new Readiness('witness', parts).unreadyReason(meshReport())).toBe('');
   });
 
   test('is not ready without a number table of its routes', () => {

@@ -5,6 +5,7 @@ import { meshReport, POD, shardReport } from '../fakes.ts';
 
 const isRemote = (name: string): boolean => name.includes('ams') || name.includes('par');
 const PARTS = {
+  accountFiles: { missing: [] },
   assignment: { missing: [] },
   sites: {
     exist: true,
