@@ -19,6 +19,14 @@ const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
 /** The limit that a call would exceed. */
 type LimitReason = MeterReason | 'account_call_limit' | 'overload';
 
+/** The room that a request needs. */
+export interface Demand {
+  /** Those of its route and target. */
+  readonly meters: readonly CallMeter[];
+  /** The routes, targets and accounts at which it takes the place of another call. */
+  readonly freed?: readonly string[];
+}
+
 export interface CallLimitsParts {
   readonly accounts: Accounts;
   readonly config: ProxyConfig;
@@ -42,11 +50,11 @@ export class CallLimits {
    * Counts a request outside dialogs against the limits of its source, its route and the pod. Returns the function that ends its count, or the
    * limit that it would exceed.
    */
-  enter(method: string, flow: Flow, ofRoute: readonly CallMeter[]): (() => void) | LimitReason {
-    if (!this.accountHasRoom(method, flow)) return 'account_call_limit';
+  enter(method: string, flow: Flow, demand: Demand): (() => void) | LimitReason {
+    if (!this.accountHasRoom(method, flow, demand)) return 'account_call_limit';
     const nowMs = this.#parts.monotonicMs();
-    const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? ofRoute : [])];
-    const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs));
+    const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? demand.meters : [])];
+    const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs, demand));
     if (full) return full.reason;
     if (LIMITED.has(method) && !this.#passesOverloadLimit(nowMs)) return 'overload';
     for (const meter of meters) meter.enter(nowMs);
@@ -66,11 +74,10 @@ export class CallLimits {
   }
 
   /** Whether the account of a sender may begin another call, on any pod. */
-  accountHasRoom(method: string, flow: Flow): boolean {
-    const { accounts, limitedCalls } = this.#parts;
-    const account = method === 'INVITE' ? accounts.of(flow) : undefined;
+  accountHasRoom(method: string, flow: Flow, demand: Demand): boolean {
+    const account = method === 'INVITE' ? this.#parts.accounts.of(flow) : undefined;
     return (
-      account?.maxCalls === undefined || limitedCalls.countOf(limitKeyOf(account.name)) < account.maxCalls
+      account?.maxCalls === undefined || this.#countOf(limitKeyOf(account.name), demand) < account.maxCalls
     );
   }
 
@@ -82,9 +89,13 @@ export class CallLimits {
   }
 
   /** Whether a request that has entered these meters still has room: other calls may have begun while it waited. */
-  stillHasRoom(method: string, ofRoute: readonly CallMeter[]): boolean {
+  stillHasRoom(method: string, demand: Demand): boolean {
     if (!LIMITED.has(method) || !LASTING.has(method)) return true;
-    return !ofRoute.some((meter) => meter.isFull(this.#parts.limitedCalls.countOf(meter.key ?? '')));
+    return !demand.meters.some((meter) => meter.isFull(this.#countOf(meter.key ?? '', demand)));
+  }
+
+  #countOf(key: string, demand: Demand | undefined): number {
+    return this.#parts.limitedCalls.countOf(key) - Number(demand?.freed?.includes(key) === true);
   }
 
   /** Whether the pod takes another call. A congested pod counts it towards its rate. */
@@ -96,9 +107,9 @@ export class CallLimits {
   }
 
   /** The calls of routes and targets count on all pods. */
-  #hasRoom(meter: CallMeter, method: string, nowMs: number): boolean {
+  #hasRoom(meter: CallMeter, method: string, nowMs: number, demand?: Demand): boolean {
     if (!LASTING.has(method)) return meter.hasRoom(nowMs, 0);
-    const calls = meter.key === undefined ? undefined : this.#parts.limitedCalls.countOf(meter.key);
+    const calls = meter.key === undefined ? undefined : this.#countOf(meter.key, demand);
     return meter.hasRoom(nowMs, calls);
   }
 

@@ -5,6 +5,9 @@ export const REFUSAL_RULES = {
   route_redirect: 'its route redirects it',
   no_number_table: 'the pod does not have the number table of its route yet',
   forbidden_source: 'its source is not in the sources of the listener',
+  forbidden_callee:
+    'it names its callee by a Contact of a pod or by Replaces, and no route of its sender leads there',
+  account_needed: 'only a route with match.account takes it, and its sender has not logged in',
   no_account_table: 'the pod has no usable table of accounts for the listener',
   other_account: 'it names another account than the one whose password it has proven',
   invalid_request: 'it is malformed or unsupported',

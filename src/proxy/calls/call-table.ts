@@ -260,7 +260,7 @@ export class CallTable {
 }
 
 /** The routes, targets and accounts towards whose limits a call counts. */
-function limitKeysOf(record: DialogRecord): string[] {
+export function limitKeysOf(record: DialogRecord): string[] {
   const { callerReplacement, replacement, route, subscription, target } = record;
   if (subscription) return [];
   const keys = [route, loginKey(firstCallerOf(record))];

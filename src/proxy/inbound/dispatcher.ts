@@ -300,16 +300,15 @@ export class Dispatcher {
 
   #start(location: NewRequest, request: SipMessage, flow: Flow): void {
     const { limits, newRequests, transactions } = this.#parts;
-    const entered = limits.admits(request, flow) && limits.enter(location.addressee, request, flow);
-    if (entered === false) return;
-    const { addressee, left } = entered;
+    const counted = limits.admits(request, flow) && limits.enter(location.addressee, request, flow);
+    if (counted === false) return;
+    const { addressee, left } = counted;
     const routed = { ...location, addressee };
     this.#parts.notes.routed(routed, request, flow);
     const server = transactions.openServer(request, flow);
     // A call counts until it ends, any other request only towards the rate.
     if (!server || location.kind === 'standalone') left();
-    const isResumed = this.#parts.marks.isResumed(request);
-    if (server) newRequests.begin(routed, server, { isResumed, left });
+    if (server) newRequests.begin(routed, server, counted);
   }
 }
 

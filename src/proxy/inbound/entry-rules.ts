@@ -46,17 +46,18 @@ export class EntryRules {
     if (toTag !== '' || method === 'OPTIONS' || flow.via !== undefined || this.admits(flow)) return undefined;
     if (!logins.isOfferedAt(flow.listener) || method === 'ACK') return FORBIDDEN;
     const isForPod = method === 'REGISTER' && !routes.find(request, flow);
-    return this.#demand(request, flow, isForPod ? 'registrar' : 'proxy');
+    return this.challenge(request, flow, isForPod ? 'registrar' : 'proxy');
   }
 
   /** For a REGISTER without a route and without an account. A source needs one, too, for the pod to be its registrar. */
   unrouted(register: SipMessage, flow: Flow): RequestLocation {
     return this.#parts.logins.isOfferedAt(flow.listener)
-      ? this.#demand(register, flow, 'registrar')
+      ? this.challenge(register, flow, 'registrar')
       : NOT_ALLOWED;
   }
 
-  #demand(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): RequestLocation {
+  /** Asks the sender to log in. */
+  challenge(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): RequestLocation {
     const demand = this.#parts.logins.demand(request, flow, role);
     if (demand.kind === 'challenge') return { kind: 'challenge', answer: demand };
     if (demand.kind === 'repeated') return { kind: 'drop', reason: 'used_credentials' };

@@ -1,6 +1,7 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
 import { uriOf, type SipMessage } from '../../sip/index.ts';
+import { permitPhone, type Permitted } from '../admission/permits.ts';
 import { accountKeyIn } from '../base/accounts.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
@@ -18,7 +19,6 @@ import { ALL_PHONES, registeredContacts, type RegisteredContact } from '../phone
 import type { RegistrationRoom } from '../phones/registration-room.ts';
 import { bindingKey, type Registrations } from '../phones/registrations.ts';
 import { calledAccount } from '../routes/account-targets.ts';
-import type { Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -186,7 +186,7 @@ export class PhoneLocator {
    * A call whose first target is an account begins at the pod with the newest flow of that account, so that it does not depend on a second
    * pod while it rings. If that flow is lost, it waits like a call to a phone. Undefined for any other call.
    */
-  callToAccount(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation | undefined {
+  callToAccount(request: SipMessage, flow: Flow, addressee: Permitted): RequestLocation | undefined {
     const { held, phones } = this.#parts;
     const account = firstAccountOf(addressee, request);
     const shard = account && this.#shardOf(request, account, NO_GROUP);
@@ -213,7 +213,8 @@ export class PhoneLocator {
   }
 
   #atPhone(request: SipMessage, flow: Flow, binding: Binding): RequestLocation {
-    const addressee: Addressee = { kind: 'phone', binding };
+    const addressee = permitPhone(this.#parts.routes, binding, { request, flow });
+    if ('status' in addressee) return { kind: 'routeAnswer', answer: addressee };
     if (request.method === 'INVITE' || beginsSubscription(request))
       return this.#pods.newCallHere(flow, addressee);
     return TO_PHONES.has(request.method) ? { kind: 'standalone', addressee } : NOT_ALLOWED;
@@ -221,7 +222,7 @@ export class PhoneLocator {
 }
 
 /** The account that a call goes to first, unless its route binds it to a group of shards. */
-function firstAccountOf(addressee: Addressee, request: SipMessage): string | undefined {
+function firstAccountOf(addressee: Permitted, request: SipMessage): string | undefined {
   const isPlaced = addressee.kind === 'route' && addressee.route.group === NO_GROUP;
   return isPlaced ? calledAccount(addressee.route, request) : undefined;
 }

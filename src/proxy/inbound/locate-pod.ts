@@ -1,5 +1,6 @@
 import { type SipMessage, cancelKey, serverKey } from '../../sip/index.ts';
 import type { CallRoom } from '../admission/call-room.ts';
+import type { Permitted } from '../admission/permits.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
@@ -8,7 +9,6 @@ import { NO_GROUP, type NewCallPlacement, type ShardTable } from '../cluster/pla
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Reachability } from '../cluster/reachability.ts';
-import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
@@ -187,7 +187,7 @@ export class PodLocator {
   }
 
   /** The request begins a call, on the pod that placement chooses. */
-  newCall(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation {
+  newCall(request: SipMessage, flow: Flow, addressee: Permitted): RequestLocation {
     const placement = this.#parts.placement.place(
       this.#groupOf(addressee),
       request.callId,
@@ -202,14 +202,14 @@ export class PodLocator {
     return { kind: 'pod', pod: placement.pod, call: undefined, otherwise };
   }
 
-  #groupOf(addressee: Addressee): string {
+  #groupOf(addressee: Permitted): string {
     if (addressee.kind === 'route') return addressee.route.group;
     const { shard } = addressee.kind === 'phone' ? addressee.binding : addressee.record;
     return this.#parts.shards.groupOf(shard);
   }
 
   /** The request begins a call on this pod. */
-  newCallHere(flow: Flow, addressee: Addressee): RequestLocation {
+  newCallHere(flow: Flow, addressee: Permitted): RequestLocation {
     const { listeners, placement, room } = this.#parts;
     const callerHop = listeners.hop(flow.listener, flow.transport);
     const shard = placement.nextShard(this.#groupOf(addressee));

@@ -15,6 +15,7 @@ import {
   type SipMessage,
 } from '../../sip/index.ts';
 import type { CallRoom } from '../admission/call-room.ts';
+import { permitEndpoint, type Permitted } from '../admission/permits.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
@@ -28,8 +29,8 @@ import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import { phoneToken } from '../phones/phones.ts';
 import type { Answer } from '../proxying/responder.ts';
-import { dialsAnother } from '../routes/called-endpoint.ts';
-import { rewritesFor, type Addressee } from '../routes/destinations.ts';
+import { dialsAnother, type CalledEndpoint } from '../routes/called-endpoint.ts';
+import { rewritesFor } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -71,7 +72,7 @@ export interface LocatorParts {
 }
 
 /** Whom a request is for, or the answer of its route; undefined without a route. */
-type Routed = Addressee | RouteAnswered | undefined;
+type Routed = Permitted | RouteAnswered | undefined;
 
 /** Longest Request-URI outside dialogs. Each route may have to search it. */
 const MAX_URI_BYTES = 2_048;
@@ -132,14 +133,20 @@ export class RequestLocator {
     const server = this.#parts.transactions.find(request);
     if (server) return { kind: 'transaction', server };
     const found = this.#locateNew(request, flow);
-    const lacksTable = found.kind === 'routeAnswer' && found.answer.rule === 'no_number_table';
-    const location = lacksTable ? this.#pods.withoutTable(request, flow, found) : found;
+    const location = found.kind === 'routeAnswer' ? this.#afterAnswer(found, request, flow) : found;
     return this.#pods.inOrder(location, request, flow);
   }
 
   /** Whether the calls of every shard are known to a pod that is heard. */
   get isSettled(): boolean {
     return this.#pods.untilSettled() === undefined;
+  }
+
+  /** Two answers of the routes are not the last word. */
+  #afterAnswer(answered: RouteAnswered, request: SipMessage, flow: Flow): RequestLocation {
+    const { rule } = answered.answer;
+    if (rule === 'account_needed') return this.#parts.entry.challenge(request, flow, 'proxy');
+    return rule === 'no_number_table' ? this.#pods.withoutTable(request, flow, answered) : answered;
   }
 
   #locateNew(request: SipMessage, flow: Flow): RequestLocation {
@@ -264,19 +271,19 @@ export class RequestLocator {
   }
 
   /** `endpoint`: the one that the Request-URI names by a token of a call here. */
-  #outsideDialog(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): RequestLocation {
+  #outsideDialog(request: SipMessage, flow: Flow, endpoint: CalledEndpoint | undefined): RequestLocation {
     switch (request.method) {
       case 'INVITE':
         return this.#invite(request, flow, endpoint);
       case 'SUBSCRIBE':
-        return this.#subscribe(request, flow, endpoint ?? this.#routed(request, flow));
+        return this.#subscribe(request, flow, this.#routed(request, flow, endpoint));
       case 'REFER':
         return this.#subscribe(request, flow, this.#ifRouted(request, flow, endpoint));
       case 'INFO':
       case 'NOTIFY':
         return this.#standalone(this.#ifRouted(request, flow, endpoint), unknownDialog(request));
       case 'MESSAGE':
-        return this.#standalone(endpoint ?? this.#routed(request, flow), NOT_FOUND);
+        return this.#standalone(this.#routed(request, flow, endpoint), NOT_FOUND);
       case 'OPTIONS':
         return this.#options(request, flow);
       case 'REGISTER':
@@ -288,13 +295,13 @@ export class RequestLocator {
     }
   }
 
-  #invite(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): RequestLocation {
-    const addressee = endpoint ?? this.#routed(request, flow);
+  #invite(request: SipMessage, flow: Flow, endpoint: CalledEndpoint | undefined): RequestLocation {
+    const addressee = this.#routed(request, flow, endpoint);
     if (!addressee) return NOT_FOUND;
     if (addressee.kind === 'routeAnswer') return addressee;
-    const route = addressee.kind === 'route' ? addressee.route.key : '';
+    const route = addressee.route?.key ?? '';
     if (this.#parts.calls.isRinging(request, route)) return LOOP_DETECTED;
-    const transfer = endpoint ? undefined : this.#transfers.locate(request, flow);
+    const transfer = addressee.kind === 'route' ? this.#transfers.locate(request, flow) : undefined;
     return (
       transfer ??
       this.#phones.callToAccount(request, flow, addressee) ??
@@ -303,9 +310,9 @@ export class RequestLocator {
   }
 
   /** A REFER can make a phone call any number, and a NOTIFY can restart it, so the token of an earlier call is not enough. */
-  #ifRouted(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): Routed {
+  #ifRouted(request: SipMessage, flow: Flow, endpoint: CalledEndpoint | undefined): Routed {
     const routed = this.#routed(request, flow);
-    return routed?.kind === 'route' ? (endpoint ?? routed) : routed;
+    return routed?.kind === 'route' && endpoint ? this.#routed(request, flow, endpoint) : routed;
   }
 
   /** Subscriptions leave room for calls. */
@@ -334,9 +341,11 @@ export class RequestLocator {
     return isRelayed ? this.#standalone(this.#routed(request, flow), own) : own;
   }
 
-  #routed(request: SipMessage, flow: Flow): Routed {
-    const route = this.#parts.routes.find(request, flow);
-    return route && ('status' in route ? { kind: 'routeAnswer', answer: route } : { kind: 'route', route });
+  #routed(request: SipMessage, flow: Flow, endpoint?: CalledEndpoint): Routed {
+    const { routes } = this.#parts;
+    const found = endpoint ? permitEndpoint(routes, endpoint, { request, flow }) : routes.find(request, flow);
+    if (!found || 'kind' in found) return found;
+    return 'status' in found ? { kind: 'routeAnswer', answer: found } : { kind: 'route', route: found };
   }
 }
 
@@ -369,8 +378,12 @@ function isFromEndpoint(
 }
 
 /** Undefined for a request to another number, which the routes have to judge. */
-function endpointOf({ record }: Call, token: ParsedToken, { requestUri }: SipMessage): Addressee | undefined {
-  const endpoint = { kind: 'endpoint', record, leg: legOfToken(token) } as const;
+function endpointOf(
+  { record }: Call,
+  token: ParsedToken,
+  { requestUri }: SipMessage,
+): CalledEndpoint | undefined {
+  const endpoint = { record, leg: legOfToken(token) };
   return dialsAnother(requestUri, endpoint) ? undefined : endpoint;
 }
 

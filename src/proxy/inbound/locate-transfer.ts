@@ -1,8 +1,10 @@
 import { H, type SipMessage } from '../../sip/index.ts';
+import { permitEndpoint } from '../admission/permits.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Addressee } from '../routes/destinations.ts';
+import type { CalledEndpoint } from '../routes/called-endpoint.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { PodLocator } from './locate-pod.ts';
@@ -13,6 +15,7 @@ export interface TransferLocatorParts {
   readonly forwarded: ForwardedRequests;
   readonly mesh: MeshView;
   readonly replaced: ReplacedCalls;
+  readonly routes: RouteTable;
 }
 
 /** Decides where an INVITE that replaces a call is handled (RFC 3891). Changes nothing. */
@@ -32,17 +35,20 @@ export class TransferLocator {
     // A retransmission goes to the same pod as the first INVITE.
     if (replaces === undefined || forwarded.podOf(invite) !== undefined) return undefined;
     const found = calls.findReplaced(replaces);
-    return found ? this.#known(invite, flow, { kind: 'endpoint', ...found }) : this.#unknown(invite, flow);
+    return found ? this.#known(invite, flow, found) : this.#unknown(invite, flow);
   }
 
   /** Only this pod and the owner of the replaced call know its endpoint, and only this pod while it rings. */
-  #known(invite: SipMessage, flow: Flow, endpoint: Addressee & { kind: 'endpoint' }): RequestLocation {
-    const { calls, mesh } = this.#parts;
+  #known(invite: SipMessage, flow: Flow, endpoint: CalledEndpoint): RequestLocation {
+    const { calls, mesh, routes } = this.#parts;
     const { id, shard } = endpoint.record;
     const call = calls.get(id);
-    return mesh.isReady(shard) || call?.phase.name === 'ringing' || this.#pods.hasWaited(invite)
-      ? this.#pods.newCallHere(flow, endpoint)
-      : this.#pods.atOwner(invite, flow, shard, call);
+    const isHere = mesh.isReady(shard) || call?.phase.name === 'ringing' || this.#pods.hasWaited(invite);
+    if (!isHere) return this.#pods.atOwner(invite, flow, shard, call);
+    const addressee = permitEndpoint(routes, endpoint, { request: invite, flow });
+    return 'status' in addressee
+      ? { kind: 'routeAnswer', answer: addressee }
+      : this.#pods.newCallHere(flow, addressee);
   }
 
   /** The pod that the INVITE reached first asks the others. If none has the call, it may be in a shard that is being taken over. */

@@ -76,6 +76,7 @@ function routeText(location: NewRequest): string {
   if (location.kind === 'standalone' && location.register?.refreshes)
     return 'answers the refresh itself: the registration at the registrar still lasts';
   if (addressee.kind === 'phone') return `the request is for the registered phone ${addressee.binding.aor}`;
-  if (addressee.kind === 'endpoint') return 'the request is for an endpoint of another call';
+  if (addressee.kind === 'endpoint')
+    return `the request is for an endpoint of another call${addressee.route ? `, by the rules of ${addressee.route.chosenBy}` : ''}`;
   return `${addressee.route.chosenBy} leads to target ${addressee.route.target}`;
 }

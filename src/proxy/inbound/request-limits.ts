@@ -1,28 +1,19 @@
-import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
+import type { Admission, Counted } from '../admission/admission.ts';
+import type { Permitted } from '../admission/permits.ts';
 import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Call } from '../calls/call.ts';
 import type { RequestMarks } from '../proxying/request-marks.ts';
 import type { Responder } from '../proxying/responder.ts';
-import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import { overloaded } from './request-location.ts';
 
-/** A call that is within its limits. */
-export interface Entered {
-  addressee: Addressee;
-  /** Called when the call has ended, or has moved to another pod. */
-  left: () => void;
-}
-
 export interface RequestLimitsParts {
-  readonly callLimits: CallLimits;
+  readonly admission: Admission;
   readonly limitReports: LimitReports;
   readonly marks: RequestMarks;
   readonly responder: Responder;
-  readonly subscriptionLimits: CallLimits;
   readonly transactionLimits: TransactionLimits;
 }
 
@@ -45,23 +36,17 @@ export class RequestLimits {
     return false;
   }
 
-  /**
-   * Counts a call with the first target of its route that has room; `left` ends its count. False if a limit leaves no room
-   * for it, and the request gets 503.
-   */
-  enter(addressee: Addressee, request: SipMessage, flow: Flow): Entered | false {
-    const { callLimits, limitReports, marks, responder, subscriptionLimits } = this.#parts;
-    if (marks.formerRecords.has(request)) return { addressee, left: () => undefined };
-    const route = addressee.kind === 'route' ? addressee.route : undefined;
-    const limits = beginsSubscription(request) ? subscriptionLimits : callLimits;
-    const left = limits.enter(request.method, flow, route?.meters ?? []);
-    if (typeof left === 'function') return { addressee, left };
-    if (left === 'target_call_limit' && route) {
-      limitReports.targetFull(route.target, route.next?.target);
-      if (route.next) return this.enter({ kind: 'route', route: route.next }, request, flow);
-    }
-    limitReports.add(left, flow.address);
-    responder.answer(request, flow, overloaded(left));
+  /** Counts a request outside dialogs. False if a limit leaves no room for it, and it gets 503. */
+  enter(addressee: Permitted, request: SipMessage, flow: Flow): Counted | false {
+    const { admission, marks, responder } = this.#parts;
+    const counted = admission.count({
+      addressee,
+      request,
+      flow,
+      wasCounted: marks.formerRecords.has(request),
+    });
+    if (typeof counted === 'object') return counted;
+    responder.answer(request, flow, overloaded(counted));
     return false;
   }
 }

@@ -88,7 +88,7 @@ export function newRecord(
   if (listeners.contacts.size > 0) listeners.noteContacts(record);
   record.legs[0].gateway = gateways.of(flow);
   // No route has read a call to a phone.
-  if (destination.target === '') record.numbers = routes.dialings.read(request, flow).numbers;
+  if (destination.target === '') record.numbers ??= routes.dialings.read(request, flow).numbers;
   if (config.cdr?.headers) record.cdrHeaders = headersForCdr(request, config.cdr.headers);
   record.clock = clock.stamp;
   return record;

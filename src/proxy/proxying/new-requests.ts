@@ -1,15 +1,17 @@
 import type { LegHop } from '../../dialog/hop.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { Admitted, Counted } from '../admission/admission.ts';
 import type { CallRoom } from '../admission/call-room.ts';
+import type { Permitted } from '../admission/permits.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NewCallPlacement } from '../cluster/placement.ts';
+import { NO_GROUP, type NewCallPlacement } from '../cluster/placement.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
-import type { Addressee, Destinations } from '../routes/destinations.ts';
+import type { Destinations } from '../routes/destinations.ts';
 import type { Route } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { ContactTranslation } from './contact-translation.ts';
@@ -38,8 +40,8 @@ export interface Registering {
 /** A request outside dialogs that this pod passes on. */
 export type NewRequest =
   /** It begins a call or a subscription. */
-  | { kind: 'newCall'; addressee: Addressee; shard: string; callerHop: LegHop; epoch?: number | undefined }
-  | { kind: 'standalone'; addressee: Addressee; register?: Registering };
+  | { kind: 'newCall'; addressee: Permitted; shard: string; callerHop: LegHop; epoch?: number | undefined }
+  | { kind: 'standalone'; addressee: Permitted; register?: Registering };
 
 /** How a new call has entered the pod. */
 type Entry = Pick<NewCall, 'isResumed' | 'left'>;
@@ -73,35 +75,31 @@ export class NewRequests {
     this.#parts = parts;
   }
 
-  begin(start: NewRequest, server: ServerHandle, entry: Entry): void {
+  begin(start: NewRequest, server: ServerHandle, counted: Counted): void {
     const { refreshes, transactions } = this.#parts;
     const refreshed = start.kind === 'standalone' ? start.register?.refreshes : undefined;
-    if (refreshed) {
-      transactions.respond(server, 200, refreshes.accept(refreshed, server.request));
-    } else if (start.addressee.kind === 'route') {
-      this.#choose(start, server, entry, start.addressee.route);
-    } else {
-      this.#send(start, server, entry);
-    }
+    if (refreshed) transactions.respond(server, 200, refreshes.accept(refreshed, server.request));
+    else this.#choose(start, server, counted);
   }
 
-  #choose(start: NewRequest, server: ServerHandle, entry: Entry, route: Route): void {
+  #choose(start: NewRequest, server: ServerHandle, counted: Counted): void {
     const { choices, marks, mesh } = this.#parts;
+    const { route } = counted.addressee;
+    const entry: Entry = { isResumed: marks.isResumed(server.request), left: counted.left };
     const epoch = start.kind === 'newCall' ? epochOf(start.shard, mesh) : undefined;
     let hasWaited = false;
     choices.choose({
-      route,
+      counted,
       server,
       waits: () => {
         hasWaited = true;
         // After the wait, nothing shows any more that the request was late.
         marks.checkLate(server.request);
-        return start.kind === 'newCall' ? this.#copy(server, start.shard, route) : undefined;
+        return start.kind === 'newCall' && route ? this.#copy(server, start.shard, route) : undefined;
       },
-      use: (chosen) => {
-        const routed =
-          chosen === route && !hasWaited ? start : chosen && this.#withRoute(start, server, chosen, epoch);
-        if (routed) this.#send(routed, server, entry);
+      use: (admitted) => {
+        const placed = admitted && hasWaited ? this.#afterWait(start, server, epoch) : start;
+        if (admitted && placed) this.#send(placed, server, entry, admitted);
         else if (start.kind === 'newCall') entry.left();
       },
     });
@@ -139,32 +137,25 @@ export class NewRequests {
    * While the targets were chosen, the pod may have filled up or given up the shard, which it owned in `epoch`. Undefined if the request gets
    * 503 for that reason.
    */
-  #withRoute(
-    start: NewRequest,
-    server: ServerHandle,
-    route: Route,
-    epoch: number | undefined,
-  ): NewRequest | undefined {
+  #afterWait(start: NewRequest, server: ServerHandle, epoch: number | undefined): NewRequest | undefined {
     const { mesh, placement, responder, room } = this.#parts;
-    const addressee: Addressee = { kind: 'route', route };
     if (start.kind === 'newCall') {
       const isUsable = mesh.isReady(start.shard) && !placement.isClosed;
-      const shard = isUsable ? start.shard : placement.nextShard(route.group);
+      const shard = isUsable ? start.shard : placement.nextShard(start.addressee.route?.group ?? NO_GROUP);
       // A pod that has no shard left finishes the call like one that rang during the handover.
       const place = shard === undefined ? { epoch } : { shard };
       const mayBegin = shard !== undefined || (server.request.method === 'INVITE' && !placement.isClosed);
-      if (mayBegin && room.hasRoom()) return { ...start, addressee, ...place };
+      if (mayBegin && room.hasRoom()) return { ...start, ...place };
     } else if (!start.register || mesh.isReady(start.register.shard)) {
-      return { ...start, addressee };
+      return start;
     }
     responder.refuse(server, { status: 503, rule: 'unavailable' });
     return undefined;
   }
 
-  #send(start: NewRequest, server: ServerHandle, entry: Entry): void {
+  #send(start: NewRequest, server: ServerHandle, entry: Entry, admitted: Admitted): void {
     const parts = this.#parts;
     const { request } = server;
-    const { addressee } = start;
     let isCancelled = false;
     // The name of an endpoint may have to be looked up. Once the call has begun, it takes the CANCEL itself.
     if (request.method === 'INVITE')
@@ -174,7 +165,7 @@ export class NewRequests {
         parts.responder.refuse(server, { status: 487 });
         entry.left();
       };
-    parts.destinations.find(addressee, request, (destination) => {
+    parts.destinations.find(admitted.addressee, request, (destination) => {
       if (isCancelled) return;
       const refusal =
         request.method === 'REFER' ? parts.referrals.refusalOf(server, destination.hops[0]) : undefined;
@@ -183,7 +174,7 @@ export class NewRequests {
         entry.left();
         return;
       }
-      const targets = parts.newTargets(request, { addressee, destination, isResumed: entry.isResumed });
+      const targets = parts.newTargets(request, { admitted, destination, isResumed: entry.isResumed });
       if (start.kind === 'newCall') {
         const { shard, callerHop, epoch } = start;
         const call: NewCall = { targets, shard, epoch, id: this.#newToken(shard), callerHop, ...entry };

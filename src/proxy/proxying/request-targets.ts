@@ -3,16 +3,17 @@ import type { PeerAddress } from '../../dialog/record.ts';
 import { relayedStatus } from '../../dialog/unavailable.ts';
 import { listsStatus } from '../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { Admitted } from '../admission/admission.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
 import { tracedBlockOf } from '../routes/blocked-targets.ts';
 import type { Challenges } from '../routes/challenges.ts';
-import type { Addressee, Destinations, RoutedDestination } from '../routes/destinations.ts';
+import type { Destinations, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import { rewritingSteps } from '../routes/number-steps.ts';
-import type { Route, RouteTable } from '../routes/routes.ts';
+import { alongRoute, type Route, type RouteTable } from '../routes/routes.ts';
 import { shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { mayFollow, Redirects } from './redirects.ts';
@@ -27,7 +28,7 @@ interface Stop {
 type TurnCause = 'failed' | 'full';
 
 export interface TargetsStart {
-  readonly addressee: Addressee;
+  readonly admitted: Admitted;
   readonly destination: Destination;
   readonly isResumed: boolean;
 }
@@ -70,7 +71,7 @@ export class RequestTargets {
   constructor(
     parts: RequestTargetsParts,
     request: SipMessage,
-    { addressee, destination, isResumed }: TargetsStart,
+    { admitted: { addressee, booking }, destination, isResumed }: TargetsStart,
     nowMs: () => number,
   ) {
     this.#nowMs = nowMs;
@@ -78,7 +79,10 @@ export class RequestTargets {
     this.#parts = parts;
     this.#request = request;
     this.#route = addressee.kind === 'route' ? addressee.route : undefined;
-    this.#current = { route: this.#route, destination };
+    this.#current = {
+      route: this.#route,
+      destination: booking ? { ...destination, ...booking } : destination,
+    };
     this.hasTimeouts = this.#route?.timeouts !== undefined;
     this.#triedBefore = this.#route && parts.challenges.take(request, isResumed);
   }
@@ -191,8 +195,7 @@ export class RequestTargets {
   /** Turns to this target; false if the route does not lead there, or it has no room. */
   #resume(target: string | undefined): boolean {
     this.#turnTo(this.#current);
-    let route = this.#route;
-    while (route && route.target !== target) route = route.next;
+    const route = alongRoute(this.#route, target ?? '');
     if (route === this.#route) return true;
     if (!route || !this.#enter(route)) return false;
     this.#route = route;

@@ -1,5 +1,6 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import { Admission } from '../admission/admission.ts';
 import type { AdmissionServices } from '../admission/services.ts';
 import type { AskingServices } from '../asking/services.ts';
 import type { BalancingServices } from '../balancing/services.ts';
@@ -23,6 +24,7 @@ import { TargetChoices } from './target-choices.ts';
 
 /** What answers requests and calls their targets, for endpoints as for transfers. */
 export interface DiallingServices {
+  readonly admission: Admission;
   readonly choices: TargetChoices;
   readonly marks: RequestMarks;
   readonly newRecord: NewRecord;
@@ -50,8 +52,10 @@ export function buildDialling(given: Given): DiallingServices {
   const { runtime } = given;
   const marks = new RequestMarks(given);
   const responder = new Responder({ ...given, marks });
+  const admission = new Admission(given);
   return {
-    choices: new TargetChoices(runtime, { ...given, marks, responder }),
+    admission,
+    choices: new TargetChoices(runtime, { ...given, admission, responder }),
     marks,
     newRecord: (source, start) => newRecord(runtime, given, source, start),
     newSearch: (start) => new CalleeSearch(runtime, given, start),

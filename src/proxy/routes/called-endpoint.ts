@@ -1,5 +1,9 @@
+import { replacementAt, rewritesTo } from '../../dialog/either-leg.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
+import { rewriteUri } from '../../dialog/rewrite.ts';
+import { decodeRecord } from '../../dialog/snapshot.ts';
 import { parseUri, uriOf, withUser } from '../../sip/index.ts';
+import { uriAtEndpoint } from './request-uris.ts';
 
 /** An endpoint of a call, for which a new request is meant. */
 export interface CalledEndpoint {
@@ -17,8 +21,22 @@ export function dialsAnother(requestUri: string, endpoint: CalledEndpoint): bool
   return userOf(record.legs[leg].remoteTarget) === '' && !own.includes(userOf(requestUri));
 }
 
+/** The Request-URI that the endpoint gets in place of this one. */
+export function uriSentTo(endpoint: CalledEndpoint, requestUri: string): string {
+  const { leg, record } = endpoint;
+  const called = rewriteUri(withOwnNumber(requestUri, endpoint), rewritesTo(record, leg), 'requestUri');
+  return uriAtEndpoint(record.legs[leg].remoteTarget, called ?? '');
+}
+
+/** The call that has dialled the endpoint: its own, or the leg of a transfer. Undefined for a caller. */
+export function diallingOf({ leg, record }: CalledEndpoint): DialogRecord | undefined {
+  const dialled = replacementAt(record, leg)?.dialled;
+  if (dialled) return decodeRecord(dialled.call);
+  return leg === 1 ? record : undefined;
+}
+
 /** The Request-URI with the number that the endpoint has in its call, instead of another one. */
-export function withOwnNumber(requestUri: string, endpoint: CalledEndpoint): string {
+function withOwnNumber(requestUri: string, endpoint: CalledEndpoint): string {
   if (!dialsAnother(requestUri, endpoint)) return requestUri;
   const number = numberOf(endpoint);
   return number === '' ? endpoint.record.legs[endpoint.leg].remoteTarget : withUser(requestUri, number);

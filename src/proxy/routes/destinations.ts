@@ -16,10 +16,10 @@ import type { Balancer } from './balancer.ts';
 import { blockOf } from './blocked-targets.ts';
 import { hasRule } from './bound-rewrites.ts';
 import { termsOfRoute } from './call-terms.ts';
-import { withOwnNumber } from './called-endpoint.ts';
+import { uriSentTo } from './called-endpoint.ts';
 import type { Balancing, Destination, NextHops } from './next-hop.ts';
 import { serversNamedBy } from './redirect-contacts.ts';
-import { uriAtEndpoint, uriAtPhone, uriAtServer } from './request-uris.ts';
+import { uriAtPhone, uriAtServer } from './request-uris.ts';
 import type { RouteAnswer } from './route-answer.ts';
 import type { Route } from './routes.ts';
 import type { RoutedServer, Targets } from './targets.ts';
@@ -30,13 +30,15 @@ export interface RoutedDestination {
   readonly destination: Destination;
 }
 
-/** Whom a new request is for. */
-export type Addressee =
-  | { kind: 'route'; route: Route }
-  /** An endpoint of a call, named by the call's token: an attended transfer. */
+/** Whom a new request names without a route. */
+export type NamedCallee =
+  /** An endpoint of a call, named by the call's token or by Replaces. */
   | { kind: 'endpoint'; record: DialogRecord; leg: LegIndex }
   /** A registered phone whose flow this pod has. */
   | { kind: 'phone'; binding: Binding };
+
+/** Whom a new request is for. */
+export type Addressee = { kind: 'route'; route: Route } | NamedCallee;
 
 /** The rules for a new request. One that names the callee of a call by its token follows the rules of that call. */
 export function rewritesFor(addressee: Addressee): readonly Rewrite[] {
@@ -242,9 +244,8 @@ export class Destinations {
     const { leg } = addressee;
     const record = withOwnLegs(addressee.record);
     const rewrites = rewritesFor(addressee);
-    const { remoteTarget, server, stableContact } = record.legs[leg];
-    const called = rewriteUri(withOwnNumber(request.requestUri, addressee), rewrites, 'requestUri') ?? '';
-    const requestUri = uriAtEndpoint(remoteTarget, called);
+    const { server, stableContact } = record.legs[leg];
+    const requestUri = uriSentTo(addressee, request.requestUri);
     const replaces = request.get(H.Replaces);
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
     this.#parts.nextHops.ofLeg(record, leg, ({ address, others = [], port, via = '', ...flow }) => {

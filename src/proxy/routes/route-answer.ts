@@ -19,6 +19,8 @@ export interface RouteAnswer {
   readonly rule?: RefusalRule;
   /** The route, or whatever else has decided, as CDRs and traces name it. */
   readonly chosenBy: string;
+  /** Set if the route has no conditions: it ends a list of allowed requests, and blocks nothing in particular. */
+  readonly isForAll?: boolean;
 }
 
 /** The response to a request with a header that is too long for the routes. To compare only a part would let it slip past one. */

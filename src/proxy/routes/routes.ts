@@ -22,6 +22,7 @@ import { boundRewrites, dependsOnRequest, withFormats } from './bound-rewrites.t
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
 import { Dialings, type Listening, type SenderOf } from './dialings.ts';
 import { asJudged } from './judged-numbers.ts';
+import { AccountRoutes } from './matching/account-routes.ts';
 import { uriIn } from './matching/request-numbers.ts';
 import { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
@@ -130,6 +131,7 @@ export class RouteTable {
   /** Whether the rules of some route or target depend on the request. */
   #bindsRules = false;
   #matcher = new RouteMatcher();
+  #forAccounts = new AccountRoutes();
   #routes: readonly CompiledRoute[] = [];
   /** Of several routes with one key, the first. */
   #byKey: ReadonlyMap<string, RouteOrigin> = new Map();
@@ -175,6 +177,7 @@ export class RouteTable {
     const compiled: CompiledRoute[] = [];
     const byKey = new Map<string, RouteOrigin>();
     const matcher = yield* RouteMatcher.of(routes);
+    const forAccounts = yield* AccountRoutes.of(routes);
     const blocks = new Blocks(matcher, (position) => compiled[position]?.origin);
     const isJudged = judgedRoutes(targets);
     for (const [index, config] of routes.entries()) {
@@ -192,6 +195,7 @@ export class RouteTable {
       yield;
     }
     this.#matcher = matcher;
+    this.#forAccounts = forAccounts;
     this.#routes = compiled;
     this.#byKey = byKey;
     this.#targets = byName;
@@ -253,9 +257,23 @@ export class RouteTable {
       const found = isPlain
         ? (route.outcome ??= this.#outcomeOf(origin))(routed)
         : this.#outcomeOf({ ...origin, config, request: routed })(routed);
-      if (found) return found;
+      if (found) return 'status' in found ? this.#unlessForAccount(routed, position, found) : found;
     }
-    return routed.oversized === '' ? undefined : tooLong(routed.oversized);
+    return routed.oversized === '' ? this.#unlessForAccount(routed, Infinity) : tooLong(routed.oversized);
+  }
+
+  /** A sender without an account gets no refusal if a route before position `end` would take its request after a login. */
+  #unlessForAccount(request: RoutedRequest, end: number, answer?: RouteAnswer): RouteAnswer | undefined {
+    if (request.login !== undefined || !this.#hasAccounts(request.listener)) return answer;
+    if (answer && answer.rule !== 'route_reject') return answer;
+    const origin = this.#routes[this.#forAccounts.firstFor(request) ?? Infinity]?.origin;
+    if (!origin || origin.position > end) return answer;
+    return {
+      status: 403,
+      rule: 'account_needed',
+      chosenBy: chosenBy(origin, ''),
+      isForAll: answer ? answer.isForAll === true : true,
+    };
   }
 
   /** Names the nearest route of a request that none takes, and what it fails by. It is sought among `most` routes. */
@@ -316,7 +334,7 @@ export class RouteTable {
           note,
         ),
       );
-    const found = reject ? rejection(reject, chooser) : lead(origin, [to]);
+    const found = reject ? { ...rejection(reject, chooser), isForAll: takesAll(config) } : lead(origin, [to]);
     return () => found;
   }
 
@@ -387,4 +405,15 @@ function mayRepeatAt(target: TargetConfig | undefined, further: Route | undefine
 
 function leadsToRegistrar({ match, redirect, reject }: RouteConfig): boolean {
   return match?.methods?.includes('REGISTER') === true && !reject && !redirect;
+}
+
+function takesAll({ match = {} }: RouteConfig): boolean {
+  return Object.entries(match).every(
+    ([name, value]) => name === 'methods' || (name === 'requestUri' && value === '*'),
+  );
+}
+
+/** The route from this one of its targets on; undefined if it does not lead there. */
+export function alongRoute(route: Route | undefined, target: string): Route | undefined {
+  return !route || route.target === target ? route : alongRoute(route.next, target);
 }

@@ -160,13 +160,14 @@ export class DialledParty implements Party, SearchUser, Setup {
       this.giveUp({ cause: 'refused', status, ...(rule && { rule }) });
       return;
     }
-    const { addressee, left } = outcome;
+    const { admitted, left } = outcome;
+    const { addressee } = admitted;
     const { destinations, newTargets } = this.#parts;
     this.#invite = addressedTo(addressee, this.#invite);
     this.#addressee = addressee;
     destinations.find(addressee, this.#invite, (found) => {
-      const start = { addressee, destination: asReplacing(found, addressee), isResumed: false };
-      if (this.#state !== 'calling') left?.();
+      const start = { admitted, destination: asReplacing(found, addressee), isResumed: false };
+      if (this.#state !== 'calling') left();
       else this.#begin(newTargets(this.#invite, start), left);
     });
   }

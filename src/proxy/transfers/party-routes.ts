@@ -3,31 +3,31 @@ import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { H, parseMessage, SipMessage } from '../../sip/index.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
+import type { Admission, Admitted, Counted } from '../admission/admission.ts';
 import type { CallRoom } from '../admission/call-room.ts';
+import { permitEndpoint, permitPhone, type Permitted } from '../admission/permits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import { decodeBinding, encodeBinding } from '../phones/binding.ts';
+import { decodeBinding, encodeBinding, flowOf } from '../phones/binding.ts';
 import { phoneToken, type Phones } from '../phones/phones.ts';
 import type { Answer } from '../proxying/responder.ts';
-import type { TargetChoices } from '../proxying/target-choices.ts';
-import type { Addressee } from '../routes/destinations.ts';
-import type { Route, RouteTable } from '../routes/routes.ts';
-import type { TargetChooser } from '../routes/target-chooser.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** The other pods are asked so often for a call or a phone, whose shard may be changing its owner. */
 const MAX_QUESTIONS = 4;
 const QUESTION_PAUSE_MS = 700;
 
+const NO_ROUTE: Answer = { status: 404, rule: 'no_route' };
+
 /** The way to a new party, within the limits until `left` is called. */
 export interface PartyRoute {
-  readonly addressee: Addressee;
-  readonly left?: () => void;
+  readonly admitted: Admitted;
+  readonly left: () => void;
 }
 
 /** The INVITE of a transfer, the flow of its referrer, and who is told where it goes or why it does not. */
@@ -38,10 +38,8 @@ export interface PartyQuestion {
 }
 
 export interface PartyRoutesParts {
-  readonly callLimits: CallLimits;
+  readonly admission: Admission;
   readonly calls: Calls;
-  readonly choices: TargetChoices;
-  readonly chooser: TargetChooser;
   readonly limitReports: LimitReports;
   readonly mesh: MeshView;
   readonly peers: Peers;
@@ -52,13 +50,13 @@ export interface PartyRoutesParts {
   readonly wheel: TimingWheel;
 }
 
-/** Finds a new party. Only the endpoint of a replaced call and a registered phone are reached without a route, as by any INVITE. */
+/** Finds a new party, and has the call to it admitted like any INVITE of the referrer. */
 export function findParty(parts: PartyRoutesParts, question: PartyQuestion, asked = 1): void {
   const { invite, use } = question;
   const isPhone = phoneToken(invite) !== undefined;
   const found = (bytes?: Uint8Array): void => {
-    const addressee = bytes && addresseeIn(parts, invite, bytes);
-    if (addressee) use({ addressee });
+    const named = bytes && permitIn(parts, question, bytes);
+    if (named) admit(parts, question, named);
     else if (!tokenOfUri(invite.requestUri)) route(parts, question);
     else if (asked === MAX_QUESTIONS)
       use(isPhone ? { status: 480, rule: 'unregistered' } : { status: 481, rule: 'unknown_call' });
@@ -94,46 +92,53 @@ function partyHere({ calls, phones, shards }: PartyRoutesParts, invite: SipMessa
   return record && calls.get(record.id)?.phase.name !== 'relayed' ? encodeRecord(record) : undefined;
 }
 
-function addresseeIn(
+function permitIn(
   { mesh, routes }: PartyRoutesParts,
-  invite: SipMessage,
+  { flow, invite }: PartyQuestion,
   bytes: Uint8Array,
-): Addressee | undefined {
+): Permitted | Answer | undefined {
+  const sending = { request: invite, flow, isTransfer: true };
   if (phoneToken(invite)) {
     const binding = decodeBinding(bytes);
-    if (!binding || binding.pod === mesh.pod) return binding && { kind: 'phone', binding };
-    return { kind: 'phone', binding: { ...binding, flow: { ...binding.flow, via: binding.pod } } };
+    if (!binding) return undefined;
+    return permitPhone(
+      routes,
+      binding.pod === mesh.pod ? binding : { ...binding, flow: flowOf(binding) },
+      sending,
+    );
   }
   const record = decodeRecord(bytes);
   const replaced = record && findReplaced(invite.get(H.Replaces) ?? '', record);
   if (!record || !replaced) return undefined;
   routes.completeRewrites(record);
-  return { kind: 'endpoint', record, leg: replaced.leg };
+  return permitEndpoint(routes, { record, leg: replaced.leg }, sending);
 }
 
 function route(parts: PartyRoutesParts, question: PartyQuestion): void {
-  const found = parts.routes.find(question.invite, question.flow);
-  if (!found || 'status' in found) question.use(found ?? { status: 404, rule: 'no_route' });
-  else enter(parts, question, found);
+  const found = parts.routes.find(question.invite, question.flow) ?? NO_ROUTE;
+  admit(parts, question, 'status' in found ? found : { kind: 'route', route: found });
 }
 
-function enter(parts: PartyRoutesParts, question: PartyQuestion, own: Route): void {
-  const { callLimits, choices, chooser, limitReports, room } = parts;
-  const { flow, invite, use } = question;
-  const left = room.hasMemory() ? callLimits.enter('INVITE', flow, own.meters) : 'dialog_limit';
-  if (left === 'target_call_limit' && own.next) {
-    enter(parts, question, own.next);
-  } else if (typeof left === 'string') {
-    limitReports.add(left, flow.address);
-    use({ status: 503, rule: left, chosenBy: own.chosenBy });
-  } else {
-    let isChosen = false;
-    chooser.choose(own, invite, flow, (choice) => {
-      if (isChosen) return;
-      isChosen = true;
-      const chosen = choice.kind === 'refusal' ? choice.answer : choices.withRoom(invite, own, choice.route);
-      if ('status' in chosen) left();
-      use('status' in chosen ? chosen : { addressee: { kind: 'route', route: chosen }, left });
-    });
+function admit(parts: PartyRoutesParts, question: PartyQuestion, addressee: Permitted | Answer): void {
+  const counted = 'status' in addressee ? addressee : count(parts, question, addressee);
+  if ('status' in counted) {
+    question.use(counted);
+    return;
   }
+  parts.admission.ask(counted, (verdict) => {
+    const admitted = verdict();
+    if ('status' in admitted) counted.left();
+    question.use('status' in admitted ? admitted : { admitted, left: counted.left });
+  });
+}
+
+function count(
+  { admission, limitReports, room }: PartyRoutesParts,
+  { flow, invite }: PartyQuestion,
+  addressee: Permitted,
+): Counted | Answer {
+  const counted = room.hasMemory() ? admission.count({ addressee, request: invite, flow }) : 'dialog_limit';
+  if (typeof counted === 'object') return counted;
+  if (counted === 'dialog_limit') limitReports.add(counted, flow.address);
+  return { status: 503, rule: counted, chosenBy: addressee.route?.chosenBy ?? '' };
 }

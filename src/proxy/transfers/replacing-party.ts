@@ -4,7 +4,6 @@ import { legInOtherShard } from '../../dialog/epoch-cseq.ts';
 import { removes } from '../../dialog/lasting-privacy.ts';
 import { supports } from '../../dialog/peer-capabilities.ts';
 import { otherLeg, type EditableRecord } from '../../dialog/record.ts';
-import { decodeRecord } from '../../dialog/snapshot.ts';
 import { withholdsByRule } from '../../dialog/withheld-identity.ts';
 import { WITHHELD_USER } from '../../dialog/hop.ts';
 import { storedCall } from '../../replacement/transfer-steps.ts';
@@ -17,30 +16,23 @@ import {
   parseMessage,
   SipMessage,
 } from '../../sip/index.ts';
+import { diallingOf } from '../routes/called-endpoint.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { StoredParty } from './party.ts';
 
 // What the new party of an attended transfer takes along from the call that is replaced.
 
-/** A leg that replaces a call goes on with its relays, and counts and is billed where that was. */
+/** A leg that replaces a call goes on with its relays. */
 export function asReplacing(destination: Destination, addressee: Addressee): Destination {
   if (addressee.kind !== 'endpoint') return destination;
-  const { chosenBy, media, numbers, route: key, target } = addressee.record;
-  return {
-    ...destination,
-    media: media?.target ?? '',
-    ...(addressee.leg === 1 && { chosenBy, numbers, route: key, target }),
-  };
+  return { ...destination, media: addressee.record.media?.target ?? '' };
 }
 
 /** The INVITE with the To that the party has in that call, before any rules. No route has judged Refer-To, and some carriers dial To. */
 export function addressedTo(addressee: Addressee, invite: SipMessage): SipMessage {
   if (addressee.kind !== 'endpoint') return invite;
-  const { leg, record } = addressee;
-  const dialled = replacementAt(record, leg)?.dialled;
-  const [caller] = ((dialled && decodeRecord(dialled.call)) ?? record).legs;
-  const to = leg === 0 && !dialled ? caller.remote : caller.local;
+  const to = diallingOf(addressee)?.legs[0].local ?? addressee.record.legs[0].remote;
   const changed = parseMessage(new MessageEdit(invite).set(H.To, to).toString());
   return changed instanceof SipMessage ? changed : invite;
 }

@@ -19,6 +19,7 @@ export async function tableOf(text: string): Promise<AccountTable> {
 export interface Request {
   method?: string;
   user?: string;
+  uri?: string;
   from?: string;
   to?: string;
   callId?: string;
@@ -34,7 +35,7 @@ let serial = 0;
 export class AccountPod extends TestPod {
   readonly #tables: { current: AccountTable | undefined };
 
-  constructor(table: AccountTable | undefined, settings: object = {}, listener: object = {}) {
+  constructor(table: AccountTable | undefined, settings: object = {}, listener: object = {}, hookClient?) {
     const tables = { current: table };
     const config = proxyConfig({
       listeners: [
@@ -59,7 +60,7 @@ export class AccountPod extends TestPod {
       ],
       ...settings,
     });
-    super(config, undefined, undefined, { accountTables: () => tables.current });
+    super(config, undefined, undefined, { accountTables: () => tables.current, hookClient });
     this.#tables = tables;
   }
 
@@ -114,8 +115,8 @@ export class AccountPod extends TestPod {
   }
 }
 
-function uriOf({ method, user = '100' }: Request): string {
-  return method === 'REGISTER' ? 'sip:sip.example' : `sip:${user}@sip.example`;
+function uriOf({ method, uri, user = '100' }: Request): string {
+  return uri ?? (method === 'REGISTER' ? 'sip:sip.example' : `sip:${user}@sip.example`);
 }
 
 export function textOf(request: Request): string {

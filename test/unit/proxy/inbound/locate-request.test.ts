@@ -131,8 +131,9 @@ describe('a new call', () => {
     });
   });
 
-  test('to the token of a call here is for the endpoint that the token names', () => {
+  test('to the token of a call here is for the endpoint that the token names, if a route leads to its target', () => {
     const { record } = pod.addCall();
+    record.legs[1].target = 'pbx';
     expect(locate(requestText('INVITE', `${OWN_URI};rh=${record.id}b`))).toMatchObject({
       kind: 'newCall',
       addressee: { kind: 'endpoint', record, leg: 1 },
