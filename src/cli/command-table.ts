@@ -142,6 +142,10 @@ const SPECS = {
         choices: ['early', 'confirmed'],
         help: 'only calls in this state: early or confirmed',
       },
+      account: {
+        value: 'NAME',
+        help: 'only calls from or to this account; of ended calls, those that it pays for',
+      },
       target: { value: 'NAME', help: 'only calls to this target' },
       status: {
         value: 'CODE',
@@ -248,6 +252,7 @@ const SPECS = {
     summary: 'end selected calls, answered or ringing',
     options: {
       ...ACTION_OPTIONS,
+      account: { value: 'NAME', help: 'only calls from or to this account' },
       'dry-run': { help: 'only list the calls that would end' },
       yes: { short: 'y', help: 'end several calls and partial matches without asking' },
       ...CHANGE_OPTIONS,

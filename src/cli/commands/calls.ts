@@ -30,7 +30,7 @@ export function runCalls(line: CommandLine, context: ConsoleContext): Promise<nu
   const isEnded = ['ended', 'since', 'status', 'until'].some((option) => line.has(option));
   const live = LIVE_OPTIONS.find((option) => line.has(option));
   if (isEnded && live !== undefined) throw new UsageError(`--${live} selects live calls, not ended ones`);
-  const query = selectedCalls(line, 'state', 'status', 'target', 'limit');
+  const query = selectedCalls(line, 'account', 'state', 'status', 'target', 'limit');
   if (line.has('away')) query.set('away', 'true');
   for (const option of ['since', 'until'])
     if (line.has(option)) query.set(option, String(sinceMs(line.text(option), Date.now(), option)));

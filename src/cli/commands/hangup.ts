@@ -35,7 +35,7 @@ interface Choice {
 
 /** `rehome hangup` */
 export async function runHangUp(line: CommandLine, context: ConsoleContext): Promise<number> {
-  const query = selectedCalls(line);
+  const query = selectedCalls(line, 'account');
   // An unset variable in a script must not select all calls.
   if (query.size === 0 || [...query.values()].some((value) => value.trim() === ''))
     throw new UsageError('name the calls with a filter that is not empty, such as --call-id or --from');

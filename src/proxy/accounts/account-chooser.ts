@@ -1,4 +1,5 @@
 import type { SipMessage } from '../../sip/index.ts';
+import type { Accounts } from '../base/accounts.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { Phones } from '../phones/phones.ts';
 import { calledAccount } from '../routes/account-targets.ts';
@@ -7,15 +8,20 @@ import type { FailingService, StopChoice, TargetChoice, TargetChooser } from '..
 import type { Flow } from '../transport/flow.ts';
 import type { BindingSearch } from './binding-search.ts';
 
+export interface AccountChooserParts {
+  readonly accounts: Accounts;
+  readonly phones: Phones;
+}
+
 /** Adds the bindings of accounts to the targets that another chooser has chosen. */
 export class AccountChooser implements TargetChooser {
   readonly #first: TargetChooser;
-  readonly #phones: Phones;
+  readonly #parts: AccountChooserParts;
   readonly #search: BindingSearch;
 
-  constructor(first: TargetChooser, phones: Phones, search: BindingSearch) {
+  constructor(first: TargetChooser, parts: AccountChooserParts, search: BindingSearch) {
     this.#first = first;
-    this.#phones = phones;
+    this.#parts = parts;
     this.#search = search;
   }
 
@@ -39,10 +45,10 @@ export class AccountChooser implements TargetChooser {
   }
 
   #complete(route: Route, request: SipMessage, use: (route: Route) => void): void {
-    const account = calledAccount(route, request);
+    const account = calledAccount(route, request, this.#parts.accounts);
     const goOn = (found: readonly Binding[]): void => {
       const withNext = (next?: Route): void => {
-        use({ ...route, bindings: found.flatMap((each) => this.#phones.reach(each) ?? []), next });
+        use({ ...route, bindings: found.flatMap((each) => this.#parts.phones.reach(each) ?? []), next });
       };
       if (route.next) this.#complete(route.next, request, withNext);
       else withNext();

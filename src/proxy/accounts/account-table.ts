@@ -1,51 +1,19 @@
-import { plainName, openCsv, nameOf, type CsvFile, type CsvFormat } from '../../numbers/csv-file.ts';
+import { openCsv, nameOf, type CsvFile, type CsvSink } from '../../numbers/csv-file.ts';
 import { plainCell } from '../../numbers/number-cell.ts';
 import type { TableFile } from '../../numbers/read-table.ts';
-import { TableProblems, type Place } from '../../numbers/table-problems.ts';
-import { asBytes, type Account, type AccountTable } from '../base/accounts.ts';
+import { quoted, TableProblems, type Place } from '../../numbers/table-problems.ts';
+import { AccountTable, type Account } from '../base/accounts.ts';
+import { FORMAT, ignoredIn, type Column, type Columns } from './account-columns.ts';
+import { accountIn, hasSecret, numbersIn } from './account-row.ts';
+import { isStateColumn, stateIn } from './account-state.ts';
 
 /** So many take about 60 MiB. */
 const MAX_ACCOUNTS = 250_000;
-const MAX_CELL_LENGTH = 128;
-
-/** The names of each column, without separators. Of several that a file has, the earlier one counts. */
-const NAMES = {
-  name: ['username', 'user', 'account', 'login'],
-  password: ['password', 'passwd', 'secret'],
-  ha1: ['ha1'],
-  ha1b: ['ha1b'],
-  sha256: ['ha1sha256'],
-  domain: ['domain'],
-  maxCalls: ['maxcalls'],
-} as const;
-
-type Column = keyof typeof NAMES;
-
-/** Positions; -1 for a column that the file lacks. */
-type Columns = (column: Column) => number;
+const MAX_NUMBERS = 250_000;
+const MAX_NAMED_COLUMNS = 20;
 
 /** How MySQL and PostgreSQL export an empty cell. */
 const NULL = /^(?:NULL|\\N)$/;
-
-/** What a spreadsheet makes of a long number. */
-const ROUNDED = /^\d(?:[.,]\d+)?E\+\d\d$/;
-
-const FORMAT: CsvFormat<Columns> = {
-  columnsIn: (cells) => {
-    const names = cells.map((cell) => plainName(cell));
-    const found = new Map(
-      Object.entries(NAMES).map(([column, wanted]) => [
-        column,
-        names.indexOf(wanted.find((name) => names.includes(name)) ?? '-'),
-      ]),
-    );
-    const columns: Columns = (column) => found.get(column) ?? -1;
-    const hasSecret = Math.max(columns('password'), columns('ha1'), columns('sha256')) >= 0;
-    return hasSecret && columns('name') >= 0 ? columns : undefined;
-  },
-  unique: (columns) => [columns('name'), columns('password'), columns('ha1')],
-  needed: 'the columns username and password, or username and ha1',
-};
 
 /** The accounts of some files. No problem or warning quotes a cell, since that might be a password. */
 export interface ReadAccounts {
@@ -63,14 +31,7 @@ export async function readAccounts(files: readonly TableFile[], realm: string): 
     };
     const csv = 'problem' in file ? file.problem : await openCsv(file.bytes, FORMAT);
     if (typeof csv === 'string') problem(0, csv);
-    else
-      await csv.read({
-        problem,
-        hasEnough: () => rows.problems.hasEnough,
-        row: (cells, line) => {
-          rows.add(cells, csv, { file: file.name, line });
-        },
-      });
+    else await rows.read(file.name, csv, problem);
   }
   return rows.finish();
 }
@@ -78,42 +39,105 @@ export async function readAccounts(files: readonly TableFile[], realm: string): 
 class AccountRows {
   readonly problems = new TableProblems();
   readonly #warnings = new TableProblems();
-  readonly #table = new Map<string, Account>();
+  readonly #table = new AccountTable();
   readonly #realm: string;
   /** The names that have a row whose domain is the realm. Of a server's users with one name, that one counts. */
   readonly #inRealm = new Set<string>();
   readonly #duplicates = new Map<string, Place>();
+  /** The columns of the current file that can disable an account, by their positions. */
+  #states: readonly [number, string][] = [];
+  #numbers = 0;
 
   constructor(realm: string) {
     this.#realm = realm.toLowerCase();
   }
 
-  add(cells: readonly string[], { columns, names }: CsvFile<Columns>, place: Place): void {
-    const cellAt = (column: Column): string => (cells[columns(column)] ?? '').trim().replace(NULL, '');
+  read(file: string, csv: CsvFile<Columns>, problem: CsvSink['problem']): Promise<void> {
+    const ignored = ignoredIn(csv.names, csv.columns).slice(0, MAX_NAMED_COLUMNS).map(quoted);
+    if (ignored.length > 0)
+      this.#warnings.add({ file, line: csv.line }, `these columns are ignored: ${ignored.join(', ')}`);
+    this.#states = [...csv.names.entries()].filter(([, name]) => isStateColumn(name));
+    return csv.read({
+      problem,
+      hasEnough: () => this.problems.hasEnough,
+      row: (cells, line) => {
+        this.#add(cells, csv, { file, line });
+      },
+    });
+  }
+
+  #add(cells: readonly string[], { columns, names }: CsvFile<Columns>, place: Place): void {
+    const cellAt = (column: Column): string => textAt(cells, columns(column));
     const isHeader = (['name', 'password', 'ha1'] as const).every(
       (each) => nameOf(cellAt(each)) === (names[columns(each)] ?? ''),
     );
-    if (isHeader) return;
+    const isComment = columns('password') !== 0 && textAt(cells, 0).startsWith('#');
+    if (isComment && !isHeader) this.#warnings.add(place, 'the row begins with #, and is skipped');
+    if (isHeader || isComment) return;
     const hasMore = cells.slice(names.length).some((cell) => cell.trim() !== '');
     const account = hasMore
       ? 'the row has more cells than the header: put a password with a delimiter in quotation marks'
       : accountIn(cellAt);
     if (typeof account === 'string') this.problems.add(place, account);
-    else if (account) this.#enter(account, plainCell(cellAt('domain')).toLowerCase() === this.#realm, place);
+    if (typeof account !== 'object') return;
+    const whole = this.#withState(this.#withNumbers(account, cellAt('number'), place), cells, place);
+    this.#enter(whole, plainCell(cellAt('domain')).toLowerCase() === this.#realm, place);
+  }
+
+  #withNumbers(account: Account, cell: string, place: Place): Account {
+    if (cell === '') return account;
+    const numbers = numbersIn(cell, (message) => {
+      this.#warnings.add(place, message);
+    });
+    this.#numbers += numbers.length;
+    if (this.#numbers <= MAX_NUMBERS) return { ...account, numbers };
+    this.problems.add(place, `the table has more than ${MAX_NUMBERS} numbers`);
+    return account;
+  }
+
+  /** Doubt about its state permits an account no call. */
+  #withState(account: Account, cells: readonly string[], place: Place): Account {
+    for (const [at, name] of this.#states) {
+      const state = stateIn(textAt(cells, at), name);
+      if (state === 'unclear')
+        this.#warnings.add(
+          place,
+          `the column ${quoted(name)} says neither yes nor no, so the account is disabled`,
+        );
+      if (state !== 'enabled')
+        return { ...account, password: '', ha1: '', ha1b: '', sha256: '', isDisabled: true };
+    }
+    if (!hasSecret(account)) this.#warnings.add(place, 'the account has no password, and cannot log in');
+    return account;
   }
 
   #enter(account: Account, isInRealm: boolean, place: Place): void {
     const key = account.name.toLowerCase();
-    if (!hasSecret(account)) this.#warnings.add(place, 'the account has no password, and cannot log in');
     if (this.#table.size === MAX_ACCOUNTS) {
       this.problems.add(place, `the table has more than ${MAX_ACCOUNTS} accounts`);
     } else if (this.#table.has(key) && this.#inRealm.has(key) === isInRealm) {
       this.#duplicates.set(key, place);
     } else if (!this.#inRealm.has(key)) {
+      this.#enterNumbers(account, this.#table.get(key), place);
       this.#table.set(key, account);
       this.#duplicates.delete(key);
       if (isInRealm) this.#inRealm.add(key);
     }
+  }
+
+  /** `replaced`: the account of another domain whose place this one takes. An enabled account takes the numbers of a disabled one. */
+  #enterNumbers(account: Account, replaced: Account | undefined, place: Place): void {
+    const { byNumber } = this.#table;
+    for (const number of replaced?.numbers ?? [])
+      if (byNumber.get(number) === replaced) byNumber.delete(number);
+    const numbers = account.numbers ?? [];
+    const free = numbers.filter((number) => !byNumber.has(number) || byNumber.get(number)?.isDisabled);
+    for (const number of free) byNumber.set(number, account);
+    if (free.length < numbers.length && !account.isDisabled)
+      this.#warnings.add(
+        place,
+        "an earlier row has one of these numbers, and gets its calls through account: '*'",
+      );
   }
 
   finish(): ReadAccounts {
@@ -126,40 +150,6 @@ class AccountRows {
   }
 }
 
-/** The account in a row, or what is wrong with it; undefined for a row that is blank. */
-function accountIn(cellAt: (column: Column) => string): Account | string | undefined {
-  const [name, limit] = [plainCell(cellAt('name')), plainCell(cellAt('maxCalls'))];
-  const hashAt = (column: Column): string =>
-    cellAt('password') === '' ? plainCell(cellAt(column)).toLowerCase() : '';
-  const account: Account = {
-    name: asBytes(name),
-    password: asBytes(cellAt('password')),
-    ha1: hashAt('ha1'),
-    ha1b: hashAt('ha1b'),
-    sha256: hashAt('sha256'),
-    maxCalls: limit === '' ? undefined : parseInt(limit, 10),
-  };
-  if (name === '') return hasSecret(account) ? 'the row has no username' : undefined;
-  if (!/^(?:\d{1,9}(?:[.,]0{1,2})?)?$/.test(limit))
-    return 'maxCalls must be a whole number, or empty for no limit';
-  return problemOf(account) ?? account;
-}
-
-function hasSecret({ ha1, password, sha256 }: Account): boolean {
-  return ha1 + password + sha256 !== '';
-}
-
-function problemOf({ ha1, ha1b, name, password, sha256 }: Account): string | undefined {
-  for (const [column, cell] of [
-    ['username', name],
-    ['password', password],
-  ] as const) {
-    if (ROUNDED.test(cell))
-      return `a spreadsheet has rounded the ${column} as a number: format the column as text, and enter it again`;
-    if (cell.length > MAX_CELL_LENGTH || /[^ -~\x80-\xff]/.test(cell))
-      return `the ${column} must be one line of at most ${MAX_CELL_LENGTH} bytes`;
-  }
-  if (![ha1, ha1b].every((each) => /^(?:[\da-f]{32})?$/.test(each)))
-    return 'ha1 must be 32 hexadecimal digits';
-  return /^(?:[\da-f]{64})?$/.test(sha256) ? undefined : 'ha1_sha256 must be 64 hexadecimal digits';
+function textAt(cells: readonly string[], position: number): string {
+  return (cells[position] ?? '').trim().replace(NULL, '');
 }

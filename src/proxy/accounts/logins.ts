@@ -1,4 +1,4 @@
-import { DEFAULT_REALM, type AccountSettings } from '../../schema/config/account-settings.ts';
+import type { AccountSettings } from '../../schema/config/account-settings.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   H,
@@ -11,30 +11,31 @@ import {
   type DigestAnswer,
   type HeaderLine,
 } from '../../sip/index.ts';
-import type { FloodGuard } from '../admission/flood-guard.ts';
-import { accountKeyIn, asBytes, type Account, type Accounts, type AccountTable } from '../base/accounts.ts';
-import type { Runtime } from '../base/runtime.ts';
+import { accountKeyIn, realmOf, type Account, type Accounts, type AccountTable } from '../base/accounts.ts';
+import type { PasswordStamps } from '../phones/password-stamps.ts';
+import type { Answer } from '../proxying/responder.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { FailedLogins } from './failed-logins.ts';
+import type { Guesses } from './guesses.ts';
 import { isOwnNonce, type Nonces } from './nonces.ts';
-import { provenAccount } from './passwords.ts';
+import { accountNamed, provesPassword } from './passwords.ts';
 import type { UsedAnswers } from './used-answers.ts';
 
 const CREDENTIALS = [H.Authorization, H.ProxyAuthorization] as const;
 
-/** Why credentials let a request not in. With `stale`, the sender may answer a new challenge without asking a person. */
-type Failure = 'other_account' | 'repeated' | 'stale' | 'wrong';
+/** Why a request with credentials is refused. `login_limit`: its password was not checked. */
+export type LoginRefusal = 'login_limit' | 'other_account' | 'repeated' | 'wrong_password';
 
-/** What a request gets that needs an account, and has none. */
-export type LoginDemand =
-  | { readonly kind: 'challenge'; readonly status: number; readonly headers: readonly HeaderLine[] }
-  | { readonly kind: 'no_account_table' | 'other_account' | 'repeated' };
+/** With `stale`, the sender may answer a new challenge without asking a person. */
+type Failure = LoginRefusal | 'stale';
 
 export interface LoginsParts {
   readonly accounts: Accounts;
   readonly config: ProxyConfig;
-  readonly floodGuard: FloodGuard;
+  readonly failedLogins: FailedLogins;
+  readonly guesses: Guesses;
   readonly nonces: Nonces;
-  readonly runtime: Runtime;
+  readonly passwordStamps: PasswordStamps;
   readonly usedAnswers: UsedAnswers;
 }
 
@@ -62,73 +63,84 @@ export class Logins {
     const request = own.length === 0 ? received : withoutOwnCredentials(received);
     if (inRealm.length === 0 || !mayNeedAccount(request)) return { request, flow };
     const outcome = this.#judge(own, request, flow, settings);
-    if (typeof outcome === 'object') return { request, flow: { ...flow, login: outcome.name } };
+    if (typeof outcome === 'object') return { request, flow: outcome };
     this.#failures.set(request, outcome);
     return { request, flow };
   }
 
-  /** Only one answer of a request counts, so that it cannot carry many guesses. */
+  /** Returns the flow with its account. Only one answer of a request counts, so that it cannot carry many guesses. */
   #judge(
     own: readonly DigestAnswer[],
     request: SipMessage,
     flow: Flow,
-    { algorithms }: AccountSettings,
-  ): Account | Failure {
-    const { accounts, nonces, usedAnswers } = this.#parts;
+    settings: AccountSettings,
+  ): Flow | Failure {
+    const { accounts, failedLogins, guesses, nonces } = this.#parts;
     const table = accounts.tableAt(flow.listener);
     const answer = own.slice(-4).find(({ nonce }) => nonces.isValid(nonce, request, flow));
     if (!answer || !table) return 'stale';
-    const isAllowed = ['SHA-256', ...(algorithms ?? ['MD5'])].includes(answer.algorithm);
-    // SIPp names only the host.
-    const isForRequest = ['', accountKeyIn(request.requestUri)].includes(accountKeyIn(answer.uri));
-    const account = isAllowed && isForRequest ? provenAccount(answer, request.method, table) : undefined;
-    if (!account) return this.#wrong(request, flow);
-    const use = usedAnswers.use(answer.response, request, flow);
+    const account = accountNamed(answer.username, table);
+    const attempt = { username: answer.username, account, flow };
+    if (!guesses.allows(attempt)) return 'login_limit';
+    if (!fits(answer, request, settings) || !provesPassword(answer, request.method, account)) {
+      guesses.noteWrong(attempt);
+      failedLogins.add(attempt);
+      return 'wrong_password';
+    }
+    failedLogins.clear(attempt);
+    if (!this.#mayUseNames(account, table, request, flow)) return 'other_account';
+    return this.#logIn(answer, request, { ...flow, login: account.name });
+  }
+
+  #logIn({ response }: DigestAnswer, request: SipMessage, flow: Flow): Flow | Failure {
+    const { passwordStamps, usedAnswers } = this.#parts;
+    const use = usedAnswers.use(response, request, flow);
     if (use !== 'first') return use === 'reused' ? 'stale' : use;
-    return this.#posesAsAnother(account, table, request, flow) ? 'other_account' : account;
+    return request.method === 'REGISTER' ? passwordStamps.stamped(flow) : flow;
   }
 
-  #wrong(request: SipMessage, flow: Flow): Failure {
-    const { floodGuard, runtime } = this.#parts;
-    runtime.metrics.drops.inc({ reason: 'wrong_password' });
-    runtime.decisions.aboutRequest(
-      request,
-      'refused',
-      'the user name, password or realm in the credentials is wrong',
-    );
-    floodGuard.wrongPassword(flow);
-    return 'wrong';
+  /** The headers that assert an identity have been removed at an untrusted listener, so From is the only one left. */
+  #mayUseNames(account: Account, table: AccountTable, { from }: SipMessage, { listener }: Flow): boolean {
+    const { accounts, config } = this.#parts;
+    const isTrusted = config.listeners.some(({ name, trusted }) => trusted && name === listener);
+    return isTrusted || table.mayPresent(account, accountKeyIn(uriOf(from)), accounts.dialingAt(listener));
   }
 
-  /** The headers that assert an identity have been removed at such a listener, so From is the only one left. */
-  #posesAsAnother(account: Account, table: AccountTable, { from }: SipMessage, { listener }: Flow): boolean {
-    const isTrusted = this.#parts.config.listeners.some(({ name, trusted }) => trusted && name === listener);
-    return !isTrusted && (table.get(accountKeyIn(uriOf(from))) ?? account) !== account;
+  /** Undefined if the request has no credentials for the pods, or right or stale ones. */
+  refusalOf(request: SipMessage): LoginRefusal | undefined {
+    const failure = this.#failures.get(request);
+    return failure === 'stale' ? undefined : failure;
   }
 
-  /** A registrar challenges with 401, and a proxy with 407 (RFC 3261 §22). */
-  demand(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): LoginDemand {
+  /** A registrar challenges with 401, and a proxy with 407 (RFC 3261 §22). Undefined while the pod has no table. */
+  challenge(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): Answer | undefined {
     const { accounts, nonces } = this.#parts;
     const settings = accounts.settingsAt(flow.listener);
-    const failure = this.#failures.get(request);
-    if (failure === 'other_account' || failure === 'repeated') return { kind: failure };
-    if (!settings || !accounts.tableAt(flow.listener)) return { kind: 'no_account_table' };
+    if (!settings || !accounts.tableAt(flow.listener)) return undefined;
     const challenge = {
       nonce: nonces.issue(request, flow),
       realm: realmOf(settings),
-      stale: failure === 'stale',
+      stale: this.#failures.get(request) === 'stale',
     };
     const [status, header] = role === 'proxy' ? [407, H.ProxyAuthenticate] : [401, H.WWWAuthenticate];
     const headers = [...new Set(settings.algorithms ?? ['MD5' as const])].map((algorithm): HeaderLine => [
       header,
       writeChallenge({ ...challenge, algorithm }),
     ]);
-    return { kind: 'challenge', status, headers };
+    return { status, headers };
   }
 }
 
-function realmOf({ realm = DEFAULT_REALM }: AccountSettings): string {
-  return asBytes(realm);
+/** Whether credentials use an accepted algorithm, and are for the user in the Request-URI. SIPp names only the host. */
+function fits(
+  { algorithm, uri }: DigestAnswer,
+  { requestUri }: SipMessage,
+  { algorithms = ['MD5'] }: AccountSettings,
+): boolean {
+  return (
+    ['SHA-256', ...algorithms].includes(algorithm) &&
+    ['', accountKeyIn(requestUri)].includes(accountKeyIn(uri))
+  );
 }
 
 function mayNeedAccount({ method, toTag }: SipMessage): boolean {

@@ -1,7 +1,9 @@
 import { flat } from '../../common/flat.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import { parseUri, H, type SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { parseUri, H, uriOf, type SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { numberKey } from '../base/account-numbers.ts';
+import { accountKeyIn } from '../base/accounts.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -10,6 +12,7 @@ import { applyAccepted, type AcceptedContactsParts } from '../phones/accepted-co
 import { isBehindNat } from '../phones/behind-nat.ts';
 import { ownNewestFirst, type Binding, type NewBinding } from '../phones/binding.ts';
 import { namesFlow, hasOutbound } from '../phones/outbound.ts';
+import type { PasswordStamps } from '../phones/password-stamps.ts';
 import {
   expiresIn,
   instanceParameters,
@@ -29,12 +32,17 @@ const MAX_SECONDS = 3_600;
 /** A further binding of an account takes the place of the oldest one. */
 const MAX_BINDINGS = 10;
 
+/** The option tags that Require may name (RFC 3261 §10.3, step 2). */
+const EXTENSIONS: readonly string[] = ['outbound', 'path'];
+const MAX_PATH_BYTES = 1_024;
+
 const NO_ROOM: Answer = { status: 503, headers: [RETRY_AFTER], rule: 'registration_limit' };
 
 export interface RegistrarParts extends AcceptedContactsParts {
   readonly config: ProxyConfig;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
+  readonly passwordStamps: PasswordStamps;
   readonly runtime: Runtime;
   readonly tokens: TokenKeys;
 }
@@ -60,18 +68,27 @@ export class Registrar {
     const { account, request } = register;
     const contacts = registeredContacts(request);
     const before = this.#bindingsOf(account);
+    const number = numberOf(register);
     const named = before.filter((known) =>
-      contacts.some((each) => each.value === ALL_PHONES || isSameBinding(each, known)),
+      contacts.some((each) =>
+        each.value === ALL_PHONES ? known.own?.number === number : isSameBinding(each, known),
+      ),
     );
     const lastCSeq = Math.max(
       -1,
       ...named.map(({ callId, own }) => (own && callId === request.callId ? own.cseq : -1)),
     );
-    const refusal = refusalOf(request, contacts, lastCSeq);
+    const refusal = unsupportedIn(request) ?? refusalOf(request, contacts, lastCSeq);
     if (refusal) return refusal;
+    // `*` removes the bindings of one number, and leaves those of the account's other numbers.
+    const changes = contacts[0]?.value === ALL_PHONES ? named.map(removalOf) : contacts;
     // After a failover, a retransmission may come without its transaction.
-    if (request.cseq > lastCSeq && !this.#apply(register, contacts, before)) return NO_ROOM;
-    return { status: 200, headers: [...this.#listed(account), ...outboundHeaders(register, contacts)] };
+    if (request.cseq > lastCSeq && !this.#apply(register, changes, before)) return NO_ROOM;
+    const path = request.list(H.Path).map((value): HeaderLine => [H.Path, value]);
+    return {
+      status: 200,
+      headers: [...this.#listed(register), ...path, ...outboundHeaders(register, contacts)],
+    };
   }
 
   #bindingsOf(account: string): Binding[] {
@@ -92,7 +109,8 @@ export class Registrar {
     return hasRoom;
   }
 
-  #newBinding({ account, flow, request, shard }: OwnRegister, named: RegisteredContact): NewBinding {
+  #newBinding(register: OwnRegister, named: RegisteredContact): NewBinding {
+    const { account, flow, request, shard } = register;
     const { config, listeners, mesh, registrations, runtime, tokens } = this.#parts;
     const { contact, phone } = named;
     const longest = Math.round((config.registrations.expiresMs ?? MAX_SECONDS * SECOND_MS) / SECOND_MS);
@@ -114,17 +132,57 @@ export class Registrar {
       pod: flow.via ?? mesh.pod,
       untilMs: runtime.wallMs() + seconds * SECOND_MS,
       accepted: undefined,
-      own: { cseq: request.cseq, seconds },
+      own: {
+        cseq: request.cseq,
+        seconds,
+        number: numberOf(register),
+        path: request.has(H.Path) ? request.list(H.Path).map(flat) : undefined,
+      },
     };
   }
 
-  #listed(account: string): HeaderLine[] {
-    const nowMs = this.#parts.runtime.wallMs();
-    return this.#bindingsOf(account).map((binding) => {
-      const seconds = Math.max(1, Math.round((binding.untilMs - nowMs) / SECOND_MS));
-      return [H.Contact, `<${binding.contact}>${instanceParameters(binding)};expires=${seconds}`];
-    });
+  /** The sender's own bindings are listed even if this pod does not have its new password yet. */
+  #listed(register: OwnRegister): HeaderLine[] {
+    const { passwordStamps, runtime } = this.#parts;
+    const nowMs = runtime.wallMs();
+    const number = numberOf(register);
+    const isListed = ({ flow, own }: Binding): boolean =>
+      own?.number === number &&
+      (flow.passwordStamp === register.flow.passwordStamp || passwordStamps.isCurrent(flow));
+    return this.#bindingsOf(register.account)
+      .filter(isListed)
+      .map((binding) => {
+        const seconds = Math.max(1, Math.round((binding.untilMs - nowMs) / SECOND_MS));
+        return [H.Contact, `<${binding.contact}>${instanceParameters(binding)};expires=${seconds}`];
+      });
   }
+}
+
+function numberOf({ account, request }: OwnRegister): string | undefined {
+  const user = accountKeyIn(uriOf(request.to));
+  return user === account.toLowerCase() ? undefined : flat(numberKey(user));
+}
+
+function removalOf({ contact, phone }: Binding): RegisteredContact {
+  return { contact, phone, seconds: 0, value: contact };
+}
+
+function unsupportedIn(request: SipMessage): Answer | undefined {
+  const tags = request.list(H.Require).filter((tag) => !EXTENSIONS.includes(tag.toLowerCase()));
+  if (tags.length > 0)
+    return {
+      status: 420,
+      headers: [[H.Unsupported, tags.join(', ')]],
+      rule: 'invalid_request',
+      reason: 'Require',
+    };
+  const path = request.list(H.Path);
+  const isUsable = path.join().length <= MAX_PATH_BYTES && path.map(uriOf).every(isSipUri);
+  return isUsable ? undefined : { status: 400, rule: 'invalid_request', reason: 'Path' };
+}
+
+function isSipUri(uri: string): boolean {
+  return /^sips?$/.test(parseUri(uri)?.scheme ?? '');
 }
 
 function refusalOf(
@@ -133,9 +191,7 @@ function refusalOf(
   lastCSeq: number,
 ): Answer | undefined {
   const isAll = contacts[0]?.value === ALL_PHONES;
-  const isUsable = isAll
-    ? expiresIn('', request) === 0
-    : contacts.every(({ contact }) => /^sips?$/.test(parseUri(contact)?.scheme ?? ''));
+  const isUsable = isAll ? expiresIn('', request) === 0 : contacts.every(({ contact }) => isSipUri(contact));
   if (!isUsable || contacts.length > MAX_BINDINGS)
     return { status: 400, rule: 'invalid_request', reason: 'Contact' };
   if (contacts.some(({ seconds }) => seconds > 0 && seconds < MIN_SECONDS))

@@ -3,6 +3,9 @@ import type { AskingServices } from '../asking/services.ts';
 import type { Core } from '../calls/core.ts';
 import { AccountChooser } from './account-chooser.ts';
 import { BindingSearch } from './binding-search.ts';
+import { FailedLogins } from './failed-logins.ts';
+import { Guesses } from './guesses.ts';
+import { KnownDevices } from './known-devices.ts';
 import { Logins } from './logins.ts';
 import { Nonces } from './nonces.ts';
 import { Registrar } from './registrar.ts';
@@ -10,18 +13,27 @@ import { UsedAnswers } from './used-answers.ts';
 
 /** Endpoints with a user name and password: their logins and bindings. Its `chooser` takes the place of the given one. */
 export interface AccountServices extends AskingServices {
+  readonly failedLogins: FailedLogins;
+  readonly guesses: Guesses;
   readonly logins: Logins;
   readonly registrar: Registrar;
 }
 
 export function buildAccounts(given: Core & AdmissionServices & AskingServices): AccountServices {
-  const { chooser, phones, runtime, tokens } = given;
+  const { chooser, monotonicMs, runtime, tokens } = given;
+  const devices = new KnownDevices(monotonicMs);
+  const failedLogins = new FailedLogins(given);
+  const guesses = new Guesses({ ...given, devices });
   return {
-    chooser: new AccountChooser(chooser, phones, new BindingSearch(given)),
+    chooser: new AccountChooser(chooser, given, new BindingSearch(given)),
+    failedLogins,
+    guesses,
     logins: new Logins({
       ...given,
+      failedLogins,
+      guesses,
       nonces: new Nonces(runtime, tokens),
-      usedAnswers: new UsedAnswers(given),
+      usedAnswers: new UsedAnswers({ ...given, devices }),
     }),
     registrar: new Registrar(given),
   };

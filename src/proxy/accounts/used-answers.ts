@@ -6,6 +6,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { KnownDevices } from './known-devices.ts';
 import { NONCE_MS } from './nonces.ts';
 
 /** Enough for 1,000 logins a second in the whole cluster. Only senders with a password add entries. */
@@ -27,6 +28,7 @@ interface Use {
 }
 
 export interface UsedAnswersParts {
+  readonly devices: KnownDevices;
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
@@ -42,12 +44,13 @@ export class UsedAnswers {
     const { inbox, monotonicMs: nowMs } = parts;
     this.#parts = parts;
     this.#uses = new BoundedMap({ count: MAX_ANSWERS, age: { ms: 2 * NONCE_MS, nowMs } });
-    inbox.on('digestUsed', (pod, { key, response }) => {
+    inbox.on('digestUsed', (pod, { flow, key, response }) => {
+      if (flow) parts.devices.add(flow);
       if (!this.#uses.has(response)) this.#uses.set(response, { key, pod, atMs: nowMs() });
     });
   }
 
-  /** Notes that a request has this correct response. */
+  /** Notes that a request has this correct response. Its flow names the account. */
   use(response: string, request: SipMessage, flow: Flow): AnswerUse {
     const { mesh, monotonicMs, peers } = this.#parts;
     const key = fnv1a(serverKey(request) ?? '');
@@ -60,7 +63,8 @@ export class UsedAnswers {
     }
     // If the first pod has died, the sender's retransmission goes on here.
     this.#uses.set(flat(response), { key, pod: mesh.pod, port, atMs: monotonicMs() });
-    peers.broadcast({ kind: 'digestUsed', key, response });
+    this.#parts.devices.add(flow);
+    peers.broadcast({ kind: 'digestUsed', key, response, flow });
     return 'first';
   }
 }

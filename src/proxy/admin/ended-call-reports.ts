@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { splitHostPort } from '../../common/host-port.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { CdrsReport } from '../../schema/reports/pod-report.ts';
+import { asBytes } from '../base/accounts.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery, type ListQuery } from '../base/list-query.ts';
 import { cdrsIn, type RecentCdrs } from '../cdr/recent-cdrs.ts';
@@ -12,7 +13,7 @@ export async function reportEndedCalls(
   recent: RecentCdrs,
   query: URLSearchParams,
 ): Promise<CdrsReport | string> {
-  const list = readListQuery(query, [...SELECTOR_KEYS, 'since', 'until', 'status', 'target']);
+  const list = readListQuery(query, [...SELECTOR_KEYS, 'account', 'since', 'until', 'status', 'target']);
   if (typeof list === 'string') return list;
   const selects = selectorOf(list.filters);
   if (typeof selects === 'string') return selects;
@@ -55,8 +56,8 @@ function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | st
 }
 
 function factsOf(cdr: Cdr): CallFacts {
-  // Those of 0.3 lack them.
-  const { calledNumber = '', callingNumber = '' } = cdr as Partial<Cdr>;
+  // CDRs of earlier releases lack them.
+  const { account = '', calledNumber = '', callingNumber = '' } = cdr as Partial<Cdr>;
   const [source = '', destination = ''] = [cdr.source, cdr.destination].map(
     (each) => splitHostPort(each)?.host,
   );
@@ -71,5 +72,6 @@ function factsOf(cdr: Cdr): CallFacts {
     listeners: [cdr.listener, cdr.via],
     relay: cdr.mediaRelay,
     targets: [cdr.target],
+    accounts: [asBytes(account)],
   };
 }

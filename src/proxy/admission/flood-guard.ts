@@ -11,9 +11,6 @@ import type { CallSources } from './call-sources.ts';
 /** How long a source may exceed the rate, in ms: phones that share an address may all start at once. */
 const BURST_MS = 5_000;
 
-/** A source may send so many wrong passwords at once, and then one in ten seconds: a phone with an old password must not get its office banned. */
-const WRONG_PASSWORDS = { burst: 20, perSecond: 0.1 } as const;
-
 export interface FloodGuardParts {
   readonly addresses: ClusterAddresses;
   readonly config: ProxyConfig;
@@ -28,7 +25,6 @@ export class FloodGuard {
   readonly #sources: CallSources;
   #scanners: readonly string[] = [];
   readonly #rates = new SourceTable<TokenBucket>();
-  readonly #guesses = new SourceTable<TokenBucket>();
   /** When each ban ends. */
   readonly #bans = new SourceTable<number>();
 
@@ -53,18 +49,6 @@ export class FloodGuard {
     if (this.#isBanned(flow)) return false;
     const cause = this.#causeOf(flow, userAgent.toLowerCase());
     return cause === undefined || !this.#ban(cause, flow);
-  }
-
-  /** Counts a wrong password. Its source has shown that it gets responses, so nobody can have another one banned. */
-  wrongPassword(flow: Flow): void {
-    const nowMs = this.#parts.monotonicMs();
-    const { burst, perSecond } = WRONG_PASSWORDS;
-    const guesses = this.#guesses.use(
-      flow.address,
-      () => new TokenBucket(perSecond, nowMs, (1_000 * burst) / perSecond),
-    );
-    if (guesses.has(nowMs)) guesses.take(nowMs);
-    else this.#ban('password', flow);
   }
 
   /** False if the source is exempt. */

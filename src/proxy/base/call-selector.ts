@@ -1,4 +1,5 @@
 import { parseUri } from '../../sip/index.ts';
+import { accountKey } from './accounts.ts';
 import { PartyPattern, type MatchExtent } from './party-pattern.ts';
 
 /** The keys of a query that select calls, whether they are live or have ended. */
@@ -16,7 +17,7 @@ export const SELECTOR_KEYS = [
 
 /** Which calls a user asks for; what is left out matches all. `party` stands for `from` or `to`. */
 export type Selection = Readonly<
-  Partial<Record<(typeof SELECTOR_KEYS)[number] | 'target', string | undefined>>
+  Partial<Record<(typeof SELECTOR_KEYS)[number] | 'account' | 'target', string | undefined>>
 >;
 
 /** What a call can be selected by. */
@@ -36,6 +37,8 @@ export interface CallFacts {
   readonly relay: string;
   /** The names of the targets that it went to, where a list can select by them. */
   readonly targets?: readonly string[];
+  /** Likewise, the accounts of its parties, as messages have their names. */
+  readonly accounts?: readonly string[];
 }
 
 /** Compares calls with a selection. */
@@ -63,9 +66,18 @@ export class CallSelector {
       isAmong(listener, call.listeners) &&
       isAmong(relay, [call.relay]) &&
       isAmong(target, call.targets ?? []) &&
+      this.#hasAccount(call) &&
       matchesOne(this.#from, call.from) &&
       matchesOne(this.#to, call.to) &&
       (matchesOne(this.#party, call.from) || matchesOne(this.#party, call.to))
+    );
+  }
+
+  #hasAccount({ accounts = [] }: CallFacts): boolean {
+    const { account } = this.#selection;
+    return (
+      account === undefined ||
+      accounts.some((name) => name !== '' && name.toLowerCase() === accountKey(account))
     );
   }
 }

@@ -142,8 +142,8 @@ export class TokenKeys {
   }
 
   /** Hex digits that stand for a text on all pods. They tell nothing about it, and sign no token. */
-  digestOf(text: string): string {
-    const [sign] = this.#signs.values();
+  digestOf(text: string, keyId?: string): string {
+    const [sign] = keyId === undefined ? this.#signs.values() : [this.#signs.get(keyId)];
     return sign?.(`digest ${hash('sha256', text)}`).slice(0, MAC_DIGITS) ?? '';
   }
 

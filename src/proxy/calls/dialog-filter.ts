@@ -8,6 +8,7 @@ import { readListQuery } from '../base/list-query.ts';
 
 const KEYS: readonly string[] = [
   ...SELECTOR_KEYS,
+  'account',
   'target',
   'numbers',
   'exact',
@@ -87,7 +88,16 @@ export function factsOf(record: DialogRecord): CallFacts {
     listeners: [caller.listener, callee.listener],
     relay: relayOf(record),
     targets: [record.target],
+    accounts: accountsOf(record),
   };
+}
+
+/** The accounts that are in a call, or pay for one of its legs. */
+function accountsOf(record: DialogRecord): string[] {
+  const { callerReplacement, legs, replacement } = record;
+  return [firstCallerOf(record), ...legs, replacement?.dialled, callerReplacement?.dialled].map(
+    (each) => each?.login ?? '',
+  );
 }
 
 /** Whether an endpoint is known to send to this pod. */

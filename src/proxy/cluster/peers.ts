@@ -211,9 +211,19 @@ export function forwardedFlow(from: string, flow: Flow, self: string): Flow {
 }
 
 /** The flow as the pod that has the socket knows it. */
-export function localFlow({ listener, transport, address, port, target, serverName, login }: Flow): Flow {
+export function localFlow({
+  listener,
+  transport,
+  address,
+  port,
+  target,
+  serverName,
+  login,
+  passwordStamp,
+}: Flow): Flow {
   const flow: Flow = { listener, transport, address, port };
   if (login !== undefined) flow.login = login;
+  if (passwordStamp !== undefined) flow.passwordStamp = passwordStamp;
   if (target !== undefined) flow.target = target;
   if (serverName !== undefined) flow.serverName = serverName;
   return flow;

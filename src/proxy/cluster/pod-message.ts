@@ -57,6 +57,7 @@ export const flowType: FieldType<Flow> = struct<
   target: [6, optional(ownText)],
   serverName: [7, optional(ownText)],
   login: [8, optional(ownText)],
+  passwordStamp: [9, optional(ownText)],
 });
 
 /** How a gateway sends a message of another site's pod. */
@@ -166,7 +167,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
  * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with those that it has. `isOwner`: it acts for `shard`.
- * - `digestUsed`: the sender has accepted this digest response, in the request with this transaction `key`.
+ * - `digestUsed`: the sender has accepted this digest response, in the request with this transaction `key`, over this `flow`.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
@@ -248,7 +249,7 @@ const podMessage = union({
   findPhone: [30, { aor: [1, text], contact: [2, text], flow: [3, flowType] }],
   bindingsQuestion: [110, { question: [1, uint], account: [2, text], shard: [3, text] }],
   bindings: [111, { question: [1, uint], bindings: [2, list(bytes)], isOwner: [3, flag] }],
-  digestUsed: [112, { response: [1, ownText], key: [2, uint] }],
+  digestUsed: [112, { response: [1, ownText], key: [2, uint], flow: [3, optional(flowType)] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
   registered: [
     32,

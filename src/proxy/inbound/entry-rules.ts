@@ -1,5 +1,5 @@
 import type { SipMessage } from '../../sip/index.ts';
-import type { Logins } from '../accounts/logins.ts';
+import type { LoginRefusal, Logins } from '../accounts/logins.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -17,6 +17,18 @@ export const OTHER_ACCOUNT: RequestLocation = {
 };
 
 const NO_TABLE: RequestLocation = { kind: 'respond', answer: overloaded('no_account_table') };
+
+/** A wrong password gets no further challenge, which many devices would answer at once with the same password. */
+const LOGIN_REFUSALS: Readonly<Record<LoginRefusal, RequestLocation>> = {
+  login_limit: { kind: 'refuse', reason: 'login_limit', answer: { status: 403, rule: 'login_limit' } },
+  other_account: OTHER_ACCOUNT,
+  repeated: { kind: 'drop', reason: 'used_credentials' },
+  wrong_password: {
+    kind: 'refuse',
+    reason: 'wrong_password',
+    answer: { status: 403, rule: 'wrong_password' },
+  },
+};
 
 export interface EntryRulesParts {
   readonly logins: Logins;
@@ -41,9 +53,16 @@ export class EntryRules {
    * was ever called has one.
    */
   refusalOf(request: SipMessage, flow: Flow): RequestLocation | undefined {
-    const { logins, routes } = this.#parts;
     const { method, toTag } = request;
-    if (toTag !== '' || method === 'OPTIONS' || flow.via !== undefined || this.admits(flow)) return undefined;
+    if (toTag !== '' || method === 'OPTIONS' || flow.via !== undefined) return undefined;
+    const refusal = this.#parts.logins.refusalOf(request);
+    if (refusal) return LOGIN_REFUSALS[refusal];
+    return this.admits(flow) ? undefined : this.#forStranger(request, flow);
+  }
+
+  #forStranger(request: SipMessage, flow: Flow): RequestLocation {
+    const { logins, routes } = this.#parts;
+    const { method } = request;
     if (!logins.isOfferedAt(flow.listener) || method === 'ACK') return FORBIDDEN;
     const isForPod = method === 'REGISTER' && !routes.find(request, flow);
     return this.challenge(request, flow, isForPod ? 'registrar' : 'proxy');
@@ -58,9 +77,7 @@ export class EntryRules {
 
   /** Asks the sender to log in. */
   challenge(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): RequestLocation {
-    const demand = this.#parts.logins.demand(request, flow, role);
-    if (demand.kind === 'challenge') return { kind: 'challenge', answer: demand };
-    if (demand.kind === 'repeated') return { kind: 'drop', reason: 'used_credentials' };
-    return demand.kind === 'other_account' ? OTHER_ACCOUNT : NO_TABLE;
+    const answer = this.#parts.logins.challenge(request, flow, role);
+    return answer ? { kind: 'challenge', answer } : NO_TABLE;
   }
 }

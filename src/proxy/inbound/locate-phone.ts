@@ -2,7 +2,7 @@ import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
 import { uriOf, type SipMessage } from '../../sip/index.ts';
 import { permitPhone, type Permitted } from '../admission/permits.ts';
-import { accountKeyIn } from '../base/accounts.ts';
+import { accountKeyIn, type Accounts } from '../base/accounts.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -28,6 +28,7 @@ import { UNKNOWN_FOR_NOW, type PodLocator } from './locate-pod.ts';
 import { beyond, NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 export interface PhoneLocatorParts {
+  readonly accounts: Accounts;
   readonly entry: EntryRules;
   readonly held: HeldRequests;
   readonly mesh: MeshView;
@@ -101,11 +102,11 @@ export class PhoneLocator {
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
   }
 
-  /** To must be the account, or one customer could take the calls of another. */
+  /** To must be the name or a number of the account, or one customer could take the calls of another. */
   #registerAccount(request: SipMessage, flow: Flow): RequestLocation {
     const { login: account } = flow;
     if (account === undefined) return this.#parts.entry.unrouted(request, flow);
-    if (accountKeyIn(uriOf(request.to)) !== account.toLowerCase()) return OTHER_ACCOUNT;
+    if (!this.#parts.accounts.owns(flow, accountKeyIn(uriOf(request.to)))) return OTHER_ACCOUNT;
     const shard = this.#ownShardFor(request, flow, account, NO_GROUP);
     return typeof shard === 'string' ? { kind: 'register', account, shard } : shard;
   }
@@ -188,7 +189,7 @@ export class PhoneLocator {
    */
   callToAccount(request: SipMessage, flow: Flow, addressee: Permitted): RequestLocation | undefined {
     const { held, phones } = this.#parts;
-    const account = firstAccountOf(addressee, request);
+    const account = firstAccountOf(addressee, request, this.#parts.accounts);
     const shard = account && this.#shardOf(request, account, NO_GROUP);
     if (!account || !shard) return undefined;
     const location = phones.find(request, phones.ofAccount(account)[0]?.id ?? '', shard);
@@ -222,9 +223,9 @@ export class PhoneLocator {
 }
 
 /** The account that a call goes to first, unless its route binds it to a group of shards. */
-function firstAccountOf(addressee: Permitted, request: SipMessage): string | undefined {
+function firstAccountOf(addressee: Permitted, request: SipMessage, accounts: Accounts): string | undefined {
   const isPlaced = addressee.kind === 'route' && addressee.route.group === NO_GROUP;
-  return isPlaced ? calledAccount(addressee.route, request) : undefined;
+  return isPlaced ? calledAccount(addressee.route, request, accounts) : undefined;
 }
 
 /** Any pod can send to an endpoint over UDP that is behind no NAT. */

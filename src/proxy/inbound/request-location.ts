@@ -46,7 +46,14 @@ export type RequestLocation =
   /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
   | {
       kind: 'refuse';
-      reason: 'forbidden_source' | 'forged_token' | 'invalid_request' | 'unknown_source' | 'unrewritable';
+      reason:
+        | 'forbidden_source'
+        | 'forged_token'
+        | 'invalid_request'
+        | 'login_limit'
+        | 'unknown_source'
+        | 'unrewritable'
+        | 'wrong_password';
       answer: Answer;
     }
   | { kind: 'drop'; reason: 'pod_stalled' | 'stray_ack' | 'unknown_forwarded' | 'used_credentials' };

@@ -3,6 +3,7 @@ import {
   decode,
   encode,
   flag,
+  list,
   optional,
   record,
   struct,
@@ -54,9 +55,19 @@ export interface Binding extends PhoneName {
   /** Present if the pod may answer refreshes. */
   accepted: AcceptedRegister | undefined;
   /** Present if the pods themselves are its registrar. `account` is then a name in a table of accounts, and `untilMs` has no grace. */
-  own?: { cseq: number; seconds: number } | undefined;
+  own?: OwnBinding | undefined;
   /** The clock by which its times count; undefined for the system clock. */
   clock: ClockReading | undefined;
+}
+
+/** What the pods keep of a REGISTER as its registrar. */
+interface OwnBinding {
+  cseq: number;
+  seconds: number;
+  /** The number in To, from `numberKey`; undefined if To has the name of the account. */
+  number?: string | undefined;
+  /** The values of Path (RFC 3327), if there are any. */
+  path?: string[] | undefined;
 }
 
 /** What a pod may know of a new binding before it is stored. */
@@ -104,7 +115,17 @@ const binding: MessageType<Binding> = record<Binding>({
   account: [15, text],
   pathId: [16, text],
   isBehindNat: [17, flag],
-  own: [18, optional(struct<NonNullable<Binding['own']>>({ cseq: [1, uint], seconds: [2, uint] }))],
+  own: [
+    18,
+    optional(
+      struct<OwnBinding>({
+        cseq: [1, uint],
+        seconds: [2, uint],
+        number: [3, optional(text)],
+        path: [4, optional(list(text))],
+      }),
+    ),
+  ],
 });
 
 /** Encodes a binding for other pods. */
@@ -166,8 +187,9 @@ export function hasFlow(binding: Binding, flow: Flow): boolean {
 
 /** Estimated memory of a binding and its copies. A pod holds about as many copies for others as they hold for it. */
 export function bindingBytes(binding: NewBinding, copies: number): number {
-  const { accepted, account, aor, callId, contact, phone } = binding;
+  const { accepted, account, aor, callId, contact, own, phone } = binding;
   const names = account.length + aor.length + callId.length + contact.length + phone.length;
-  const text = names + (accepted ? accepted.proof.length + accepted.response.length : 0);
+  const path = own?.path?.join().length ?? 0;
+  const text = names + path + (accepted ? accepted.proof.length + accepted.response.length : 0);
   return OWNED_BYTES + text + copies * (COPY_BYTES + text);
 }

@@ -1,12 +1,12 @@
 import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
-import type { Accounts } from '../base/accounts.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import { flowOf, ownNewestFirst, decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
+import type { PasswordStamps } from './password-stamps.ts';
 import type { Registrations } from './registrations.ts';
 
 /** Where the flow of a registered phone is, as one pod sees it. */
@@ -24,10 +24,10 @@ export type PhoneLocation =
   | { kind: 'unregistered' };
 
 export interface PhoneParts {
-  readonly accounts: Accounts;
   readonly connections: SipConnections;
   readonly keepAlive: NatKeepAlive;
   readonly mesh: MeshView;
+  readonly passwordStamps: PasswordStamps;
   readonly registrations: Registrations;
   readonly runtime: Runtime;
   readonly shards: ShardTable;
@@ -60,13 +60,12 @@ export class Phones {
     return mesh.isReady(shard) ? this.#findAsOwner(id, shard) : { kind: 'owner', ended: forwarded };
   }
 
-  /** The bindings of an account on this pod, the newest first, without those that have stopped answering or left their table. */
+  /** The bindings of an account on this pod, the newest first, without those that have stopped answering or lost their password. */
   ofAccount(key: string): Binding[] {
-    const { accounts, keepAlive, registrations, runtime } = this.#parts;
-    return ownNewestFirst(registrations.ofAor(key), runtime.wallMs()).filter((binding) => {
-      const isListed = accounts.tableAt(binding.flow.listener)?.has(key) ?? true;
-      return isListed && !keepAlive.isGone(binding);
-    });
+    const { keepAlive, passwordStamps, registrations, runtime } = this.#parts;
+    return ownNewestFirst(registrations.ofAor(key), runtime.wallMs()).filter(
+      (binding) => passwordStamps.isCurrent(binding.flow) && !keepAlive.isGone(binding),
+    );
   }
 
   /** A binding with the flow over which this pod reaches it; undefined if its connection has ended. Over UDP, any pod may try. */
@@ -82,6 +81,7 @@ export class Phones {
     const binding = registrations.reachedBy(id);
     if (binding === undefined || binding.untilMs <= this.#parts.runtime.wallMs())
       return { kind: 'unregistered' };
+    if (!this.#parts.passwordStamps.isCurrent(binding.flow)) return { kind: 'unregistered' };
     if (keepAlive.isGone(binding)) return { kind: 'gone', binding };
     if (binding.pod === mesh.pod) return { kind: this.#isOpen(binding) ? 'here' : 'lost', binding };
     if (!mesh.isAlive(binding.pod)) return { kind: 'lost', binding };

@@ -7,6 +7,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { KindKey, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
+import type { Flow } from '../transport/flow.ts';
 import {
   bindingBytes,
   decodeBinding,
@@ -15,6 +16,7 @@ import {
   type Binding,
   type NewBinding,
 } from './binding.ts';
+import type { PasswordStamps } from './password-stamps.ts';
 import { isSameBinding, type PhoneName } from './registered-contact.ts';
 
 /** How the keys of these records start; no token does. */
@@ -24,12 +26,16 @@ const EXPIRY_MS = 5_000;
 /** More at once would delay calls. */
 const COPIES_PER_SWEEP = 2_000;
 
+/** A binding whose password the table lacks gets no calls, but stays so long, in ms: another pod may have got a new table first. */
+const TABLE_LAG_MS = 180_000;
+
 /** Told of each binding that is stored; `binding` is undefined if it has ended, or left with its shard. */
 type BindingListener = (id: string, binding: Binding | undefined) => void;
 
 export interface RegistrationsParts {
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
+  readonly passwordStamps: PasswordStamps;
   readonly peers: Peers;
   readonly records: RecordKinds;
   readonly runtime: Runtime;
@@ -44,6 +50,8 @@ export class Registrations implements RecordKind {
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new SetMap<Binding>();
   readonly #byPath = new SetMap<Binding>();
+  /** Since when the table has lacked the password of a binding. */
+  readonly #outdated = new WeakMap<Binding, number>();
   readonly #listeners: BindingListener[] = [];
   /** Estimated memory of all bindings without their copies, and with one copy each. */
   #bytes = 0;
@@ -67,8 +75,9 @@ export class Registrations implements RecordKind {
     return this.#bytes + this.#parts.config.replication.factor * (this.#bytesWithCopy - this.#bytes);
   }
 
+  /** Without the bindings that have lost their password. */
   get all(): Binding[] {
-    return [...this.#byId.values()];
+    return [...this.#byId.values()].filter(({ flow }) => this.#parts.passwordStamps.isCurrent(flow));
   }
 
   bytesOf(binding: NewBinding): number {
@@ -168,16 +177,29 @@ export class Registrations implements RecordKind {
     return binding && { ...withShiftedTimes(binding, clock.shiftFrom(binding.clock)), clock: clock.stamp };
   }
 
-  /** Ends the bindings whose time is over. After a step of the system clock, the others are copied again with the new stamp. */
+  /** Ends the bindings whose time or password is over. Others are copied again after a step of the system clock, or to get a password stamp. */
   #sweep(): void {
     const { clock, wallMs } = this.#parts.runtime;
     const nowMs = wallMs();
     let copies = 0;
     clock.follow();
     for (const binding of this.#byId.values()) {
-      if (binding.untilMs <= nowMs) this.end(binding);
-      else if (binding.clock !== clock.stamp && copies++ < COPIES_PER_SWEEP) this.save(binding);
+      const flow = this.#withStamp(binding.flow);
+      const isChanged = binding.clock !== clock.stamp || flow !== binding.flow;
+      if (binding.untilMs <= nowMs || this.#outdatedMs(binding, nowMs) >= TABLE_LAG_MS) this.end(binding);
+      else if (isChanged && copies++ < COPIES_PER_SWEEP) this.save({ ...binding, flow });
     }
+  }
+
+  #withStamp(flow: Flow): Flow {
+    const { passwordStamps } = this.#parts;
+    return passwordStamps.isReadable(flow) ? flow : passwordStamps.stamped(flow);
+  }
+
+  #outdatedMs(binding: Binding, nowMs: number): number {
+    if (this.#parts.passwordStamps.isCurrent(binding.flow)) this.#outdated.delete(binding);
+    else if (!this.#outdated.has(binding)) this.#outdated.set(binding, nowMs);
+    return nowMs - (this.#outdated.get(binding) ?? nowMs);
   }
 
   #add(binding: Binding): void {

@@ -5,6 +5,7 @@ import type { TransportServices } from '../transport/services.ts';
 import { FlowProbes } from './flow-probes.ts';
 import { FlowSearch } from './flow-search.ts';
 import { NatKeepAlive } from './nat-keep-alive.ts';
+import { PasswordStamps } from './password-stamps.ts';
 import { openNat } from './phone-pings.ts';
 import { Phones } from './phones.ts';
 import { Refreshes } from './refreshes.ts';
@@ -15,6 +16,7 @@ import { Registrations } from './registrations.ts';
 export interface PhonesServices {
   readonly flowProbes: FlowProbes;
   readonly flowSearch: FlowSearch;
+  readonly passwordStamps: PasswordStamps;
   readonly phones: Phones;
   readonly refreshes: Refreshes;
   readonly registrationRoom: RegistrationRoom;
@@ -24,7 +26,8 @@ export interface PhonesServices {
 type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices;
 
 export function buildPhones(given: Given): PhonesServices {
-  const bindings = { ...given, registrations: new Registrations(given) };
+  const stamps = { ...given, passwordStamps: new PasswordStamps(given) };
+  const bindings = { ...stamps, registrations: new Registrations(stamps) };
   const parts = { ...bindings, flowProbes: new FlowProbes(bindings) };
   const flowSearch = new FlowSearch(parts);
   given.inbox.on('findPhone', (from, sought) => {

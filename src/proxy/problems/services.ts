@@ -2,7 +2,7 @@ import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { AccountFiles } from '../accounts/account-files.ts';
-import type { AskingServices } from '../asking/services.ts';
+import type { AccountServices } from '../accounts/services.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { Core } from '../calls/core.ts';
 import type { CaptureServices } from '../capture/services.ts';
@@ -11,6 +11,7 @@ import type { TakeoverServices } from '../takeover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { cdrProblems } from './cdr-problems.ts';
 import { FileProblems } from './file-problems.ts';
+import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
 import { tableProblems } from './setting-problems.ts';
 import { targetProblems } from './target-problems.ts';
@@ -33,7 +34,7 @@ export interface WatchedProcess {
 }
 
 export function buildProblems(
-  given: Core & AskingServices & CaptureServices & Pick<TakeoverServices, 'lastCalls'>,
+  given: Core & AccountServices & CaptureServices & Pick<TakeoverServices, 'lastCalls'>,
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
 ): ProblemServices {
   const { cdrQueue, live, runtime } = given;
@@ -53,6 +54,7 @@ export function buildProblems(
       })),
     () => accountProblems(accountFiles),
     () => tableProblems(numbers.tables.statuses),
+    () => loginProblems(given),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
   );

@@ -1,39 +1,45 @@
+import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { rewriteUri } from '../../dialog/rewrite.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
 import { asRequestUri, isSips, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
-import { accountKey, accountKeyIn } from '../base/accounts.ts';
+import { numberKey } from '../base/account-numbers.ts';
+import { accountKey, accountKeyIn, type Accounts } from '../base/accounts.ts';
 import type { Binding } from '../phones/binding.ts';
 import { legAt } from '../transport/flow.ts';
 import type { Route } from './routes.ts';
 
 /** The key of the account that gets a request on this route; undefined if its target has addresses. */
-export function calledAccount(route: Route, request: SipMessage): string | undefined {
+export function calledAccount(route: Route, request: SipMessage, accounts: Accounts): string | undefined {
   if (route.account === undefined) return undefined;
   return route.account === DIALLED_ACCOUNT
-    ? accountKeyIn(calledUri(route, request))
+    ? accounts.keyFor(accountKeyIn(calledUri(route, request)), route.via)
     : accountKey(route.account);
 }
 
-/** The bindings of a route's account as addresses. A PBX gets the dialled number, and an endpoint that is called by its name gets its own Contact. */
+/**
+ * The bindings of a route's account as addresses. An endpoint that has registered the dialled number comes first. It gets its own Contact,
+ * like one that is called by its name. A PBX gets the dialled number.
+ */
 export function hopsAtBindings(route: Route, request: SipMessage): CalleeStart[] {
   const called = calledUri(route, request);
   const user = parseUri(called)?.user ?? '';
   const usable = (route.bindings ?? []).filter(
     ({ flow }) => isSecure(flow.transport) || !isSips(request.requestUri),
   );
-  return usable.map((binding) => {
-    const isByName = user === '' || accountKeyIn(called) === binding.aor;
+  const hasNumber = ({ own }: Binding): boolean => own?.number === numberKey(accountKeyIn(called));
+  return sortedBy(usable, (binding) => [Number(!hasNumber(binding))]).map((binding) => {
+    const isByName = user === '' || accountKeyIn(called) === binding.aor || hasNumber(binding);
     const requestUri = asRequestUri(isByName ? binding.contact : withUser(binding.contact, user));
     return { ...hopAtBinding(binding, requestUri), target: route.target };
   });
 }
 
 /** The way to a registered endpoint, from the pod that has its flow or sends through `flow.via`. */
-export function hopAtBinding({ aor, flow, pod }: Binding, requestUri: string): CalleeStart {
+export function hopAtBinding({ aor, flow, own, pod }: Binding, requestUri: string): CalleeStart {
   const leg = { ...legAt(flow, pod), ...(flow.via && { connectedTo: flow.via }) };
-  return { ...leg, isDirect: true, account: aor, requestUri };
+  return { ...leg, isDirect: true, account: aor, requestUri, routeSet: own?.path };
 }
 
 function calledUri({ rewrites }: Route, { requestUri }: SipMessage): string {

@@ -13,6 +13,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { decodeBinding, encodeBinding, flowOf } from '../phones/binding.ts';
+import type { PasswordStamps } from '../phones/password-stamps.ts';
 import { phoneToken, type Phones } from '../phones/phones.ts';
 import type { Answer } from '../proxying/responder.ts';
 import type { RouteTable } from '../routes/routes.ts';
@@ -42,6 +43,7 @@ export interface PartyRoutesParts {
   readonly calls: Calls;
   readonly limitReports: LimitReports;
   readonly mesh: MeshView;
+  readonly passwordStamps: PasswordStamps;
   readonly peers: Peers;
   readonly phones: Phones;
   readonly room: CallRoom;
@@ -133,10 +135,12 @@ function admit(parts: PartyRoutesParts, question: PartyQuestion, addressee: Perm
 }
 
 function count(
-  { admission, limitReports, room }: PartyRoutesParts,
+  { admission, limitReports, passwordStamps, room }: PartyRoutesParts,
   { flow, invite }: PartyQuestion,
   addressee: Permitted,
 ): Counted | Answer {
+  // The referrer has logged in when its call began.
+  if (!passwordStamps.isCurrent(flow)) return { status: 403, rule: 'wrong_password' };
   const counted = room.hasMemory() ? admission.count({ addressee, request: invite, flow }) : 'dialog_limit';
   if (typeof counted === 'object') return counted;
   if (counted === 'dialog_limit') limitReports.add(counted, flow.address);

@@ -26,6 +26,8 @@ export interface Flow {
   serverName?: string;
   /** The account whose password the request on this flow has proven. */
   login?: string;
+  /** Stands for the password that a REGISTER has proven, so that its binding ends with that password. */
+  passwordStamp?: string;
   /** Set for a new TCP connection: if it is refused, a request may go there over UDP. */
   orUdp?: true;
   /** Set over UDP for a server that a dialog names: a large request may go there over TCP. */

@@ -5,7 +5,7 @@ import { list, object, type ValueOf } from '../base/schema.ts';
 export const DEFAULT_REALM = 'rehome';
 
 const TABLE =
-  'a CSV table with the columns `username`, either `password` or `ha1`, and optionally `maxCalls`. Changes need no restart.';
+  'a CSV table with the columns `username`, either `password` or `ha1`, and optionally `number`, `enabled` and `maxCalls`. Changes need no restart.';
 
 const DOC =
   'Lets endpoints outside `sources` in with a user name and password, and accepts their REGISTER unless a route takes it.';
@@ -56,7 +56,7 @@ export const DIALLED_ACCOUNT = '*';
 /** The account of a target. */
 export const targetAccount = {
   schema: numberLike(line),
-  doc: "Instead of addresses: the account whose bindings get the requests, the newest first, with the dialled number. With `'*'`, the dialled user names the account. Without a binding, the target fails with 480.",
+  doc: "Instead of addresses: the account whose bindings get the requests, the newest first, with the dialled number. With `'*'`, the dialled user is the name or a number of the account. Without a binding, the target fails with 480.",
   optional: true,
 } as const;
 

@@ -130,6 +130,16 @@ export const PROBLEM_KINDS = {
     cost: 'The other servers of the target get its calls.',
     action: 'Check the server, and its firewall.',
   },
+  LoginFailing: {
+    severity: 'warning',
+    cost: 'This device can neither register nor call. Other devices at its address can.',
+    action: 'Correct the password in the device. If the address is unknown to you, someone is guessing.',
+  },
+  PasswordGuessing: {
+    severity: 'warning',
+    cost: 'For bans.duration, only accounts that have logged in from this address before can log in from there.',
+    action: 'Block the address in your firewall, or correct the passwords of the devices behind it.',
+  },
   CertificateExpiring: {
     severity: 'warning',
     cost: 'From then on, new TLS connections fail.',

@@ -1,3 +1,4 @@
+import { AccountTable } from '../../../../src/proxy/base/accounts.ts';
 import { LOGIN } from '../endpoints/login.ts';
 import { SERVICE } from '../sip-network.ts';
 import type { Stage } from './stage.ts';
@@ -8,7 +9,7 @@ const REGISTER_MS = 4_000;
 /** The settings of the phones' listener. Servers with a public address send there, too. */
 export const WITH_ACCOUNTS = { sources: ['198.51.100.0/24'], accounts: { file: 'accounts.csv' } };
 
-export const ACCOUNT_TABLE = new Map([
+export const ACCOUNT_TABLE = new AccountTable([
   [
     LOGIN.username,
     { name: LOGIN.username, password: LOGIN.password, ha1: '', ha1b: '', sha256: '', maxCalls: 1_000 },

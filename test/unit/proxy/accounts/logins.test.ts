@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { AccountTable } from '../../../../src/proxy/base/accounts.ts';
 import { H, type SipMessage } from '../../../../src/sip/index.ts';
 import { CALLER } from '../test-pod.ts';
@@ -112,27 +112,14 @@ test('an unknown name, a wrong password and an account without one get the same 
     { username: 'locked', password: '' },
   ];
   const responses = logins.map((login) => pod.send(pod.authorised({}, login)));
-  const shown = responses.map(
-    (each) => `${each?.status} ${each?.get(H.ProxyAuthenticate)?.replace(/nonce="[^"]*"/, '')}`,
-  );
-  expect(new Set(shown)).toEqual(new Set(['407 Digest realm="rehome", , qop="auth", algorithm=MD5']));
-});
-
-test('guessing bans the source, and leaves the account open', async () => {
-  const pod = new AccountPod(table);
-  for (let guess = 0; guess <= 20; guess++)
-    pod.send(pod.authorised({ flow: STRANGER }, { ...OFFICE, password: String(guess) }));
-  expect(pod.send({ flow: STRANGER })).toBeUndefined();
-  expect(await pod.metric('rehome_bans_total{cause="password"}')).toBe(1);
-  pod.send(pod.authorised({}));
-  expect(pod.invites).toHaveLength(1);
+  expect(responses.map((each) => each.status)).toEqual([403, 403, 403]);
 });
 
 test('a forged source gets nobody banned', () => {
   const pod = new AccountPod(table);
   for (let guess = 0; guess < 30; guess++)
     pod.send({ ...pod.authorised({ flow: STRANGER }, { ...OFFICE, password: 'wrong' }), flow: CALLER });
-  expect(pod.send({})?.status).toBe(407);
+  expect(pod.register().status).toBe(200);
 });
 
 test.each([
@@ -171,4 +158,55 @@ test('maxCalls counts the calls of an account on all pods', () => {
 
 test('without a table, a stranger gets 503', () => {
   expect(new AccountPod(undefined).send({})?.status).toBe(503);
+});
+
+const PRIVATE = '<sip:pbx@192.168.7.2:5060>';
+
+test.each([
+  ['its public address', '<sip:pbx@192.0.2.1:5060>', 200],
+  ['another port and parameters', '<sip:pbx@192.0.2.1:40000;transport=udp;ob>', 200],
+  ['its public address, and removes the private one', `<sip:pbx@192.0.2.1>, ${PRIVATE};expires=0`, 200],
+  ['another host', '<sip:pbx@192.0.2.66>', 401],
+  ['another host beside its own', '<sip:pbx@192.0.2.1>, <sip:pbx@192.0.2.66>', 401],
+  ['another host in maddr', '<sip:pbx@192.0.2.1;maddr=192.0.2.66>', 401],
+  ['all bindings', '*', 401],
+])(
+  'a client that answers its challenge with a Contact for %s gets the right status',
+  (_name, contact, status) => {
+    const pod = new AccountPod(table);
+    const request = pod.authorised({ method: 'REGISTER', to: 'office', contact: PRIVATE });
+    expect(pod.send({ ...request, contact }).status).toBe(status);
+  },
+);
+
+test('a caller may correct its Contact, too', () => {
+  const pod = new AccountPod(table);
+  pod.send({ ...pod.authorised({ contact: PRIVATE }), contact: '<sip:pbx@192.0.2.1>' });
+  expect(pod.invites).toHaveLength(1);
+});
+
+describe('a source at a listener with a route for accounts', () => {
+  const open = { from: 'public', to: 'carrier', via: 'trunk' };
+  const forAccounts = { ...open, match: { account: '*', requestUri: '1*' } };
+  const reject = { from: 'public', reject: { status: 603 } };
+  const podWith = (routes) => new AccountPod(table, { routes }, { sources: [CALLER.address] });
+
+  test.each([
+    ['no other route', [forAccounts]],
+    ['a later route that rejects', [forAccounts, reject]],
+  ])('is challenged if there is %s, and then calls', (_name, routes) => {
+    const pod = podWith(routes);
+    expect(pod.send({}).status).toBe(407);
+    expect(pod.send(pod.authorised({}, { ...OFFICE, password: 'old' })).status).toBe(403);
+    pod.send(pod.authorised({}));
+    expect(pod.invites).toHaveLength(1);
+  });
+
+  test.each([
+    ['a later route takes its call', [forAccounts, open], '100', undefined],
+    ['an earlier route rejects it', [{ ...reject, match: { requestUri: '10*' } }, forAccounts], '100', 603],
+    ['no account could dial that number', [forAccounts], '200', 404],
+  ])('is not challenged if %s', (_name, routes, user, status) => {
+    expect(podWith(routes).send({ user })?.status).toBe(status);
+  });
 });

@@ -123,3 +123,22 @@ test('a route takes the REGISTER instead, after the challenge of a proxy', async
     false,
   ]);
 });
+
+test('an extension in Require that the registrar lacks gets 420, and makes no binding', () => {
+  const response = pod.register({ lines: ['Require: gin, outbound, foo'] });
+  expect([response.status, response.get(H.Unsupported), pod.pod.registrations.size]).toEqual([
+    420,
+    'gin, foo',
+    0,
+  ]);
+});
+
+test('Path is returned, and is the Route of calls, which still go to the source', () => {
+  const path = ['<sip:flow@192.0.2.99;lr>', '<sip:edge.example;lr>'];
+  const response = pod.register({ lines: ['Require: path', `Path: ${path.join()}`] });
+  pod.send({ flow: CARRIER, user: 'office' });
+  expect([response.list(H.Path), pod.sentTo(CALLER.address, 'INVITE')[0].list(H.Route)]).toEqual([
+    path,
+    path,
+  ]);
+});
