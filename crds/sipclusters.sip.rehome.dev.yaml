@@ -351,7 +351,7 @@ spec:
                         type: object
                         properties:
                           secretName:
-                            description: Name of a Secret in the same namespace. Each of its keys is a CSV table with the columns `username`, either `password` or `ha1`, and optionally `maxCalls`. Changes need no restart. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
+                            description: Name of a Secret in the same namespace. Each of its keys is a CSV table with the columns `username`, either `password` or `ha1`, and optionally `number`, `enabled` and `maxCalls`. Changes need no restart. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
                             x-kubernetes-validations:
                               - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                                 message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
@@ -1487,7 +1487,7 @@ spec:
                         maxLength: 63
                         type: string
                       account:
-                        description: "Instead of addresses: the account whose bindings get the requests, the newest first, with the dialled number. With `'*'`, the dialled user names the account. Without a binding, the target fails with 480."
+                        description: "Instead of addresses: the account whose bindings get the requests, the newest first, with the dialled number. With `'*'`, the dialled user is the name or a number of the account. Without a binding, the target fails with 480."
                         x-kubernetes-validations:
                           - rule: type(self) in [string]
                             message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"

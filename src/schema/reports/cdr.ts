@@ -134,7 +134,7 @@ export const cdrSchema = object({
   listener: { schema: anyText, doc: 'Listener that received the INVITE: `from` of the route.' },
   target: {
     schema: anyText,
-    doc: 'Target that got the call last: `to` of the route, one in its `overflow`, or one to which the call was redirected. Empty for a call to the endpoint of another call, as in an attended transfer.',
+    doc: 'Target that got the call last: `to` of the route, one in its `overflow`, or one to which the call was redirected. For a call to the endpoint of another call, as in an attended transfer, the target of that endpoint, if it has one.',
   },
   chosenBy: {
     schema: anyText,
