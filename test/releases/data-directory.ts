@@ -64,16 +64,26 @@ export function unpack(
 
 /** The last record of each call in a data directory, as the checkout in `root` reads it. */
 export async function callsIn(folder: string, root: string): Promise<DataRecording['calls']> {
+  const { decodeRecord } = await load(root, 'dialog/snapshot.ts');
+  return recordsIn(folder, root, decodeRecord);
+}
+
+/** The last version of each record in a call file whose key has this prefix. */
+export async function recordsIn(
+  folder: string,
+  root: string,
+  decode: (bytes: Uint8Array) => unknown,
+  keyPrefix = '',
+): Promise<Record<string, unknown>[]> {
   const { BlockReader, markerOf } = await load(root, 'mesh/node/call-file-format.ts');
   const { decodeVoterFile } = await load(root, 'mesh/protocol/voter-file.ts');
-  const { decodeRecord } = await load(root, 'dialog/snapshot.ts');
   const { voterId } = decodeVoterFile(readFileSync(join(folder, 'voter')));
-  const calls = new Map();
+  const found = new Map();
   const reader = new BlockReader(markerOf(voterId), ({ parts }) => {
     for (const { bytes, key } of parts.flatMap(({ records }) => records))
-      calls.set(key, leavesOf(decodeRecord(bytes)));
+      if (key.startsWith(keyPrefix)) found.set(key, leavesOf(decode(bytes)));
   });
   reader.feed(readFileSync(join(folder, 'calls')));
   reader.end();
-  return [...calls.values()];
+  return [...found.values()];
 }

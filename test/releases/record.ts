@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { ROOT } from '../../scripts/repository.ts';
 import { cdrStoresOf } from './cdr-stores.ts';
 import { commandsOf } from './commands.ts';
+import { customerPodOf } from './customer-pod.ts';
 import { dataDirectoryOf } from './data-directory.ts';
 import { envelopesOf, RESET_VOTER, VOTER, voterFileOf } from './fixed-bytes.ts';
 import { formatsOf } from './formats.ts';
@@ -56,6 +57,8 @@ if (existsSync(join(root, 'src/mesh/node/call-file.ts')))
   files['data.json'] = json(await dataDirectoryOf(root), 2);
 if (existsSync(join(root, 'src/proxy/cdr/history-files.ts')))
   files['cdrs.json'] = json(await cdrStoresOf(root), 2);
+if (existsSync(join(root, 'src/proxy/accounts')))
+  files['customers.json'] = json(await customerPodOf(root), 2);
 
 mkdirSync(pathOf(release, ''));
 for (const [file, text] of Object.entries(files)) writeFileSync(pathOf(release, file), `${text}\n`);

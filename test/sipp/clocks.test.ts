@@ -4,6 +4,7 @@ import { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
 import { Steering, withControl } from './steering.ts';
 import { ENDS, Fleet, hangUp, holdAndResume } from './fleet.ts';
+import { wrongBy } from './wrong-clock.ts';
 
 const TIMEOUT_MS = 300_000;
 const READY_WITHIN_MS = 60_000;
@@ -24,21 +25,6 @@ afterEach(async () => {
   await shifted?.kill();
   await fleet.stop();
 });
-
-/** Node options that shift the wall clock of a process. */
-function wrongBy(ms: number): string {
-  const script = `
-    const Right = Date;
-    const now = () => Right.now() + ${String(ms)};
-    globalThis.Date = class extends Right {
-      constructor(...parts) {
-        super(...(parts.length > 0 ? parts : [now()]));
-      }
-      static now = now;
-    };
-    Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + ${String(ms)} });`;
-  return `--import=data:text/javascript,${encodeURIComponent(script)}`;
-}
 
 test.each([-HOUR_MS, HOUR_MS])(
   'a pod whose clock is off by %i ms joins the cluster, takes over calls and hands them over',

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const LAST_RELEASE = 'af154165';
+export const LAST_RELEASE = '8dca6d6f';
 /** The releases whose pods must be able to share a cluster with today's. */
-export const MESH_RELEASES = ['35dc2ae6', 'e3e6ba27', LAST_RELEASE];
+export const MESH_RELEASES = ['35dc2ae6', 'e3e6ba27', 'af154165', LAST_RELEASE];
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 export type Version = 'released' | 'current';
