@@ -9,6 +9,7 @@ import {
   type LegIndex,
   type OpenRequest,
   type PeerAddress,
+  type Replacement,
 } from './record.ts';
 
 /** How an INVITE or UPDATE was forwarded, and where its responses go. */
@@ -45,9 +46,16 @@ export function isBusy(record: DialogRecord): boolean {
   return record.open.some((open) => !open.acked);
 }
 
-/** An acknowledged INVITE stays among the open requests, so the first of the caller has a 2xx only before the first ACK. */
-export function lacksFirstAck({ open: [first] }: DialogRecord): boolean {
-  return first?.from === 0 && first.answer !== '';
+/**
+ * An acknowledged INVITE stays among the open requests, so the first of the caller has a 2xx only before the first ACK. A replacement or
+ * transfer empties that list, but comes after the first ACK.
+ */
+export function lacksFirstAck({ callerReplacement, open: [first], replacement }: DialogRecord): boolean {
+  return first?.from === 0 && first.answer !== '' && !hasBegun(replacement) && !hasBegun(callerReplacement);
+}
+
+function hasBegun(replacement: Replacement | undefined): boolean {
+  return replacement !== undefined && (replacement.attempts > 0 || replacement.first !== undefined);
 }
 
 /** Maximum number of unanswered requests of a call. Endpoints have one at a time (RFC 3261 §14.1), and every copy of the record has them all. */

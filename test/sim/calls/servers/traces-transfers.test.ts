@@ -344,3 +344,15 @@ describe('Trace 94: the agent of a call that it has placed', () => {
     expect(await outcome()).toEqual([]);
   });
 });
+
+it('Trace 111: a caller that hangs up right after its first re-INVITE since a transfer gets an exact bill', async () => {
+  await begin();
+  const { run } = stage;
+  referToDesk(bot);
+  await run.run(5_000);
+  run.world.node('C').crash(true);
+  await run.run(40_000);
+  run.people.calls[0].caller.reinvite('sendrecv');
+  expect(await outcome(500)).toEqual([DESK, '200']);
+  expect(run.cdrs.map(({ endGuessed }) => endGuessed)).toEqual([false, false]);
+});
