@@ -235,6 +235,11 @@ export class MeshNode {
     return this.#mesh.silentMembers(this.#nowMs);
   }
 
+  /** Whether a majority may have gone on without this process for seconds. */
+  isCutOff(): boolean {
+    return this.#mesh.isCutOff(this.#nowMs);
+  }
+
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
   bootOf(pod: string): string {
     return this.#mesh.bootOf(pod);

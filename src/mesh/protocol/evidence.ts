@@ -8,6 +8,9 @@ export const STALL_LIMIT_MS = 5_000;
 /** How long an owner may report that it hears nobody, although its probes were answered, as a share of `suspectAfter` (protocol §2). */
 const DEAF_SHARE = 0.5;
 
+/** A pod that hears the others again has reopened its streams and brought its records after this time, in ms. */
+const RECOVERY_MS = 4_000;
+
 /** Judges which processes are dead in this pod's view (protocol §2). */
 export class Evidence {
   readonly #core: MeshCore;
@@ -80,12 +83,37 @@ export class Evidence {
     return !this.alive(pod) && this.#core.peers.get(pod)?.exitedAtMs === -Infinity;
   }
 
-  /** The silent proxies that are members or have been heard once. One that is back counts until the program has been told. */
+  /** Whether a peer has been heard for `suspectAfter` without answering a probe. No stream to it can work. */
+  isDeaf({ askedAtAwakeMs, reportedAlive, reportedAtMs }: Peer): boolean {
+    const { awakeMs, nowMs, settings } = this.#core;
+    return (
+      reportedAlive && Math.min(awakeMs - askedAtAwakeMs, nowMs - reportedAtMs) >= settings.suspectAfterMs
+    );
+  }
+
+  /** Whether no majority has answered for longer than a stall, while enough voters may be running to elect other owners (protocol §4). */
+  isCutOff({ majority, members }: { majority: number; members: readonly { pod: string }[] }): boolean {
+    let [answering, running] = [members.length, 0];
+    for (const { pod } of members) {
+      const peer = this.#core.peers.get(pod);
+      if (!peer) continue;
+      if (this.#core.awakeMs - peer.askedAtAwakeMs > STALL_LIMIT_MS) answering--;
+      if (peer.exitedAtMs === -Infinity) running++;
+    }
+    return answering < majority && running >= majority;
+  }
+
+  /** The silent or deaf proxies that are members or have been heard once. One that is back counts until the program has been told. */
   silentProxies(isMember: (pod: string) => boolean): string[] {
     return [...this.#core.peers.values()]
       .filter(({ boot, pod, role }) => role === 'proxy' && (boot !== '' || isMember(pod)))
-      .filter(({ pod, reportedAlive }) => this.isSilent(pod) || (this.alive(pod) && !reportedAlive))
+      .filter((peer) => this.isSilent(peer.pod) || (this.alive(peer.pod) && !this.#isInTouch(peer)))
       .map(({ pod }) => pod);
+  }
+
+  #isInTouch(peer: Peer): boolean {
+    const hasRecovered = this.#core.awakeMs - peer.deafUntilAwakeMs >= RECOVERY_MS;
+    return peer.reportedAlive && hasRecovered && !this.isDeaf(peer);
   }
 
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */

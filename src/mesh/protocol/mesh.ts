@@ -241,6 +241,12 @@ export class Mesh {
     return this.#parts.evidence.silentProxies((pod) => this.#parts.roster.isMember(pod));
   }
 
+  /** Whether a majority may have gone on without this process for seconds. */
+  isCutOff(nowMs: number): boolean {
+    this.#advance(nowMs);
+    return this.#parts.evidence.isCutOff(this.#parts.roster);
+  }
+
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
   bootOf(pod: string): string {
     return this.#parts.evidence.bootOf(pod);

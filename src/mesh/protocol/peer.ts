@@ -46,6 +46,8 @@ export class Peer {
   heardAtAwakeMs: number;
   /** Awake time of the first probe since its last answer; Infinity if there is none. */
   askedAtAwakeMs = Infinity;
+  /** Awake time at which it answered again, after it had been heard without answering. */
+  deafUntilAwakeMs = -Infinity;
   /** When the peer closed its stream; -Infinity if it did not, or if there is a new stream. */
   closedAtMs = -Infinity;
   /** When a refused connection proved that its process had ended; -Infinity without such proof. */

@@ -88,6 +88,7 @@ export class Prober {
 
   /** A peer has answered a probe. That calls off the repetition, so that a pod at rest need not wake up for it. */
   answered(peer: Peer, { owned }: SentProbe): void {
+    if (this.#parts.evidence.isDeaf(peer)) peer.deafUntilAwakeMs = this.#core.awakeMs;
     peer.askedAtAwakeMs = Infinity;
     for (const { shard } of owned) peer.unansweredShards.delete(shard);
     if (peer.unansweredShards.size === 0) this.#repeatAt(peer, Infinity);

@@ -15,6 +15,7 @@ export type ViewedMesh = Pick<
   | 'mayAct'
   | 'ownerOf'
   | 'silentMembers'
+  | 'isCutOff'
   | 'bootOf'
   | 'streamTo'
   | 'hasEnded'
@@ -206,12 +207,17 @@ export class MeshView {
     return this.#mesh.report().majorityAlive;
   }
 
+  /** Whether a majority may have gone on without this process for seconds. */
+  isCutOff(): boolean {
+    return this.#mesh.isCutOff();
+  }
+
   /** How often this pod has regained a majority. What it has sent before may have been lost on its own side. */
   get isolations(): number {
     return this.#isolations;
   }
 
-  /** Pods that are not heard and not proven to have ended: they may still act for calls. */
+  /** Pods that are not heard or do not hear this one, and are not proven to have ended: they may still act for calls. */
   silentPods(): string[] {
     return this.#mesh.silentMembers();
   }

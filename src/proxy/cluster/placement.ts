@@ -132,12 +132,16 @@ export class NewCallPlacement {
 
   /** Whether callers that probe this pod should use another one. */
   turnsAway(): boolean {
-    return this.isClosed || (this.isPastGrace() && this.#mesh.alivePods().length > 0);
+    return this.#refusesAll() || (this.isPastGrace() && this.#mesh.alivePods().length > 0);
+  }
+
+  #refusesAll(): boolean {
+    return this.isClosed || this.#reachability.isCutOff;
   }
 
   /** Chooses the pod for a call of this group, the same one for a repeated INVITE. `isForwarded`: another pod chose this one. */
   place(group: string, callId: string, isForwarded: boolean): Placement {
-    if (this.isClosed) return { kind: 'nowhere' };
+    if (this.#refusesAll()) return { kind: 'nowhere' };
     const shards = this.#mesh.takenOverShards();
     const owns = shards.some((shard) => this.#isOwned(shard, group));
     // Pods that are all still fetching copies would pass the call around, and its wait would never end.
@@ -163,7 +167,7 @@ export class NewCallPlacement {
 
   /** The shard of a new call here: this pod's shards of the group in turn, those with a lease first, and among them those that are at home. */
   nextShard(group: string): string | undefined {
-    if (this.isClosed) return undefined;
+    if (this.#refusesAll()) return undefined;
     return (
       this.#takeTurn(group, (shard) => this.#isHome(shard) && this.#mesh.mayAct(shard)) ??
       this.#takeTurn(group, (shard) => this.#mesh.mayAct(shard)) ??

@@ -51,6 +51,11 @@ export class Reachability {
     live.follow(['placement', 'roster', 'shardGroups', 'shards', 'siteMap'], update);
   }
 
+  /** Whether new calls are better off at the majority that this pod has lost. A site carries its own calls instead. */
+  get isCutOff(): boolean {
+    return !this.#parts.sites.exist && this.#mesh.isCutOff();
+  }
+
   /** Whether a pod is in the same site as `other`, by default this one. */
   isNear(pod: string, other: string = this.#mesh.pod): boolean {
     return this.#view.siteOf(pod) === this.#view.siteOf(other);

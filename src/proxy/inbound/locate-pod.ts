@@ -9,6 +9,7 @@ import { NO_GROUP, type NewCallPlacement, type ShardTable } from '../cluster/pla
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Reachability } from '../cluster/reachability.ts';
+import type { RequestMarks } from '../proxying/request-marks.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
@@ -20,6 +21,7 @@ export interface PodLocatorParts {
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
   readonly listeners: Listeners;
+  readonly marks: RequestMarks;
   readonly mesh: MeshView;
   readonly placement: NewCallPlacement;
   readonly reachability: Reachability;
@@ -50,6 +52,9 @@ export const UNKNOWN_FOR_NOW: RequestLocation = {
 
 /** Over UDP, the sender repeats the request, or the pod that forwarded it does. */
 const POD_STALLED: RequestLocation = { kind: 'drop', reason: 'pod_stalled' };
+
+/** A caller that still waits repeats its request. Another pod may have answered it, so a response could be a second one. */
+const TIMED_OUT: RequestLocation = { kind: 'drop', reason: 'timed_out' };
 
 /** Decides which pod handles a request of any kind: the owner of its shard, the pod that takes a new call, or none yet. */
 export class PodLocator {
@@ -188,6 +193,8 @@ export class PodLocator {
 
   /** The request begins a call, on the pod that placement chooses. */
   newCall(request: SipMessage, flow: Flow, addressee: Permitted): RequestLocation {
+    if (this.#parts.marks.mayHaveTimedOut())
+      return this.#parts.marks.mayHaveRival(request, flow) ? TIMED_OUT : UNKNOWN_FOR_NOW;
     const placement = this.#parts.placement.place(
       this.#groupOf(addressee),
       request.callId,

@@ -15,6 +15,7 @@ const AWAITED: ReadonlyMap<string, string> = new Map([
 const DROPS: Readonly<Record<(RequestLocation & { kind: 'drop' })['reason'], string>> = {
   pod_stalled: 'the pod that had it first does not respond',
   stray_ack: 'no pod knows its call',
+  timed_out: 'the pod has stalled for longer than a caller waits',
   unknown_forwarded: 'its call is not here',
   used_credentials: 'a pod has had it before, with the same credentials',
 };

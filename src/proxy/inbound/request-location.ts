@@ -56,7 +56,10 @@ export type RequestLocation =
         | 'wrong_password';
       answer: Answer;
     }
-  | { kind: 'drop'; reason: 'pod_stalled' | 'stray_ack' | 'unknown_forwarded' | 'used_credentials' };
+  | {
+      kind: 'drop';
+      reason: 'pod_stalled' | 'stray_ack' | 'timed_out' | 'unknown_forwarded' | 'used_credentials';
+    };
 
 /** The response to a request for which the pod has no room now. */
 export function overloaded(rule: RefusalRule): Answer {

@@ -24,7 +24,7 @@ import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { ClientRequest, ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
-import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
+import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL, unanswered } from './call-failures.ts';
 import { applyCalleeResponse } from './callee-response.ts';
 import type { CalleeSearch } from './callee-search.ts';
 import { countWithTarget, isHungUp, type SearchStart, type SearchUser } from './callee-search.ts';
@@ -176,7 +176,10 @@ export class InitialInvite implements SearchUser, Setup {
     this.#invites++;
     this.#save(() => {
       this.#exclusive.beforeCalling(() => {
-        if (this.#call.phase.name === 'ringing') send(invite);
+        if (this.#call.phase.name !== 'ringing') return;
+        if (!this.#parts.marks.mayHaveTimedOut(this.#readMs)) send(invite);
+        else if (this.#exclusive.mayBeTakenOver) this.withdraw();
+        else this.giveUp(unanswered(408));
       });
     });
   }

@@ -13,6 +13,8 @@ import type { Wire } from '../transport/wire.ts';
 
 /** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
 const LATE_INVITE_MS = 250;
+/** A caller gives up after 32 s without a response (RFC 3261 §17.1.1.2). Not all of a stall shows, so this is less, in ms. */
+const TIMED_OUT_MS = 30_000;
 /** Number of postponed requests whose retransmissions are recognised. */
 const MAX_POSTPONED = 2_000;
 
@@ -83,6 +85,14 @@ export class RequestMarks {
     const { mesh, runtime } = this.#parts;
     if (runtime.lag.behindMs + waitedMs >= LATE_INVITE_MS || mesh.hasJustWoken()) this.#late.add(request);
     return this.#late.has(request);
+  }
+
+  /** Whether a request may have waited through a stall that has outlasted its sender. By default, it is read now. */
+  mayHaveTimedOut(readMs: number = this.#parts.monotonicMs()): boolean {
+    const { monotonicMs, runtime } = this.#parts;
+    const stall = runtime.lag.lastStall;
+    if (!stall || stall.untilMs - stall.fromMs < TIMED_OUT_MS) return false;
+    return Math.min(readMs, monotonicMs() - runtime.lag.behindMs) < stall.untilMs;
   }
 
   /** Stops the repeats of an INVITE that was read at `readMs`. Its delay is judged when the 100 has left, and then `then` is called. */

@@ -148,6 +148,7 @@ function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
     send: () => false,
     hasJustWoken: () => false,
     silentMembers: () => [],
+    isCutOff: () => false,
     bootOf: () => '',
     streamTo: () => 0,
     hasEnded: () => false,

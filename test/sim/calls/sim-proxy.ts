@@ -240,6 +240,7 @@ function viewedMesh(node: SimNode, loop: EventLoop, { onPodMessage }: SimProxyPa
     mayAct: (shard) => node.mesh?.mayAct(shard, node.clockMs) ?? false,
     ownerOf: (shard) => node.mesh?.ownerOf(shard),
     silentMembers: () => node.mesh?.silentMembers(node.clockMs) ?? [],
+    isCutOff: () => node.mesh?.isCutOff(node.clockMs) ?? false,
     streamTo: (pod) => node.mesh?.streamTo(pod) ?? 0,
     bootOf: (pod) => node.mesh?.bootOf(pod) ?? '',
     hasEnded: (shard, key) => node.mesh?.hasEnded(shard, key) ?? false,

@@ -268,6 +268,10 @@ export class FakeMesh implements ViewedMesh {
     this.isLeaving = isLeaving;
   }
 
+  isCutOff(): boolean {
+    return false;
+  }
+
   silentMembers(): string[] {
     return this.silent;
   }

@@ -1,0 +1,100 @@
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { CallWorld } from './call-world.ts';
+import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
+import { LASTING_FAILURES } from './lasting-failures.ts';
+import { isNewCall, once } from './rules/history.ts';
+import { addressOf, PHONES } from './sip-network.ts';
+
+const CUTS = ['longCut', 'longDeaf', 'longMute'];
+
+let run: CallWorld;
+
+async function start(usesTcp = false): Promise<void> {
+  run = new CallWorld(1, 3, {}, { transports: ['UDP', 'TCP'], habits: { ...PLAIN_HABITS, usesTcp } });
+  await run.run(4_000);
+}
+
+/** The final responses that the phones have got to this method. */
+function finals(method: string): number[] {
+  return once(run.sip.wire)
+    .filter(({ endpoint, isSent, message }) => endpoint === PHONES && !isSent && message.method === method)
+    .map(({ message }) => message.status)
+    .filter((status) => status >= 200);
+}
+
+/** The call of each INVITE that has reached the PBX. */
+function rung(): string[] {
+  return once(run.sip.wire.filter((entry) => !entry.isSent && isNewCall(entry))).map(
+    ({ message }) => message.call,
+  );
+}
+
+describe('Trace 108: a pod without a majority', () => {
+  beforeEach(() => start());
+
+  it.each(CUTS)('refuses new calls after 5 s of a %s, and takes them after the repair', async (kind) => {
+    LASTING_FAILURES[kind](run, { pod: 'A', forMs: 8_000 });
+    await run.run(6_000);
+    run.call('A');
+    await run.run(100);
+    expect(finals('INVITE')).toEqual([503]);
+    expect(run.pods.filter((pod) => run.proxy(pod).pod.placement.turnsAway())).toEqual(['A']);
+    await run.run(4_000);
+    run.call('A');
+    await run.run(500);
+    expect([finals('INVITE'), rung()]).toEqual([[503, 200], ['call1']]);
+  });
+
+  it('takes new calls if the other processes have provably ended', async () => {
+    for (const pod of ['B', 'C']) run.world.node(pod).crash();
+    await run.run(10_000);
+    run.call('A');
+    await run.run(500);
+    expect(finals('INVITE')).toEqual([200]);
+  });
+});
+
+describe('Trace 109: a call that only an isolated pod has', () => {
+  it.each(CUTS)('is not denied by the others during a %s, and works afterwards', async (kind) => {
+    await start();
+    LASTING_FAILURES[kind](run, { pod: 'A', forMs: 50_000, breaksStreams: true });
+    // A pod that hears the others soon learns that it has lost its shards.
+    await run.run(kind === 'longMute' ? 900 : 2_000);
+    const call = run.call('A');
+    await run.run(15_000);
+    call.caller.state.nextHop = addressOf('C', PHONES);
+    call.caller.send('INFO');
+    await run.run(31_000);
+    call.caller.send('INFO');
+    await run.run(10_000);
+    expect(finals('INFO')).toEqual([503, 200]);
+  });
+});
+
+describe('Trace 110: a pod that wakes up after 40 s', () => {
+  it('rings nobody for an INVITE that has timed out, but takes one that is still repeated', async () => {
+    await start();
+    LASTING_FAILURES.longPause(run, { pod: 'A', forMs: 40_000 });
+    run.call('A');
+    await run.run(39_000);
+    run.call('A');
+    await run.run(8_000);
+    expect([finals('INVITE'), rung()]).toEqual([[200], ['call1']]);
+  });
+
+  it('refuses an INVITE that has waited in a connection', async () => {
+    await start(true);
+    LASTING_FAILURES.longPause(run, { pod: 'A', forMs: 40_000 });
+    run.call('A');
+    await run.run(45_000);
+    expect([finals('INVITE'), rung()]).toEqual([[503], []]);
+  });
+
+  it('rings nobody for an INVITE that it has read just before the stall', async () => {
+    await start();
+    run.proxy('A').loop.onMessage = () => LASTING_FAILURES.longPause(run, { pod: 'A', forMs: 40_000 });
+    run.call('A');
+    await run.run(55_000);
+    expect(rung()).toEqual([]);
+  });
+});
