@@ -66,6 +66,30 @@ it.each([
   expect(violations.some(({ rule }) => rule === 'a CDR has the true cause')).toBe(isFalse);
 });
 
+it.each([
+  ['is exact', 0, 0, []],
+  ['ends an hour late', 3_600_000, 0, ['an estimated bill is close to the truth']],
+  [
+    'leaves out a time in which both ends sent digits',
+    0,
+    32_000,
+    ['an estimated bill is close to the truth'],
+  ],
+])('the judge bounds an estimated bill that %s', async (_what, lateMs, shortMs, rules) => {
+  const run = new CallWorld(1);
+  await run.run(4_000);
+  const call = run.call('A');
+  await run.run(40_000);
+  for (const end of [call.caller, call.callee]) end.send('INFO');
+  await run.run(1_000);
+  call.caller.hangUp();
+  await run.finish();
+  const [exact] = run.cdrs;
+  const [end, lastAlive] = [lateMs, -shortMs].map((ms) => new Date(Date.parse(exact.end) + ms).toISOString());
+  const estimate = { ...exact, endGuessed: true, end, lastAlive, durationMs: exact.durationMs + lateMs };
+  expect(judge(run.sip.wire, [estimate]).map(({ rule }) => rule)).toEqual(rules);
+});
+
 describe('the judge', () => {
   it('finds nothing in an undisturbed call', () => {
     expect(judge(wire, [cdr])).toEqual([]);
@@ -100,6 +124,11 @@ describe('the judge', () => {
       () => wire.map((each) => (isAnswerAtCaller(each) ? edited(each, / 200 /, ' 486 ') : each)),
     ],
     ['a new call rings or is refused within seconds', () => wire.with(0, { ...wire[0], atMs: -20_000 })],
+    ['nobody is rung for an INVITE that has timed out', () => wire.with(0, { ...wire[0], atMs: -40_000 })],
+    [
+      'an end is told a media port of another end',
+      () => wire.map((each) => (isAnswerAtCaller(each) ? edited(each, /audio \d+/, 'audio 0') : each)),
+    ],
     ['an INVITE has one final response', () => [...wire, refusal()]],
     ['a refused call reaches no callee', () => wire.toSpliced(1, 0, { ...refusal(), atMs: 0 })],
     [

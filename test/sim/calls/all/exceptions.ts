@@ -1,12 +1,5 @@
 import { GAVE_UP } from '../endpoints/phone-dialog.ts';
-import {
-  finalTo,
-  idOf,
-  isRequest,
-  isSameTransaction,
-  type History,
-  type WireEntry,
-} from '../rules/history.ts';
+import { finalTo, idOf, isSameTransaction, type History, type WireEntry } from '../rules/history.ts';
 import { podAt } from '../sip-network.ts';
 import { kindOf, type Harm } from './harms.ts';
 import type { Recording } from './play.ts';
@@ -16,10 +9,14 @@ import type { Fault } from './stage.ts';
 /** How long a message takes to a pod, and a copy to another site. */
 const TRIP_MS = 200;
 
+/** By then, the Service has left a dead pod, and its calls have new owners. */
+const REACTION_MS = 3_000;
+
 /** A harm, with all that is known of its call and run. */
 interface Case {
   readonly harm: Harm;
   readonly history: History;
+  readonly isDropped: boolean;
   readonly run: Recording;
   /** Of the pods that have died. */
   readonly deaths: readonly Fault[];
@@ -27,7 +24,7 @@ interface Case {
 
 /** All that a single failure may do to a call, as docs/start/promises.md states it. */
 const EXCEPTIONS: Readonly<Record<string, (each: Case) => boolean>> = {
-  'a request was on its way at a death': isOfRequestAtDeath,
+  'a request was on its way within 3 s of a death': isOfRequestAtDeath,
   'the sender of such a request hung up': followsRequestAtDeath,
   'a call died with a server that cannot be replaced': diedWithServer,
   'a call died with a site that alone knew or reached it': diedWithSite,
@@ -36,32 +33,22 @@ const EXCEPTIONS: Readonly<Record<string, (each: Case) => boolean>> = {
 export const EXCEPTION_NAMES: readonly string[] = Object.keys(EXCEPTIONS);
 
 /** The exception that covers a harm. A storm has none. */
-export function exceptionFor(harm: Harm, history: History, run: Recording): string | undefined {
+export function exceptionFor(given: Omit<Case, 'deaths'>): string | undefined {
+  const { run } = given;
   if (run.scenario.only === undefined) return undefined;
   const deaths = run.faults.filter(({ kind }) => ['crash', 'gone', 'siteDeath'].includes(kind));
-  return EXCEPTION_NAMES.find((name) => EXCEPTIONS[name]({ harm, history, run, deaths }));
+  return EXCEPTION_NAMES.find((name) => EXCEPTIONS[name]({ ...given, deaths }));
 }
 
 function isOfRequestAtDeath(each: Case): boolean {
   const { harm, history } = each;
-  if (['a hang-up reaches the other end', 'a call is up at both ends or at none'].includes(harm.rule))
-    return isByeUnseen(each);
   const isNewCall = kindOf(harm.rule) === 'new call failed';
   if (!isNewCall && !['a request is answered', 'a request reaches the other end once'].includes(harm.rule))
     return false;
   const request = isNewCall ? history.invite : harm.entry;
   const hasFinal = finalTo(request, history.received) !== undefined;
+  if (isNewCall && wasPassedOn(request, each)) return false;
   return hasFinal ? wasOnItsWay(request, each) : wasOutOfReach(request, each);
-}
-
-/** Whether a BYE was lost with a pod that did not have its call. Otherwise the re-home finds that its sender has left. */
-function isByeUnseen(each: Case): boolean {
-  const { call, hangUps } = each.history;
-  return (
-    hangUps.length > 0 &&
-    wasOutOfReach(hangUps[0], each) &&
-    !each.deaths.some(({ calls }) => calls.includes(call))
-  );
 }
 
 /** Whether it went to a dead pod, or a pod died while that had it or its call. */
@@ -73,6 +60,7 @@ function wasOnItsWay(request: WireEntry, { deaths, history, run }: Case): boolea
   return deaths.some(
     (death) =>
       death.atMs <= untilMs &&
+      request.atMs <= death.atMs + REACTION_MS &&
       request.atMs <= death.untilMs + (request.message.isOverTcp ? Infinity : 0) &&
       ([...sent, ...tap].some(isAt(death.pod)) ||
         run.forwards.get(idOf(request))?.has(death.pod) === true ||
@@ -81,15 +69,18 @@ function wasOnItsWay(request: WireEntry, { deaths, history, run }: Case): boolea
   );
 }
 
-/** Whether no living process has heard of a request. An INVITE that has been passed on is in a copy within its site. */
+/** A request that has left for the other end has arrived at the pods, and its response is their duty. */
+function wasPassedOn(request: WireEntry, { history }: Case): boolean {
+  return history.tap.some((entry) => !entry.isSent && idOf(entry) === idOf(request));
+}
+
+/** Whether no living process has heard of a request. */
 function wasOutOfReach(request: WireEntry, each: Case): boolean {
   const { deaths, history } = each;
   const diesLater = (entry: WireEntry): boolean =>
     deaths.some(({ atMs, pod }) => pod === podAt(entry.pod) && entry.atMs <= atMs);
   const copies = history.tap.filter((entry) => idOf(entry) === idOf(request));
-  const isPassedOn = isRequest(request, 'INVITE') && copies.some(({ isSent }) => !isSent);
-  const isCopied = isPassedOn && deaths.every(({ kind }) => kind !== 'siteDeath');
-  return wasOnItsWay(request, each) && copies.every(diesLater) && !isCopied;
+  return wasOnItsWay(request, each) && copies.every(diesLater) && !wasPassedOn(request, each);
 }
 
 /** With UDP and a Contact that outlives pods, its repeats reach a living one. */
@@ -113,9 +104,9 @@ function diedWithServer({ harm, history }: Case): boolean {
 }
 
 /** A call that another site has known still gets its CDR. */
-function diedWithSite({ deaths, harm, history, run }: Case): boolean {
+function diedWithSite({ deaths, harm, history, isDropped, run }: Case): boolean {
   const [death] = deaths;
-  if (run.scenario.only !== 'siteDeath' || !death) return false;
+  if (run.scenario.only !== 'siteDeath' || !death || (history.answer && !isDropped)) return false;
   const { answer, entries, invite, tap } = history;
   const site = SITE_OF[death.pod];
   const isThere = (entry: WireEntry): boolean => SITE_OF[podAt(entry.pod)] === site;

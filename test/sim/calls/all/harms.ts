@@ -9,6 +9,7 @@ export const SAFETY: readonly Rule[] = [
 
 const REFUSED = 'a new call is not refused for a failure';
 const OUTLIVED = 'a call outlives its server';
+export const REHOMED = 'a call is re-homed within seconds';
 
 /** What people notice when each rule is broken. */
 const KINDS = {
@@ -20,6 +21,7 @@ const KINDS = {
     'a call is up at both ends or at none',
     'a call works after the healing',
     'the ends of a call hear each other',
+    'an end is told a media port of another end',
     'a call with consent goes on',
     'a transfer leaves exactly one other party',
     'a transferred call has a codec and the directions that its ends want',
@@ -30,6 +32,7 @@ const KINDS = {
     'a CDR has the true status',
     'a CDR has the true cause',
     'a CDR has the true times',
+    'an estimated bill is close to the truth',
     'a CDR lists servers that have answered',
     'a dialled leg has a CDR that names the first call',
   ],
@@ -39,6 +42,7 @@ const KINDS = {
     'an answered call is not rung again',
     'a callee who has picked up is not rung again',
     'a callee who has picked up is not left in silence',
+    'nobody is rung for an INVITE that has timed out',
     'a refused call reaches no callee',
     'nobody who has picked up is rung again',
     'nobody is called again without consent',
@@ -63,10 +67,16 @@ export type HarmKind = keyof typeof KINDS;
 export const HARM_KINDS = Object.keys(KINDS) as HarmKind[];
 
 /** A violation of one of the judge's rules, or of one that only an undisturbed call keeps. */
-export type Harm = Omit<Violation, 'rule'> & { readonly rule: Rule | typeof REFUSED | typeof OUTLIVED };
+export type Harm = Omit<Violation, 'rule'> & {
+  readonly rule: Rule | typeof REFUSED | typeof OUTLIVED | typeof REHOMED;
+};
 
 export function kindOf(rule: string): HarmKind {
   return HARM_KINDS.find((kind) => (KINDS[kind] as string[]).includes(rule)) ?? 'other breach of a rule';
+}
+
+export function isDrop({ rule }: Pick<Harm, 'rule'>): boolean {
+  return kindOf(rule) === 'call dropped or half up';
 }
 
 /** The failures of a call in which the pods have broken no rule of SIP. The configured limit on calls is none. */

@@ -240,6 +240,40 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     needs: ['sites'],
     shows: 'a stranger gets nothing',
   },
+  'a bill after a failover is an hour too long, and marked as a guess': {
+    edits: [
+      ['proxy/cdr/cdr.ts', 'const endGuessed = end.isGuess === true', '$& || formerPods.length > 0'],
+      [
+        'proxy/cdr/cdr.ts',
+        'timesOf(record, endMs,',
+        'timesOf(record, endMs + (record.formerPods.length > 0 ? 3_600_000 : 0),',
+      ],
+    ],
+    faults: 'crash',
+    shows: 'an estimated bill is close to the truth',
+  },
+  'a re-home offers the callee the media port 0': {
+    edits: [
+      [
+        'rehoming/attempt.ts',
+        '(inbound || record.legs[leg].sdpSent)',
+        "$&.replace(/m=audio \\d+/, (line) => (leg === 1 ? 'm=audio 0' : line))",
+      ],
+    ],
+    faults: 'crash',
+    shows: 'has the media port 0',
+  },
+  'a re-home begins 10 s late': {
+    edits: [
+      [
+        'proxy/rehoming/rehoming.ts',
+        "offers.notify({ type: 'begin' });",
+        'this.#parts.runtime.wheel.set(10_000, () => { $& });',
+      ],
+    ],
+    faults: 'gone',
+    shows: 'a call is re-homed within seconds',
+  },
   'the call file restores nothing': {
     edits: [['mesh/protocol/restore.ts', 'history }: SavedPart): void {', '$& return;']],
     needs: ['crashAll'],

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import type { Faults } from './scenario.ts';
+import { isLasting } from '../lasting-failures.ts';
+import { DropTable } from './drop-table.ts';
+import { drawScenario, type Faults } from './scenario.ts';
 import { playSeed, type Played } from './seeds.ts';
 import { Tally, type Rates } from './tally.ts';
 
@@ -20,18 +22,24 @@ export interface Series {
   readonly threads?: number;
 }
 
-/** Those of `one` and of `storm`. */
+/** Those of `one`, `lasting` and `storm`. */
 export function recordedRates(): Record<string, Rates> {
   return JSON.parse(readFileSync(RATES_FILE, 'utf8'));
 }
 
 /** Prints each failure and the harm. Returns whether no safety rule was broken, and no harm is clearly above its recorded rate. */
 export async function playSeries(series: Series, print: (line: string) => void): Promise<boolean> {
-  const { areChosen, areRecorded, faults, seeds } = series;
-  const tally = new Tally();
+  const { faults, seeds } = series;
+  const tallies = new Map<string, Tally>();
+  const drops = new DropTable();
   const failed: number[] = [];
   await playAll(series, ({ ladders, seed, ...verdict }) => {
-    tally.add(verdict, seed);
+    const { only } = drawScenario(seed, faults);
+    // In one count, the harm of lasting failures would hide a rise of the others.
+    const group = faults === 'one' && isLasting(only) ? 'lasting' : faults;
+    if (!tallies.has(group)) tallies.set(group, new Tally());
+    tallies.get(group).add(verdict, seed);
+    drops.add(only, verdict.exposures, seed);
     if (verdict.failures.length > 0) failed.push(seed);
     if (ladders.length > 0) print(ladders.join('\n'));
     const shown =
@@ -39,17 +47,22 @@ export async function playSeries(series: Series, print: (line: string) => void):
     const kinds = Map.groupBy([...verdict.failures, ...shown], ({ call, rule }) => call + rule);
     for (const [{ text }] of kinds.values()) print(`seed ${seed}: ${text}`);
   });
-  if (areRecorded)
-    writeFileSync(
-      RATES_FILE,
-      `${JSON.stringify({ ...recordedRates(), [faults]: tally.rates }, undefined, 2)}\n`,
-    );
-  const recorded = areChosen ? undefined : recordedRates()[faults];
-  const excess = recorded ? tally.excessOver(recorded) : [];
-  print([...tally.lines, ...excess].join('\n'));
+  if (series.areRecorded) record(tallies, faults === 'one' ? drops : undefined);
+  const excess = [...tallies].flatMap(([group, tally]) => {
+    const recorded = series.areChosen ? undefined : recordedRates()[group];
+    return recorded ? tally.excessOver(recorded).map((text) => `${group}: ${text}`) : [];
+  });
+  for (const [group, tally] of tallies) print(`\n${group}: ${tally.lines.join('\n')}`);
+  print(['', ...drops.lines, ...excess].join('\n'));
   if (failed.length > 0) print(`Failed: --fault ${faults} --list ${failed.sort((a, b) => a - b).join()}`);
   print(`${seeds.length - failed.length} of ${seeds.length} seeds kept the safety rules`);
   return failed.length === 0 && excess.length === 0;
+}
+
+function record(tallies: ReadonlyMap<string, Tally>, drops: DropTable | undefined): void {
+  const rates = Object.fromEntries([...tallies].map(([group, tally]) => [group, tally.rates]));
+  const all = { ...recordedRates(), ...rates, ...(drops && { drops: drops.markdown }) };
+  writeFileSync(RATES_FILE, `${JSON.stringify(all, undefined, 2)}\n`);
 }
 
 async function playAll(

@@ -71,7 +71,7 @@ function join(stage: Stage, pod: string): void {
       network.after(READY_MS, giveShards);
       return;
     }
-    stage.note('join', pod);
+    stage.note('join', pod, READY_MS);
     if (stage.chance(0.5)) run.sip.servicePod = pod;
     for (const shard of world.shards.filter((each) => each.startsWith(pod))) {
       const from = world.actor(shard);

@@ -3,14 +3,14 @@ import { Tally, type Rates } from './tally.ts';
 
 const RULE = 'a call has one CDR';
 const KIND = 'wrong, missing or second CDR';
-const EXCEPTION = 'a request was on its way at a death';
+const EXCEPTION = 'a request was on its way within 3 s of a death';
 
 /** `harmed` of the runs have the harm in two of their ten calls. */
 function tallyOf(runs: number, harmed: number, exception?: string): Tally {
   const tally = new Tally();
   const harms = ['call1', 'call1', 'call2'].map((call) => ({ call, rule: RULE, text: '', exception }));
   for (let run = 0; run < runs; run++)
-    tally.add({ calls: 10, failures: [], harms: run < harmed ? harms : [] }, run);
+    tally.add({ calls: 10, bills: 10, estimates: 0, failures: [], harms: run < harmed ? harms : [] }, run);
   return tally;
 }
 
@@ -36,6 +36,16 @@ describe('the tally of many runs', () => {
     [300, 45, true],
   ])('with %i of 3,000 runs recorded, objects to %i of 200: %s', (before, now, objects) => {
     expect(tallyOf(200, now).excessOver(recorded(before)).join().includes(RULE)).toBe(objects);
+  });
+
+  it.each([
+    [1, false],
+    [4, true],
+  ])('with one estimate in ten bills recorded, objects to %i: %s', (estimates, objects) => {
+    const [before, now] = [new Tally(), new Tally()];
+    for (let run = 0; run < 1_000; run++) before.add({ calls: 10, bills: 10, estimates: 1, harms: [] }, run);
+    for (let run = 0; run < 100; run++) now.add({ calls: 10, bills: 10, estimates, harms: [] }, run);
+    expect(now.excessOver(before.rates).length > 0).toBe(objects);
   });
 
   it('objects if an exception becomes more frequent, too', () => {

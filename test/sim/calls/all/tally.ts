@@ -16,18 +16,24 @@ export interface Rates {
   readonly harmedCalls: Readonly<Record<string, number>>;
   /** The runs with each of these, and with a breach of each rule. One fault harms several calls, so only runs are independent. */
   readonly harmedRuns: Readonly<Record<string, number>>;
+  /** The bills, those whose end is a guess, and the sum of that share over the runs. */
+  readonly bills?: { readonly all: number; readonly estimated: number; readonly shares: number };
 }
 
 /** Counts the harm in a series of runs. */
 export class Tally {
   #runs = 0;
   #calls = 0;
+  readonly #bills = { all: 0, estimated: 0, shares: 0 };
   readonly #harmedCalls = new Map<string, number>();
   readonly #seeds = new Map<string, number[]>();
 
-  add({ calls, harms }: Verdict, seed: number): void {
+  add({ bills, calls, estimates, harms }: Verdict, seed: number): void {
     this.#runs++;
     this.#calls += calls;
+    this.#bills.all += bills;
+    this.#bills.estimated += estimates;
+    this.#bills.shares += estimates / Math.max(1, bills);
     const named = harms.flatMap(({ call, exception, rule }) =>
       (exception ? [exception] : [kindOf(rule), rule]).map((name) => ({ call, name })),
     );
@@ -46,6 +52,7 @@ export class Tally {
         [...HARM_KINDS, ...EXCEPTION_NAMES].map((name) => [name, this.#callsWith(name)]),
       ),
       harmedRuns: Object.fromEntries(names.map((name) => [name, this.#seeds.get(name).length])),
+      bills: { ...this.#bills, shares: Math.ceil(this.#bills.shares) },
     };
   }
 
@@ -55,7 +62,7 @@ export class Tally {
     );
     const exceptions = EXCEPTION_NAMES.filter((name) => this.#seeds.has(name));
     return [
-      `${this.#runs} runs had ${this.#calls} calls.`,
+      `${this.#runs} runs had ${this.#calls} calls. ${this.#bills.estimated} of ${this.#bills.all} bills were estimates.`,
       ' calls  per 10,000  harm',
       ...HARM_KINDS.flatMap((kind) => [
         this.#line(kind),
@@ -70,8 +77,18 @@ export class Tally {
 
   /** What is clearly more frequent than in the recorded runs. */
   excessOver(recorded: Rates): string[] {
-    return [...this.#seeds].flatMap(([name, { length }]) => {
-      const seen = recorded.harmedRuns[name] ?? 0;
+    const counts = [...this.#seeds].map(([name, { length }]) => ({
+      name,
+      length,
+      seen: recorded.harmedRuns[name] ?? 0,
+    }));
+    if (recorded.bills)
+      counts.push({
+        name: 'bills are estimates',
+        length: Math.floor(this.#bills.shares),
+        seen: recorded.bills.shares,
+      });
+    return counts.flatMap(({ length, name, seen }) => {
       // The recorded count is a sample, too.
       const bound = boundFor(((seen + Math.sqrt(seen) + 0.5) * this.#runs) / recorded.runs);
       return length > bound ? `${length} runs, but at most ${bound} are allowed: ${name}` : [];

@@ -7,6 +7,7 @@ import { pick } from './pick.ts';
 /** Both ends of a call, from the moment at which each takes it for answered. */
 export interface CallEnds {
   readonly name: string;
+  readonly isQuiet: boolean;
   caller?: PhoneDialog;
   callee?: PhoneDialog;
 }
@@ -93,7 +94,7 @@ export class People {
 
   call(wishes: CallWishes = {}, from: Phones = this.phones): CallEnds {
     const { random } = this.#around;
-    const ends: CallEnds = { name: `call${String(this.calls.length)}` };
+    const ends: CallEnds = { name: `call${String(this.calls.length)}`, isQuiet: wishes.isQuiet ?? false };
     const answered = (side: 'caller' | 'callee') => (dialog: PhoneDialog) => {
       ends[side] = dialog;
       if (!wishes.isQuiet) this.#talk(dialog, side === 'caller');

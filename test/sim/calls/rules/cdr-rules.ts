@@ -1,8 +1,12 @@
+import { byName } from '../sim-dns.ts';
 import {
   finalTo,
   idOf,
   isRequest,
+  isSameDialog,
   isSameTransaction,
+  once,
+  TRANSACTION_MS,
   type CdrSummary,
   type Finding,
   type History,
@@ -15,6 +19,9 @@ const SLACK_MS = 100;
 /** An end that is no guess may be late by this much: the longest pause between two copies of a BYE (RFC 3261 §17.1.2.2). */
 const LATE_END_MS = 4_000;
 
+/** A caller ends a dialog that it does not want within this time of its ACK, even if BYEs are lost. */
+const UNWANTED_MS = 5_000;
+
 /** The rules of a billing system. */
 export const CDR_RULES = {
   'a call has one CDR': missingCdrs,
@@ -22,6 +29,7 @@ export const CDR_RULES = {
   'a CDR has the true status': wrongStatuses,
   'a CDR has the true cause': wrongCauses,
   'a CDR has the true times': wrongTimes,
+  'an estimated bill is close to the truth': wildEstimates,
   'a CDR lists servers that have answered': wrongServers,
 } as const;
 
@@ -133,6 +141,38 @@ function boundsOf(history: History, { endGuessed }: CdrSummary): Record<string, 
   };
 }
 
+/** An estimate ends by the timeout of the call's last message, and covers the time in which pods have heard both ends. */
+function* wildEstimates(history: History): Generator<Finding> {
+  const { answer, seen, tap } = history;
+  const cdr = onlyCdrOf(history);
+  if (!answer || !cdr?.endGuessed || cdr.answer === '') return;
+  const [endMs, aliveMs] = [cdr.end, cdr.lastAlive].map((time) => Date.parse(time) - seen.epochMs);
+  const excessMs = endMs - tap.at(-1).atMs;
+  // The call of a silent site is ended without any message.
+  if (excessMs > TRANSACTION_MS && cdr.cause !== 'site_lost')
+    yield [answer, `has a bill that ends ${excessMs.toFixed(0)} ms after its last message`];
+  const ack = tap.find((entry) => entry.isSent && isRequest(entry, 'ACK') && isSameDialog(entry, answer));
+  const shortMs = bothHeardMs(history) - aliveMs;
+  if (endMs - ack?.atMs > UNWANTED_MS && shortMs > LATE_END_MS)
+    yield [answer, `has a bill that leaves out ${shortMs.toFixed(0)} ms in which both ends responded`];
+}
+
+/** Until when both sides have accepted requests of the pods. Some endpoints accept an OPTIONS without a dialog. */
+function bothHeardMs(history: History): number {
+  const { tap } = history;
+  const accepted = once(tap).filter(
+    (entry) =>
+      !entry.isSent &&
+      entry.message.isRequest &&
+      !['BYE', 'OPTIONS'].includes(entry.message.method) &&
+      history.isInCall(entry) &&
+      finalTo(entry, tap)?.message.isSuccess,
+  );
+  const lastMs = (isCaller: boolean): number =>
+    accepted.findLast((entry) => history.isCaller(entry) === isCaller)?.atMs ?? -Infinity;
+  return Math.min(lastMs(true), lastMs(false));
+}
+
 /** When the first BYE left that the network did not drop by chance; Infinity if nobody has hung up. */
 function hangUpMs(history: History): number {
   const { hangUps, seen, sent } = history;
@@ -154,6 +194,9 @@ function endBounds(history: History): [number, number] {
 
 function* wrongServers({ answer, cdrs, legs }: History): Generator<Finding> {
   for (const { servers } of cdrs)
-    if (answer && !servers.every((server) => legs.some(({ endpoint }) => endpoint === server)))
+    if (
+      answer &&
+      !servers.every((server) => legs.some(({ endpoint }) => [endpoint, byName(endpoint)].includes(server)))
+    )
       yield [answer, `has a CDR with ${String(servers)}`];
 }

@@ -11,6 +11,7 @@ import {
   isSameDialog,
   isSameTransaction,
   once,
+  portOf,
   TRANSACTION_MS,
   type Finding,
   type History,
@@ -29,6 +30,7 @@ export const DIALOG_RULES = {
   'the messages of an endpoint keep their order': overtakers,
   'a hang-up reaches the other end': lostHangUps,
   'a session is refreshed in time': expiries,
+  'an end is told a media port of another end': strayPorts,
   'a stranger gets nothing': strays,
 } as const;
 
@@ -223,6 +225,13 @@ function* lostHangUps(history: History): Generator<Finding> {
 
 function* expiries({ hangUps: [bye] }: History): Generator<Finding> {
   if (bye?.message.get('Reason') === EXPIRED) yield [bye, 'ended a session that had expired'];
+}
+
+/** The simulated relays keep the ports. */
+function* strayPorts({ received, sent }: History): Generator<Finding> {
+  for (const entry of once(received.filter((each) => portOf(each) !== undefined)))
+    if (!sent.some((each) => each.endpoint !== entry.endpoint && portOf(each) === portOf(entry)))
+      yield [entry, `has the media port ${portOf(entry)}`];
 }
 
 function* strays({ call, seen }: History): Generator<Finding> {

@@ -3,6 +3,7 @@ import {
   isRequest,
   isSameDialog,
   once,
+  portOf,
   type Finding,
   type History,
   type Remark,
@@ -66,19 +67,35 @@ function* strayMedia(history: History): Generator<Finding> {
   if (!isWhole(history, live)) return;
   const isAccepted = (entry: WireEntry): boolean =>
     isRequest(entry, 'ACK') || finalTo(entry, history.entries)?.message.isSuccess === true;
-  const lastAddress = (end: WireEntry, entries: readonly WireEntry[]): string => {
+  const lastDescription = (end: WireEntry, entries: readonly WireEntry[]): WireEntry | undefined => {
     const isOwn = (entry: WireEntry): boolean =>
       isSameDialog(entry, end) || entry.message.branch === end.message.branch;
-    const last = once(entries).findLast(
+    return once(entries).findLast(
       (entry) =>
         entry.atMs < seen.calmMs && entry.message.body.startsWith('v=') && isOwn(entry) && isAccepted(entry),
     );
-    return /^c=IN IP4 (\S+)/m.exec(last?.message.body ?? '')?.[1] ?? 'nowhere';
   };
-  const told = live.map((end) => lastAddress(end, received));
-  const isDirect = live.every((end, index) => lastAddress(end, sent) === told[1 - index]);
-  if (!isDirect && !(told[0] === told[1] && seen.relays.includes(told[0])))
-    yield [live[0], `is a call whose media goes to ${told.join(' and ')}`];
+  const told = live.map((end) => lastDescription(end, received));
+  const wanted = live.map((end) => lastDescription(end, sent)).reverse();
+  const hosts = told.map(hostOf);
+  const isRelayed = hosts[0] === hosts[1] && seen.relays.includes(hosts[0]);
+  const isSame = (partOf: typeof portOf): boolean =>
+    told.every((entry, index) => partOf(entry) === partOf(wanted[index]));
+  if (!(isRelayed || isSame(hostOf)) || !isSame(portOf))
+    yield [
+      live[0],
+      `is a call whose media goes to ${told.map((entry) => `${hostOf(entry)}:${portOf(entry)}`).join(' and ')}`,
+    ];
+  const wasHeld = sent.some((entry) => entry.message.isRequest && isOneWay(entry));
+  if (!wasHeld && told.some(isOneWay)) yield [live[0], 'is a call on hold, although nobody has held it'];
+}
+
+function hostOf(entry: WireEntry | undefined): string {
+  return /^c=IN IP4 (\S+)/m.exec(entry?.message.body ?? '')?.[1] ?? 'nowhere';
+}
+
+function isOneWay(entry: WireEntry | undefined): boolean {
+  return /^a=(?:sendonly|recvonly|inactive)/m.test(entry?.message.body ?? '');
 }
 
 function remarksOn({ call, invite }: History, remarks: readonly Remark[]): Finding[] {

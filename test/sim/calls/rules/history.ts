@@ -299,6 +299,11 @@ export function idOf(entry: WireEntry | undefined): string {
   return entry?.message.get(REQUEST_ID) ?? '';
 }
 
+/** The audio port in a message; undefined without a session description. */
+export function portOf(entry: WireEntry | undefined): string | undefined {
+  return /^m=audio (\d+)/m.exec(entry?.message.body ?? '')?.[1];
+}
+
 export function isSameDialog(one: WireEntry, other: WireEntry): boolean {
   const tags = [other.message.fromTag, other.message.toTag];
   return (

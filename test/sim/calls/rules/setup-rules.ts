@@ -6,6 +6,7 @@ import {
   isRequest,
   isSameTransaction,
   once,
+  TRANSACTION_MS,
   type Finding,
   type History,
   type WireEntry,
@@ -23,6 +24,7 @@ export const SETUP_RULES = {
   'a new call rings or is refused within seconds': slowStarts,
   'an INVITE has one final response': secondFinals,
   'a refused call reaches no callee': ringsAfterRefusal,
+  'nobody is rung for an INVITE that has timed out': ringsAfterTimeout,
   'a callee has one live dialog': secondDialogs,
   'an answered call is not rung again': lateRings,
   'a callee who has picked up is not rung again': ringsAfterPickUp,
@@ -108,6 +110,14 @@ function* ringsAfterRefusal({ answer, outcome, rings, tap }: History): Generator
   for (const ring of once(tap.filter(isNewCall)))
     if (ring.atMs > outcome.atMs + CROSSING_MS && rings.some((each) => isSameTransaction(each, ring)))
       yield [ring, `was sent after the ${outcome.message.status}`];
+}
+
+function* ringsAfterTimeout({ invite, received, rings }: History): Generator<Finding> {
+  if (!invite) return;
+  const timeoutMs = invite.atMs + TRANSACTION_MS;
+  if (received.some((entry) => isSameTransaction(entry, invite) && entry.atMs <= timeoutMs)) return;
+  for (const ring of rings)
+    if (ring.atMs > timeoutMs + CROSSING_MS) yield [ring, 'came after its caller had given up'];
 }
 
 /** A pod may turn to another server if it has heard nothing from the first, or has cancelled the call there when its time was over. */

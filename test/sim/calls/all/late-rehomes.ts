@@ -1,0 +1,51 @@
+import { isSameDialog, type History, type WireEntry } from '../rules/history.ts';
+import { podAt } from '../sip-network.ts';
+import { REHOMED, type Harm } from './harms.ts';
+import type { Recording } from './play.ts';
+import type { Fault } from './stage.ts';
+
+/** The failures after which other pods must take the calls of a pod. */
+const TAKEOVERS: readonly string[] = ['crash', 'gone', 'longCut', 'longDeaf', 'longMute', 'longPause'];
+
+/** The time to find a pod dead or deaf, to elect an owner among lost packets, and to fetch the copies. */
+const TAKEOVER_MS = 5_000;
+/** An exchange that is open at a silent pod is left to it for this long (protocol §4). */
+const STALL_MS = 5_000;
+/** A call with no message for this long has no open exchange. */
+const IDLE_MS = 1_000;
+
+/** After a single failure, each end that sends to the failed owner of its call is told a new address in time. */
+export function* lateRehomes(history: History, run: Recording): Generator<Harm> {
+  const { answer, call, ends, sent } = history;
+  const fault = run.faults.find(({ calls, kind }) => TAKEOVERS.includes(kind) && calls.includes(call));
+  if (!run.scenario.only || !fault || !(answer?.atMs < fault.atMs)) return;
+  const isBusy = sent.some(({ atMs }) => fault.atMs - IDLE_MS < atMs && atMs < fault.atMs + TAKEOVER_MS);
+  const dueMs = fault.atMs + TAKEOVER_MS + (isBusy ? STALL_MS : 0);
+  if (history.isOverAt(dueMs) || (fault.kind !== 'crash' && fault.untilMs < dueMs)) return;
+  for (const end of ends.filter((each) => each.atMs < fault.atMs && history.endOf(each) > dueMs)) {
+    const toldMs = toldMsOf(history, end, fault);
+    if (toldMs > dueMs)
+      yield {
+        call,
+        rule: REHOMED,
+        entry: end,
+        text: `began a leg that was re-homed after ${(toldMs - fault.atMs).toFixed(0)} ms`,
+      };
+  }
+}
+
+/** When another process first sent its Contact to an end; -Infinity if that end did not send to the failed pod. */
+function toldMsOf({ tap }: History, end: WireEntry, { atMs, kind, pod }: Fault): number {
+  const contacts = tap.filter(
+    (entry) =>
+      !entry.isSent &&
+      entry.message.get('Contact') !== '' &&
+      (isSameDialog(entry, end) || entry.message.branch === end.message.branch),
+  );
+  const last = contacts.findLast((entry) => entry.atMs <= atMs);
+  if (!last || podAt(last.pod) !== pod || !last.message.get('Contact').includes(last.pod)) return -Infinity;
+  return (
+    contacts.find((entry) => entry.atMs > atMs && (kind === 'crash' || podAt(entry.pod) !== pod))?.atMs ??
+    Infinity
+  );
+}
