@@ -3,12 +3,13 @@ import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { rewriteUri } from '../../dialog/rewrite.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
-import { asRequestUri, isSips, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
+import { asRequestUri, isSips, parseUri, uriPort, withUser, type SipMessage } from '../../sip/index.ts';
 import { numberKey } from '../base/account-numbers.ts';
 import { accountKey, accountKeyIn, type Accounts } from '../base/accounts.ts';
 import type { Binding } from '../phones/binding.ts';
-import { legAt } from '../transport/flow.ts';
+import { legAt, type Flow } from '../transport/flow.ts';
 import type { Route } from './routes.ts';
+import { asksForTls } from './tls-demands.ts';
 
 /** The key of the account that gets a request on this route; undefined if its target has addresses. */
 export function calledAccount(route: Route, request: SipMessage, accounts: Accounts): string | undefined {
@@ -37,9 +38,17 @@ export function hopsAtBindings(route: Route, request: SipMessage): CalleeStart[]
 }
 
 /** The way to a registered endpoint, from the pod that has its flow or sends through `flow.via`. */
-export function hopAtBinding({ aor, flow, own, pod }: Binding, requestUri: string): CalleeStart {
+export function hopAtBinding(binding: Binding, requestUri: string): CalleeStart {
+  const { aor, own, pod } = binding;
+  const flow = securedFlow(binding);
   const leg = { ...legAt(flow, pod), ...(flow.via && { connectedTo: flow.via }) };
   return { ...leg, isDirect: true, account: aor, requestUri, routeSet: own?.path };
+}
+
+/** A Contact that was registered over UDP and asks for TLS is called at its own port, on the host that has registered it. */
+function securedFlow({ contact, flow }: Binding): Flow {
+  const uri = flow.transport === 'UDP' && asksForTls(contact) ? parseUri(contact) : undefined;
+  return uri ? { ...flow, transport: 'TLS', port: uriPort(uri) } : flow;
 }
 
 function calledUri({ rewrites }: Route, { requestUri }: SipMessage): string {

@@ -30,6 +30,7 @@ import type { NamedSources } from '../transport/named-sources.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { RankReason } from './balancer.ts';
 import type { RouteAnswer } from './route-answer.ts';
+import { asksForTls } from './tls-demands.ts';
 
 /** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
 const INVALID = /(?:^|\.)invalid$/;
@@ -109,16 +110,13 @@ export class NextHops {
     reconnections.follow(leg);
     const connection = flowTo(leg);
     const { transport, via = mesh.pod } = connection;
-    // Over UDP, only a registered phone is `connectedTo` a pod.
-    const isBound = transport !== 'UDP' || leg.connectedTo !== '';
+    const isBound = keepsFlow(leg);
     if (isBound && via === mesh.pod && this.#isOpenHere(connection)) {
       use(connection);
       return;
     }
     this.#findByUri(leg, (flow) => {
-      let otherwise: Flow;
-      if (transport !== 'UDP') otherwise = this.#withListed(flow, record, leg);
-      else otherwise = this.isAwaited(leg) ? { ...flow, address: '' } : this.#wayTo(flow, record, leg);
+      const otherwise = this.#withoutFlow(flow, record, leg);
       use(isBound && mesh.isAlive(via) ? { ...connection, otherwise } : otherwise);
     });
   }
@@ -126,6 +124,14 @@ export class NextHops {
   /** The same for a call of this pod. */
   ofCall(call: RecordHolder, index: LegIndex, use: (flow: Flow) => void): void {
     this.ofLeg(call[EDIT], index, use);
+  }
+
+  /** The way to the next hop that an endpoint has named, if its own flow cannot be used. */
+  #withoutFlow(named: Flow, record: DialogRecord, leg: Leg): Flow {
+    if (lacksTls(leg))
+      return isSecure(named.transport) ? this.#wayTo(named, record, leg) : { ...named, address: '' };
+    if (leg.transport !== 'UDP') return this.#withListed(named, record, leg);
+    return this.isAwaited(leg) ? { ...named, address: '' } : this.#wayTo(named, record, leg);
   }
 
   /** A connection of this pod to an address that is beyond its reach leads to another host. */
@@ -141,8 +147,7 @@ export class NextHops {
   #withListed(named: Flow, record: DialogRecord, leg: Leg): Flow {
     const flow = this.#wayTo(named, record, leg);
     const server = this.#listedFlow(leg);
-    if (!server || isSamePlace(server, named) || (isSecure(named.transport) && !isSecure(server.transport)))
-      return flow;
+    if (!server || isSamePlace(server, named)) return flow;
     const listed = this.#wayTo(server, record, leg);
     const isFirst =
       isSamePlace(server, flowTo(leg)) &&
@@ -263,7 +268,8 @@ export class NextHops {
   }
 
   /** The transport that the URI names, if the listener has it. That of a target holds unless the URI names one, and TLS even then. */
-  #transportTo({ listener, target, transport }: Leg, uri: string, isAddress: boolean): Transport {
+  #transportTo(leg: Leg, uri: string, isAddress: boolean): Transport {
+    const { listener, target, transport } = leg;
     const config = this.#parts.knownTargets.named(target);
     const isConfigured = config !== undefined && usesTransport(config, transport);
     if (isConfigured && isSecure(transport)) return transport;
@@ -273,7 +279,7 @@ export class NextHops {
     // RFC 7118 §5.2: WS stands for both.
     const isWss = named === 'WS' && isSecure(transport);
     const toTransport = isWss ? 'WSS' : (TRANSPORTS.find((each) => each === named) ?? transport);
-    return this.#parts.listeners.has(listener, toTransport) ? toTransport : transport;
+    return this.#parts.listeners.has(listener, toTransport) ? toTransport : ownTransport(leg);
   }
 
   #flow(leg: Leg, transport: Transport, peer: PeerAddress, serverName: string): Flow {
@@ -301,6 +307,25 @@ export class NextHops {
     const isHidden = isPrivateAddress(host) && isIP(peer.address) !== 0 && !isPrivateAddress(peer.address);
     return isDirect || isHidden || INVALID.test(host);
   }
+}
+
+/** Whether the next hop of a leg asks for TLS, although the leg is not encrypted at the pod. */
+function lacksTls(leg: Leg): boolean {
+  return !isSecure(leg.transport) && asksForTls(nextHopUri(leg));
+}
+
+/**
+ * Whether requests take the flow of a leg while it is open. Over UDP, only a registered phone is `connectedTo` a pod. A connection over
+ * which the endpoint sends its requests stays in use whatever its URI says, since a load balancer may have ended its TLS.
+ */
+function keepsFlow(leg: Leg): boolean {
+  const [isStream, isConnected] = [leg.transport !== 'UDP', leg.connectedTo !== ''];
+  return (isStream && isConnected) || ((isStream || isConnected) && !lacksTls(leg));
+}
+
+/** The transport of a leg, or TLS if its next hop asks for it. Every listener can open TLS connections. */
+function ownTransport(leg: Leg): Transport {
+  return !isWebSocket(leg.transport) && uriTransport(nextHopUri(leg)) === 'TLS' ? 'TLS' : leg.transport;
 }
 
 /** The host of a URI as sockets report it, '' for none, and its port. */
@@ -332,7 +357,8 @@ function familyOf({ peer }: Leg): 4 | 6 {
  * Contact, `named`.
  */
 function sourceFlow(leg: Leg, named: number | undefined): Flow {
-  const { listener, peer, serverName, target, transport } = leg;
+  const { listener, peer, serverName, target } = leg;
+  const transport = ownTransport(leg);
   const flow = flowTo({ listener, transport, peer, target, serverName });
   if (transport !== 'UDP') flow.port = isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport));
   return flow;

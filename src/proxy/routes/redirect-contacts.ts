@@ -18,6 +18,7 @@ import {
   type SipUri,
 } from '../../sip/index.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
+import { asksForTls } from './tls-demands.ts';
 
 /** A Contact of a 3xx. */
 export interface RedirectContact {
@@ -74,7 +75,7 @@ export function serversNamedBy(uri: SipUri, servers: readonly TargetServer[]): r
   const host = maddr === undefined ? uri.host : parseHostPort(maddr)?.host;
   if (host === undefined) return [];
   const transport = uriTransport(uri.text);
-  const needsTls = transport === 'TLS' || transport === 'WSS';
+  const needsTls = asksForTls(uri.text);
   const named = servers.filter(
     (server) =>
       isAtHost(server, host) &&

@@ -37,6 +37,7 @@ import {
 import { routeKey } from './route-key.ts';
 import { tableOutcome } from './table-outcome.ts';
 import type { TimeLimits } from './time-limits.ts';
+import { addressesAllowedBy } from './tls-demands.ts';
 
 /** Where a route leads. */
 export interface Route {
@@ -359,7 +360,7 @@ export class RouteTable {
       target: to,
       chosenBy: chooser,
       ...forAllTargets(origin),
-      addresses,
+      addresses: addressesAllowedBy(origin.answered, addresses),
       account: settings.account,
       balancing: settings,
       mayRepeat: mayRepeatAt(target?.config, further),

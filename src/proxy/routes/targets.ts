@@ -19,9 +19,13 @@ import type { ServerChoice, TargetHosts, TargetServer } from '../transport/dns/t
 import { DRAIN_CAUSES, type Server } from './server.ts';
 import { beginningWith, byHash, isHashed } from './server-order.ts';
 import { Servers, type ListedServer, type ServersParts } from './servers.ts';
+import { serversAllowedBy } from './tls-demands.ts';
 
 /** The probes follow changes in DNS at most this often, in ms. */
 const NAMES_PAUSE_MS = 250;
+
+/** A request of the pod's own has no Via yet. */
+type NewRequest = Pick<SipMessage, 'callId' | 'method' | 'requestUri'> & Partial<Pick<SipMessage, 'vias'>>;
 
 type Routed = Pick<ProxyConfig, 'routes' | 'servers' | 'targets'>;
 
@@ -81,9 +85,13 @@ export class Targets {
   }
 
   /** The servers in the order in which they are tried for a request. */
-  inOrder(
+  inOrder(target: ListenerTarget, request: NewRequest): readonly RoutedServer[] {
+    return serversAllowedBy(request, this.#inOrder(target, request));
+  }
+
+  #inOrder(
     { addresses, hashKey, target, via }: ListenerTarget,
-    { callId, method, requestUri }: Pick<SipMessage, 'callId' | 'method' | 'requestUri'>,
+    { callId, method, requestUri }: NewRequest,
   ): readonly RoutedServer[] {
     const key = hashKey ?? callId;
     const isSpread = hashKey !== undefined || isHashed(this.servers.settingsOf(target));

@@ -160,11 +160,9 @@ export class Transports implements Sockets {
   #sendTcp(flow: Flow & FarEnd, text: string, failed: (() => void) | undefined): boolean {
     const listener = this.#tcp.get(flow.listener);
     if (!listener || (flow.transport !== 'TLS' && this.#unbound.has(flow.listener))) return false;
-    const port = listener.connectionTo(flow) ? undefined : responsePort(text);
-    // A WebSocket client accepts no connections (RFC 7118 §5).
-    if (port !== undefined && isWebSocket(flow.transport)) return false;
-    listener.send(text, port === undefined ? flow : { ...flow, port }, failed);
-    return true;
+    const farEnd = listener.connectionTo(flow) ? flow : newConnectionFor(text, flow);
+    if (farEnd) listener.send(text, farEnd, failed);
+    return farEnd !== undefined;
   }
 
   async #openUdp({ bind, name, port }: BoundListener): Promise<void> {
@@ -203,13 +201,17 @@ function isSendable({ address, port }: Flow): boolean {
 }
 
 /**
- * The port for a response whose request came over a connection that is closed by now: that of the sent-by in its top Via
- * (RFC 3261 §18.2.2). Undefined for a request, or without a Via.
+ * Where a connection is opened for a message whose flow has none; undefined if nowhere. A response goes to the sent-by in its top Via
+ * (RFC 3261 §18.2.2), which says TLS if a load balancer has ended the TLS of its request.
  */
-function responsePort(text: string): number | undefined {
+function newConnectionFor(text: string, flow: Flow & FarEnd): (Flow & FarEnd) | undefined {
   const message = parseMessage(text);
-  if (!(message instanceof SipMessage) || message.isRequest || !message.via) return undefined;
-  return message.via.port ?? defaultPort(message.via.transport);
+  if (!(message instanceof SipMessage) || message.isRequest || !message.via) return flow;
+  const transport = message.via.transport.toUpperCase();
+  // A WebSocket client accepts no connections (RFC 7118 §5).
+  if (isWebSocket(flow.transport) || transport === 'WSS') return undefined;
+  const port = message.via.port ?? defaultPort(transport);
+  return { ...flow, port, transport: transport === 'TLS' ? transport : flow.transport };
 }
 
 function isStream(flow: Flow): flow is Flow & FarEnd {

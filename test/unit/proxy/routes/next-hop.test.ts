@@ -40,14 +40,14 @@ function callTo(leg: Leg): DialogRecord {
   return { id: 'call', legs: [leg, leg], formerPods: [] as string[] } as DialogRecord;
 }
 
-function newHops(live = false, reach: Reach = 'Auto'): NextHops {
+function newHops(live = false, reach: Reach = 'Auto', has = (_listener, _transport) => true): NextHops {
   return new NextHops({
     gateways: withoutGateways(),
     addresses: PODS,
     connections: { hasConnection: () => live },
     knownTargets,
     limitReports: { refuseNextHop: () => undefined },
-    listeners: { has: () => true, reachOf: () => reach },
+    listeners: { has, reachOf: () => reach },
     mesh: MESH,
     named: { has: () => false },
     names: NAMES,
@@ -229,5 +229,37 @@ describe('the transport of a request', () => {
     const leg = legTo('sip:a@192.0.2.7;transport=tcp', { transport: 'TCP' });
     expect(atOnce(newHops(false), leg)).toMatchObject({ orUdp: true });
     expect(atOnce(newHops(true), leg)).not.toHaveProperty('orUdp');
+  });
+});
+
+describe.each(['UDP', 'TCP'])('a next hop that asks for TLS on a leg over %s', (transport) => {
+  const plain = (_listener, each) => each === 'UDP' || each === 'TCP';
+  const SECURE = 'sip:a@192.0.2.7;transport=tls';
+
+  it.each([
+    [SECURE, {}, '192.0.2.7'],
+    ['sips:a@192.0.2.7;transport=tcp', {}, '192.0.2.7'],
+    ['sip:a@192.0.2.7', { routeSet: ['<sip:192.0.2.8;transport=TLS;lr>'] }, '192.0.2.8'],
+    ['sips:a@phone.example:5061', {}, '192.0.2.30'],
+    ['sips:a@unknown.example', {}, SOURCE.address],
+    ['sips:a@[2001:db8::7]', {}, SOURCE.address],
+    [SECURE, { isDirect: true, connectedTo: 'dead' }, SOURCE.address],
+    [SECURE, { target: 'carrier', server: SOURCE }, '192.0.2.7'],
+  ])('gets TLS and no other way for %s with %j', (uri, more, address) => {
+    const flow = atOnce(newHops(true, 'Auto', plain), legTo(uri, { transport, ...more }));
+    expect(flow).toMatchObject({ transport: 'TLS', address, port: 5061 });
+    expect(flow.orElse ?? flow.orUdp ?? flow.otherwise).toBeUndefined();
+  });
+
+  it.each(['sip:a@192.0.2.7;transport=wss', 'sips:a@192.0.2.7;transport=ws'])(
+    'is not reached at %s by a listener without WSS',
+    (uri) => {
+      expect(atOnce(newHops(false, 'Auto', plain), legTo(uri, { transport })).address).toBe('');
+    },
+  );
+
+  it('keeps the flow of the endpoint only if that is a connection', () => {
+    const flow = atOnce(newHops(true, 'Auto', plain), legTo(SECURE, { transport, connectedTo: 'a' }));
+    expect(flow.transport).toBe(transport === 'TCP' ? 'TCP' : 'TLS');
   });
 });

@@ -203,6 +203,15 @@ describe('a lost connection', () => {
     expect(peer.sockets).toHaveLength(1);
   });
 
+  it('is replaced by a TLS connection for a response whose Via says TLS', async () => {
+    const pod = await startPod();
+    const peer = await startPeer();
+    const text = response(`there.example:${String(peer.port)}`).replace('/TCP', '/TLS');
+    pod.transports.send(flowTo(peer.port), text);
+    await until(() => peer.received !== '', 'the handshake');
+    expect(peer.received.slice(0, 2)).toBe('\x16\x03');
+  });
+
   it('is replaced by a new one to where a request was to go', async () => {
     const pod = await startPod();
     const peer = await startPeer();

@@ -1,0 +1,44 @@
+import { isSecure } from '../../common/transport.ts';
+import type { Rewrite } from '../../dialog/rewrite.ts';
+import type { TargetAddress } from '../../schema/config/proxy-config.ts';
+import { isSameHost, parseUri, uriTransport } from '../../sip/index.ts';
+import type { TargetServer } from '../transport/dns/target-hosts.ts';
+
+// What asks for TLS is reached by TLS or not at all (RFC 3263 §4.1), because its SDP may carry the keys of the audio (RFC 4568 §8.3).
+
+const SECURE_PARAMETER = /(?:^|;)transport=(?:tls|wss)(?:;|$)/i;
+const SECURE_VIA = /^SIP\s*\/\s*2\.0\s*\/\s*(?:TLS|WSS)\s/i;
+
+/** Whether a URI has the scheme `sips`, or the transport `tls` or `wss`. */
+export function asksForTls(uri: string): boolean {
+  const transport = uriTransport(uri);
+  return transport === 'TLS' || transport === 'WSS';
+}
+
+/**
+ * The servers without the unencrypted ones at a host for which the `transport` of the Request-URI asks for TLS. If the request has
+ * come over TLS, the parameter describes that hop: phones name their PBX, and leave it to their outbound proxy to end TLS.
+ */
+export function serversAllowedBy<Server extends TargetServer>(
+  request: { readonly requestUri: string; readonly vias?: readonly string[] },
+  servers: readonly Server[],
+): readonly Server[] {
+  if (!SECURE_PARAMETER.test(request.requestUri) || request.vias?.some((via) => SECURE_VIA.test(via)))
+    return servers;
+  const host = parseUri(request.requestUri)?.host ?? '';
+  const isNamed = (name: string | undefined): boolean => name !== undefined && isSameHost(name, host);
+  return servers.filter(
+    ({ address, serverName, transport }) => isSecure(transport) || ![address, serverName].some(isNamed),
+  );
+}
+
+/** The addresses of a target without the unencrypted ones, if these rules of a hook make the Request-URI ask for TLS. */
+export function addressesAllowedBy(
+  answered: { readonly rewrites: readonly Rewrite[] } | undefined,
+  addresses: readonly TargetAddress[],
+): readonly TargetAddress[] {
+  const needsTls = answered?.rewrites.some(({ requestUri }) =>
+    requestUri?.setParameters?.some((each) => SECURE_PARAMETER.test(each)),
+  );
+  return needsTls ? addresses.filter(({ transport }) => isSecure(transport)) : addresses;
+}
