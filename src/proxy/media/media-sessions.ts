@@ -8,7 +8,6 @@ import {
   parseStreams,
   sdpOf,
   withDescription,
-  type KeyPress,
   type SipMessage,
 } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
@@ -18,7 +17,7 @@ import type { Description } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
-import { SessionCommands, type SessionCommandsParts } from './session-commands.ts';
+import { SessionCommands, type SessionCommandsParts, type KeyToPlay } from './session-commands.ts';
 
 /** A call as its media session sees it. */
 export interface MediaCall extends RelayedCall {
@@ -266,9 +265,9 @@ export class MediaSessions {
     });
   }
 
-  /** Has the relay of a call send a key in the place of the endpoint of leg `from`; later messages of the call wait. */
-  play({ outbox, record }: MediaCall, from: LegIndex, key: KeyPress, use: (isPlayed: boolean) => void): void {
-    outbox.after(this.commands.play.bind(this.commands, record, from, key), use);
+  /** Has the relay of a call send a key in the place of its sender; later messages of the call wait. */
+  play({ outbox, record }: MediaCall, key: KeyToPlay, use: (isPlayed: boolean) => void): void {
+    outbox.after(this.commands.play.bind(this.commands, record, key), use);
   }
 
   /** Whether a call has its media at this relay. */

@@ -24,6 +24,14 @@ const MAX_SUSPECTS = 256;
 /** An endpoint that sends audio sends a packet within this time, in ms. */
 const LISTEN_MS = 100;
 
+/** A key that the endpoint of leg `from` has pressed. */
+export interface KeyToPlay {
+  readonly from: LegIndex;
+  readonly key: KeyPress;
+  /** Whether the relay gets it even during a pause in the sender's audio. The relay then holds it back until the audio goes on. */
+  readonly mayWait: boolean;
+}
+
 export interface SessionCommandsParts {
   readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
@@ -79,8 +87,8 @@ export class SessionCommands {
     giveNext();
   }
 
-  /** Has the relay of a call play a key; `use` gets false if it cannot. It would hold back the key of a sender without audio. */
-  play(record: DialogRecord, from: LegIndex, key: KeyPress, use: (isPlayed: boolean) => void): void {
+  /** Has the relay of a call play a key; `use` gets false if it cannot. */
+  play(record: DialogRecord, { from, key, mayWait }: KeyToPlay, use: (isPlayed: boolean) => void): void {
     const relay = record.media && relayOf(record.media);
     const sounds = relay && this.#engineOf(record, relay).sounds;
     if (!relay || !sounds) {
@@ -88,6 +96,10 @@ export class SessionCommands {
       return;
     }
     const [session, side] = [this.#sessionOf(record, relay), sideAt(record, from)];
+    if (mayWait) {
+      sounds.play(session, side, key, use);
+      return;
+    }
     const playAfter = (before: number): void => {
       sounds.count(session, side, (packets) => {
         if (packets > before) sounds.play(session, side, key, use);

@@ -75,6 +75,9 @@ interface Ownership {
  */
 type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
 
+/** Brings the content of a request to its receiver in another way, and tells `use` whether that has worked. */
+export type OtherDelivery = (use: (isDelivered: boolean) => void) => void;
+
 /** A request inside a dialog that may pass. */
 export interface ExchangeStart {
   readonly call: Call;
@@ -84,6 +87,8 @@ export interface ExchangeStart {
   readonly request: SipMessage;
   /** The Refer-To for the other endpoint, if it differs. */
   readonly referTo: string | undefined;
+  /** Tried if the other endpoint refuses the request. */
+  readonly deliverOtherwise: OtherDelivery | undefined;
   /** This pod's address as the sender sees it. */
   readonly back: LegHop;
   /** Has the request located again, once this pod has a lease, knows the new owner, or has the callee's 2xx. */
@@ -334,7 +339,19 @@ export class InDialogExchange implements WaitingRequest {
     const step = this.#logIn.next(response, sent);
     if (step !== 'relay') this.#answerChallenge(step);
     else if (makesOffer(response) && response.status < 300 && !this.#mayOffer()) this.#acceptLate(response);
-    else this.#passOn(response, sent.flow);
+    else this.#settle(response, sent.flow);
+  }
+
+  #settle(response: SipMessage, onward: Flow): void {
+    const { deliverOtherwise, server } = this.#start;
+    if (!deliverOtherwise || !refusesOnlyRequest(response)) {
+      this.#passOn(response, onward);
+      return;
+    }
+    deliverOtherwise((isDelivered) => {
+      if (isDelivered) this.#parts.responder.respond(server, 200);
+      else this.#passOn(response, onward);
+    });
   }
 
   #passOn(response: SipMessage, onward: Flow): void {
@@ -508,6 +525,11 @@ export class InDialogExchange implements WaitingRequest {
     this.#parts.media.refused(call, server.request);
     if (changed) this.#parts.writer.save(call);
   }
+}
+
+/** 408 and 481 say that the dialog is gone (RFC 3261 §12.2.1.2). */
+function refusesOnlyRequest({ status }: SipMessage): boolean {
+  return status >= 400 && status !== 408 && status !== 481;
 }
 
 /**

@@ -3,6 +3,7 @@ import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { forwardRequest } from '../../dialog/forward-request.ts';
 import { withBranch } from '../../dialog/hop.ts';
 import { ANY_REFER, legOfRequest } from '../../dialog/in-dialog-check.ts';
+import { allows } from '../../dialog/peer-capabilities.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { keyPressIn, MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
@@ -22,7 +23,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { InDialogExchange } from './in-dialog-exchange.ts';
-import { type ExchangeStart } from './in-dialog-exchange.ts';
+import { type ExchangeStart, type OtherDelivery } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import type { ConsentTaker, ReceivedRequest, ReferTaker } from './request-takers.ts';
 import type { Responder } from './responder.ts';
@@ -118,7 +119,7 @@ export class InDialogRequests {
     else this.#relay(received);
   }
 
-  #relay({ call, from, server, postpone }: OwnRequest): void {
+  #relay({ call, from, server, postpone }: OwnRequest, deliverOtherwise?: OtherDelivery): void {
     const { listeners, media, newExchange, replaced, responder } = this.#parts;
     const { request } = server;
     const leg = call.record.legs[from];
@@ -129,7 +130,16 @@ export class InDialogRequests {
     }
     media.translate(call, from, request, (translated) => {
       const start = (referTo?: string): void => {
-        newExchange({ call, from, server, postpone, back, referTo, request: translated }).start();
+        newExchange({
+          call,
+          from,
+          server,
+          postpone,
+          back,
+          referTo,
+          deliverOtherwise,
+          request: translated,
+        }).start();
       };
       if (request.method === 'REFER') call.outbox.after(replaced.translate.bind(replaced, translated), start);
       else start();
@@ -170,7 +180,7 @@ function sayTrying(responder: Responder, server: ServerHandle): void {
 function playKey(
   { media, responder, writer }: InDialogParts,
   { call, from, server }: Pick<ExchangeStart, 'call' | 'from' | 'server'>,
-  passOn: () => void,
+  passOn: (deliverOtherwise?: OtherDelivery) => void,
 ): void {
   const { record, servers } = call;
   const to = otherLeg(from);
@@ -181,9 +191,11 @@ function playKey(
     passOn();
     return;
   }
-  media.play(call, from, key, (isPlayed) => {
+  // During a pause in the audio, the INFO is the faster way, if the server takes it.
+  const mayWait = record.legs[to].allow !== '' && !allows(record.legs[to], 'INFO');
+  media.play(call, { from, key, mayWait }, (isPlayed) => {
     if (!isPlayed) {
-      passOn();
+      passOn(mayWait ? undefined : media.play.bind(media, call, { from, key, mayWait: true }));
       return;
     }
     responder.respond(server, 200);
