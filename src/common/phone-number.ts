@@ -119,3 +119,8 @@ function withoutCountry({ international }: PhoneNumber): string {
   const national = international.replace(COUNTRY_CODE, '').replace(/^0/, '');
   return national.length >= MIN_PUBLIC_DIGITS ? national : '';
 }
+
+/** A number that is too short for a public one. */
+export const EXTENSION = /^\d{1,6}$/;
+/** A whole public number, without a wildcard. */
+export const PUBLIC_NUMBER = /^\+?\d{7,}$/;

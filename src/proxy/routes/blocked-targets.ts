@@ -1,5 +1,6 @@
 import type { SipMessage } from '../../sip/index.ts';
 import type { Decisions } from '../base/decisions.ts';
+import { isAssignedExtension } from './assigned-extension.ts';
 import { formsOf } from './number-forms.ts';
 import type { RouteAnswer } from './route-answer.ts';
 import type { Route } from './routes.ts';
@@ -14,7 +15,8 @@ export function blockOf(route: Route, contact: Route['contact']): RouteAnswer | 
     ofServices: answered?.rewrites ?? [],
     redirect: contact && { uri: contact.uri.text, after: contact.from.rewrites },
   });
-  return blocks.refusalOf(forms, { position, request }, { name: `target ${target}`, dialing });
+  const block = blocks.refusalOf(forms, { position, request }, { name: `target ${target}`, dialing });
+  return block && !contact && isAssignedExtension(forms, route) ? undefined : block;
 }
 
 /** The same for a target whose turn it is, which the trace is told. */

@@ -1,5 +1,6 @@
 import type { Dialing } from '../../common/phone-number.ts';
 import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
+import { patternsOf } from '../../schema/routing/blocked-rewrites.ts';
 import type { NumberRow, NumbersConfig } from '../../schema/routing/number-settings.ts';
 import { calledBy, type Called } from './matching/called.ts';
 import { RequestUriMatch } from './matching/request-uri-match.ts';
@@ -42,10 +43,6 @@ export function judgedRoutes(targets: readonly TargetConfig[]): (route: RouteCon
 function changesBeginning({ rewrite }: RouteConfig | TargetConfig): boolean {
   const { format, prefixes = [] } = rewrite?.requestUri ?? {};
   return format !== undefined || prefixes.length > 0;
-}
-
-function patternsOf({ match }: RouteConfig): string[] {
-  return [match?.requestUri ?? [], match?.requestUris ?? []].flat();
 }
 
 /**
