@@ -4,6 +4,7 @@ import { accountsAt } from '../proxy/accounts/account-files.ts';
 import { openNamedFiles } from '../proxy/problems/named-files.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import type { ProxyConfig } from '../schema/config/proxy-config.ts';
+import { accountWarnings, type ListenerAccounts } from './account-warnings.ts';
 
 const EXAMPLE_KEY = 'an-example-that-everyone-knows';
 
@@ -41,16 +42,16 @@ export async function checkAccountFiles(
 ): Promise<{ problems: Problem[]; warnings: string[] }> {
   const problems: Problem[] = [];
   const warnings: string[] = [];
-  for (const [index, { accounts, name, sources }] of listeners.entries()) {
+  const tables: ListenerAccounts[] = [];
+  for (const [index, { accounts, name }] of listeners.entries()) {
     if (!accounts) continue;
     const path = `listeners[${index}].accounts.file`;
     const read = await accountsAt(accounts, dirname(configFile));
     for (const message of read.problems.lines) problems.push({ path, code: 'CONFIG_VALUE', message });
     warnings.push(...read.warnings.lines);
-    if (sources?.includes('any') === true)
-      warnings.push(`listener ${name} has accounts, but its sources let everyone call without a password`);
+    tables.push({ listener: name, path: resolve(dirname(configFile), accounts.file), table: read.table });
   }
-  return { problems, warnings };
+  return { problems, warnings: [...warnings, ...accountWarnings(tables)] };
 }
 
 /** The problems of the certificates, keys and credentials that a config names, each at its setting. */

@@ -1,4 +1,5 @@
 import { unplacedAddresses } from '../../proxy/base/config-warnings.ts';
+import { routingWarnings } from '../../proxy/base/routing-warnings.ts';
 import { hookConsents } from '../../schema/resources/cluster-policy.ts';
 import { printable } from '../../common/printable.ts';
 import { planWarnings } from '../../compat/stored/warnings.ts';
@@ -71,7 +72,7 @@ function remarksOn({ metadata: { name }, spec }: Desired['cluster']): string[] {
   if (!spec) return [];
   const warnings = spec.sites ? unplacedAddresses(spec.targets, spec.sites.reachable) : [];
   return [
-    ...warnings.map((each) => `warning: ${name}: ${each}`),
+    ...[...routingWarnings(spec), ...warnings].map((each) => `warning: ${name}: ${each}`),
     ...hookConsents(spec).map((each) => `note: ${name}: ${each}`),
   ];
 }

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { isPlainObject } from '../../common/plain-object.ts';
 import { mistakeLines } from '../../proxy/base/config-warnings.ts';
+import { routingWarnings } from '../../proxy/base/routing-warnings.ts';
 import { loadDocuments } from '../../runtime/load-config.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { proxySchema } from '../../schema/config/proxy-config-schema.ts';
@@ -41,7 +42,7 @@ export async function planConfigChange(
   const before = line.has('from') ? configIn(line.text('from')) : after;
   if (before === undefined || after === undefined) return EXIT_USAGE;
   const { problems, routes, warnings } = await tablesOfConfig(after, file);
-  for (const warning of warnings) stderr.write(`warning: ${warning}\n`);
+  for (const warning of [...routingWarnings(after), ...warnings]) stderr.write(`warning: ${warning}\n`);
   if (problems.length > 0) {
     stderr.write(problemsText(file, problems));
     return EXIT_USAGE;

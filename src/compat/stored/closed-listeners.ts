@@ -1,6 +1,10 @@
 /** The listeners and routes of a config file or a SipCluster. */
 export interface ListenersAndRoutes {
-  readonly listeners: readonly { readonly name: string; readonly sources?: readonly string[] }[];
+  readonly listeners: readonly {
+    readonly name: string;
+    readonly accounts?: object;
+    readonly sources?: readonly string[];
+  }[];
   readonly routes: readonly Route[];
 }
 
@@ -12,7 +16,7 @@ interface Route {
 }
 
 /**
- * One line for each listener without `sources` that expects other callers than targets. Release bf64d3f admitted everyone there. A route
+ * One line for each listener without `sources` and `accounts` that expects other callers than targets. Release bf64d3f admitted everyone there. A route
  * expects them if it names their networks, or if no target but its own is reached through its listener.
  */
 export function closedListeners({ listeners, routes }: ListenersAndRoutes): string[] {
@@ -24,8 +28,8 @@ export function closedListeners({ listeners, routes }: ListenersAndRoutes): stri
     return match?.source !== undefined || targets.size === (targets.has(to) ? 1 : 0);
   };
   const expecting = new Set(routes.filter(expectsOthers).map(({ from }) => from));
-  return listeners.flatMap(({ name, sources }) => {
-    if (sources !== undefined || !expecting.has(name)) return [];
+  return listeners.flatMap(({ accounts, name, sources }) => {
+    if ((sources ?? accounts) !== undefined || !expecting.has(name)) return [];
     return `listener ${name} has no sources, so callers that are not targets get 403: list their networks in sources, or write sources: [any]`;
   });
 }

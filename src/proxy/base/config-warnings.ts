@@ -5,6 +5,7 @@ import { configWarnings } from '../../compat/stored/warnings.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import { formatTarget, type ProxyConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { siteRisks } from '../../schema/config/site-risks.ts';
+import { routingWarnings } from './routing-warnings.ts';
 
 /** Most addresses that one warning names. */
 const MAX_NAMED = 3;
@@ -16,6 +17,7 @@ export function warningsAbout(config: ProxyConfig): string[] {
   return [
     ...mistakeLines(config),
     ...configWarnings(config),
+    ...routingWarnings(config),
     ...sitesWithoutShards(config),
     ...siteRisks(config),
     ...unplaced,

@@ -13,7 +13,7 @@ import { cdrProblems } from './cdr-problems.ts';
 import { FileProblems } from './file-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
-import { tableProblems } from './setting-problems.ts';
+import { listenerProblems, tableProblems } from './setting-problems.ts';
 import { targetProblems } from './target-problems.ts';
 import { ProblemList, type Finding } from './problem-list.ts';
 
@@ -41,6 +41,10 @@ export function buildProblems(
   const problems = new ProblemList(runtime);
   const files = new FileProblems(runtime, live);
   const ofTargets = { ...given, ...network };
+  let ofListeners: Finding[] = [];
+  live.follow(['listeners'], ({ listeners }) => {
+    ofListeners = listenerProblems(listeners);
+  });
   problems.watch(
     () => meshProblems(node.report(), live.current),
     () => endedCalls(given.config.pod, given.lastCalls.ended),
@@ -53,6 +57,7 @@ export function buildProblems(
         what: `${subject}: ${why}`,
       })),
     () => accountProblems(accountFiles),
+    () => ofListeners,
     () => tableProblems(numbers.tables.statuses),
     () => loginProblems(given),
     () => targetProblems(ofTargets),

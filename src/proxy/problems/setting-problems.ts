@@ -1,3 +1,4 @@
+import { openListeners, type ListenerAccess } from '../../schema/config/open-listeners.ts';
 import type { ConfigFileStatus } from '../../schema/reports/pod-report.ts';
 import type { TableStatus } from '../../schema/routing/number-settings.ts';
 import type { Finding } from './problem-list.ts';
@@ -11,6 +12,11 @@ export function tableProblems(statuses: readonly TableStatus[]): Finding[] {
       ? []
       : [{ kind: 'TableRefused', subject, what: `table refused: ${problem}` }];
   });
+}
+
+/** The listeners with accounts at which strangers can call. */
+export function listenerProblems(listeners: readonly ListenerAccess[]): Finding[] {
+  return openListeners(listeners).map(({ name, what }) => ({ kind: 'OpenToStrangers', subject: name, what }));
 }
 
 /** What the last reload of the config file has not put in force. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { warningsAbout } from '../../../../src/proxy/base/config-warnings.ts';
 import { previewInvite } from '../../../../src/proxy/routes/preview.ts';
 import { H } from '../../../../src/sip/index.ts';
 import { ONE, TWO } from '../replacement/replacing-pod.ts';
@@ -227,4 +228,58 @@ test('without blocks and lists of allowed numbers, nothing is judged', () => {
     .pod;
   const [one, other] = ['1', '2'].map((user) => routes.find(message(inviteTo(user)), CALLER));
   expect([one === other, one.origin.blocks]).toEqual([true, undefined]);
+});
+
+describe('a public number that becomes a blocked extension', () => {
+  const DID = '+4930123200';
+  const RANGE = { blocked: ['2*'], allowed: ['+4930123*'], ofRoute: prefix('+4930123', '') };
+  const SINGLE = { ...RANGE, allowed: [DID] };
+
+  test.each([
+    ['the route names the whole number', SINGLE],
+    ['the route names the extension', { ...RANGE, ofRoute: { user: '200' } }],
+    ['a rule names both', { ...RANGE, ofRoute: { prefixes: [{ strip: DID, add: '200', length: 10 }] } }],
+  ])('is connected without a warning if %s', (_, plan) => {
+    expect([outcome(plan, DID), outcome(plan, '200'), warningsAbout(configOf(plan))]).toEqual([
+      '200',
+      403,
+      [],
+    ]);
+  });
+
+  test.each([
+    ['a range', RANGE],
+    ['all numbers', { ...RANGE, allowed: undefined }],
+    ['a rule of the target', { ...RANGE, ofRoute: undefined, ofTarget: RANGE.ofRoute }],
+    ['a format', { ...RANGE, sender: DE, ofRoute: { format: 'National', ...prefix('030123', '') } }],
+    ['an added digit', { ...RANGE, blocked: ['72*'], ofRoute: prefix('+4930123', '7') }],
+    ['a name', { ...SINGLE, blocked: ['admin'], ofRoute: { user: 'admin' } }],
+  ])('is rejected for %s, with a warning whose advice connects it', (_, plan) => {
+    const config = configOf(plan);
+    const advised = { ...config, routes: config.routes.toReversed() };
+    expect(outcome(plan, DID)).toBe(403);
+    expect(warningsAbout(config)).toEqual([expect.stringContaining('move routes[1] before routes[0]')]);
+    expect([atCarrier(called(advised, inviteTo(DID))), warningsAbout(advised)]).toEqual([
+      expect.any(String),
+      [],
+    ]);
+  });
+
+  test('stays blocked if a header, a hook or a redirect has chosen the extension', () => {
+    const answer = { rewrite: { requestUri: { user: '201' } } };
+    const pods = [
+      called(configOf({ ...SINGLE, ofRoute: { copyFrom: 'To' } }), inviteTo(DID, '201')),
+      called(configOf(SINGLE, { to: 'carrier', hook: HOOK }), inviteTo(DID), answer),
+      responding(called(configOf(SINGLE, { to: 'first' }), inviteTo(DID)), 302, '201'),
+    ];
+    expect(pods.map(atCarrier)).toEqual([undefined, undefined, undefined]);
+  });
+
+  test.each([
+    { ...RANGE, allowed: ['+49301233*'] },
+    { blocked: ['0900*', '118*'], ofRoute: prefix('+49', '0') },
+    { blocked: ['1900*'], ofRoute: prefix('9', '') },
+  ])('is not suspected in %j', (plan) => {
+    expect(warningsAbout(configOf(plan))).toEqual([]);
+  });
 });
