@@ -17,13 +17,14 @@ export function asksForTls(uri: string): boolean {
 
 /**
  * The servers without the unencrypted ones at a host for which the `transport` of the Request-URI asks for TLS. If the request has
- * come over TLS, the parameter describes that hop: phones name their PBX, and leave it to their outbound proxy to end TLS.
+ * come over TLS, the parameter describes that hop: phones name their PBX, and leave it to their outbound proxy to end TLS. The INVITE that
+ * replaces a server has no `vias`, and repeats a Request-URI that was accepted before.
  */
 export function serversAllowedBy<Server extends TargetServer>(
   request: { readonly requestUri: string; readonly vias?: readonly string[] },
   servers: readonly Server[],
 ): readonly Server[] {
-  if (!SECURE_PARAMETER.test(request.requestUri) || request.vias?.some((via) => SECURE_VIA.test(via)))
+  if (!SECURE_PARAMETER.test(request.requestUri) || !request.vias?.every((via) => !SECURE_VIA.test(via)))
     return servers;
   const host = parseUri(request.requestUri)?.host ?? '';
   const isNamed = (name: string | undefined): boolean => name !== undefined && isSameHost(name, host);
