@@ -95,23 +95,22 @@ async function runProxy(line: CommandLine): Promise<number> {
   const firstState = await fileState(file);
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
+  const { checkFiles, problemsOfStart } = await import('./cli/start-check.ts');
   if (!line.has('check')) {
     const { rereadConfig } = await import('./cli/reread-config.ts');
-    const watched = { path: file, firstState, read: () => rereadConfig(file) };
+    const watched = {
+      path: file,
+      firstState,
+      read: () => rereadConfig(file),
+      check: () => problemsOfStart(file),
+    };
     return (await import('./proxy/main.ts')).runProxy(config.value, watched);
   }
   const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
-  const { checkAccountFiles, checkNamedFiles, setupWarnings } = await import('./cli/named-files-check.ts');
-  const tables = await (await import('./cli/offline-tables.ts')).tablesOfConfig(config.value, file);
-  const accounts = await checkAccountFiles(config.value, file);
-  const ofFiles = [...tables.warnings, ...accounts.warnings];
-  for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...ofFiles])
+  const { setupWarnings } = await import('./cli/named-files-check.ts');
+  const { problems, warnings } = await checkFiles(config.value, file);
+  for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...warnings])
     process.stderr.write(`${file}: warning: ${warning}\n`);
-  const problems = [
-    ...(await checkNamedFiles(config.value, Date.now())),
-    ...tables.problems,
-    ...accounts.problems,
-  ];
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
   return print(verdictLine(file, config.value));
 }

@@ -23,7 +23,7 @@ export interface PodSource {
 export interface DirectPod extends PodSource {
   readonly url: URL;
   token: string | null;
-  put: (path: string, body: string) => Promise<string>;
+  put: (path: string, body: string, withinMs?: number) => Promise<string>;
 }
 
 /** A pod has answered with an error. */
@@ -99,10 +99,10 @@ export function podAt(base: string, otherToken: string | null): DirectPod {
     throw new UsageError(`not a URL: ${base}; write it as HOST:PORT or http://HOST:PORT`);
   if (!hasScheme && !/:\d+(?:[/?]|$)/.test(base)) url.port = String(HTTP_PORT);
   const token = url.searchParams.get('token') ?? otherToken;
-  const request = async (path: string, init?: RequestInit): Promise<string> => {
+  const request = async (path: string, init?: RequestInit, withinMs = ANSWER_WITHIN_MS): Promise<string> => {
     const response = await fetch(new URL(path, url), {
       ...init,
-      signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
+      signal: AbortSignal.timeout(withinMs),
     });
     const body = await response.text();
     if (!response.ok) throw new PageError(response.status, body.trim());
@@ -113,7 +113,8 @@ export function podAt(base: string, otherToken: string | null): DirectPod {
     ...sourceOf(base.replace(/\?.*/s, ''), token, request),
     url,
     token,
-    put: (path, body) => request(withToken(path, token), { method: 'PUT', body, redirect: 'error' }),
+    put: (path, body, withinMs) =>
+      request(withToken(path, token), { method: 'PUT', body, redirect: 'error' }, withinMs),
   };
 }
 

@@ -39,6 +39,7 @@ function whyUnwritable(folder: string): string | undefined {
 export async function checkAccountFiles(
   { listeners }: ProxyConfig,
   configFile: string,
+  spareBytes: number,
 ): Promise<{ problems: Problem[]; warnings: string[] }> {
   const problems: Problem[] = [];
   const warnings: string[] = [];
@@ -46,7 +47,7 @@ export async function checkAccountFiles(
   for (const [index, { accounts, name }] of listeners.entries()) {
     if (!accounts) continue;
     const path = `listeners[${index}].accounts.file`;
-    const read = await accountsAt(accounts, dirname(configFile));
+    const read = await accountsAt(accounts, dirname(configFile), spareBytes);
     for (const message of read.problems.lines) problems.push({ path, code: 'CONFIG_VALUE', message });
     warnings.push(...read.warnings.lines);
     tables.push({ listener: name, path: resolve(dirname(configFile), accounts.file), table: read.table });

@@ -1,31 +1,73 @@
 import { printable } from '../common/printable.ts';
-import { RESTART_PAGE } from '../schema/reports/orders.ts';
+import { mergedProblems, type ClusterProblem } from '../schema/reports/listed-problem.ts';
+import { criticalKeys, newProblems, TRIAL_MS } from '../schema/reports/new-problems.ts';
+import { RESTART_CHECK_MS, RESTART_PAGE } from '../schema/reports/orders.ts';
 import { SITE_DRAINED, type PodDetails, type ShardStatus } from '../schema/reports/pod-report.ts';
 import { reasonOf, PageError, askStatus, askPod, type DirectPod } from './ask-pods.ts';
 import type { ConsoleContext } from './console-context.ts';
 import { OrderError } from './give-order.ts';
+import { whyUnableToStart } from './restart-obstacles.ts';
 import { WATCH_EVERY_MS } from './show-reports.ts';
 
 /** A drain with the default settings takes at most 143 s, and the start of a pod with large tables some more. */
 const RETURN_WITHIN_MS = 300_000;
 const SETTLED_WITHIN_MS = 60_000;
+/** A pod lists a corrected file for up to 10 s, and may list a problem of its start for a moment. */
+const CLEARED_WITHIN_MS = 12_000;
 
-/** Restarts proxies without an operator, each when all are ready and all calls have their copies. Rejects with OrderError. */
+/**
+ * Restarts proxies without an operator, each when all are ready and all calls have their copies. Stops at the first pod that comes back with
+ * a new critical problem. Rejects with OrderError.
+ */
 export async function restartProcesses(pods: readonly DirectPod[], context: ConsoleContext): Promise<void> {
   const settled = (): Promise<void> => until(() => whyUnsettled(pods), SETTLED_WITHIN_MS, context);
-  for (const pod of pods) {
-    await settled();
-    const { boot, pod: name } = await askPod<PodDetails>(pod, '/debug/status').catch(failureOf(pod));
-    await pod.put(RESTART_PAGE, '').catch(failureOf(pod));
-    context.stdout.write(`pod/${printable(name)} drains\n`);
-    const whyAway = async (): Promise<string> => {
-      const [status] = (await askStatus([pod])).reports;
-      return status && status.boot !== boot ? '' : `${name} has not started again`;
-    };
-    await until(whyAway, RETURN_WITHIN_MS, context);
-    context.stdout.write(`pod/${printable(name)} restarted\n`);
-  }
+  await until(async () => whyUnableToStart(await problemsOf(pods)), CLEARED_WITHIN_MS, context);
   await settled();
+  const known = criticalKeys(await problemsOf(pods));
+  for (const [index, pod] of pods.entries()) {
+    await restartProcess(pod, context);
+    await settled();
+    const [restarted, old] = [pods.slice(0, index + 1), pods.slice(index + 1)];
+    if (await isFirstProxy(restarted)) await context.pause(TRIAL_MS);
+    const whyHalted = async (): Promise<string> =>
+      (await whyWorse(restarted, old, known)) || whyUnsettled(pods);
+    await until(whyHalted, CLEARED_WITHIN_MS, context);
+  }
+}
+
+async function restartProcess(pod: DirectPod, context: ConsoleContext): Promise<void> {
+  if (context.interrupted.aborted) throw new OrderError('interrupted; no further pod is restarted');
+  const { boot, pod: name } = await askPod<PodDetails>(pod, '/debug/status').catch(failureOf(pod));
+  await pod.put(RESTART_PAGE, '', RESTART_CHECK_MS).catch(failureOf(pod));
+  context.stdout.write(`pod/${printable(name)} drains\n`);
+  const whyAway = async (): Promise<string> => {
+    const [status] = (await askStatus([pod])).reports;
+    return status && status.boot !== boot ? '' : `${name} has not started again`;
+  };
+  await until(whyAway, RETURN_WITHIN_MS, context);
+  context.stdout.write(`pod/${printable(name)} restarted\n`);
+}
+
+/** A witness shows no problems of calls. */
+async function isFirstProxy(restarted: readonly DirectPod[]): Promise<boolean> {
+  const { reports } = await askStatus(restarted);
+  return reports.findIndex(({ role }) => role === 'proxy') === reports.length - 1;
+}
+
+/** Names a critical problem of the restarted pods that is not `known`, and that no old pod has; '' if there is none. */
+async function whyWorse(
+  restarted: readonly DirectPod[],
+  old: readonly DirectPod[],
+  known: readonly string[],
+): Promise<string> {
+  if (old.length === 0) return '';
+  const shared = criticalKeys(await problemsOf(old));
+  const [found] = newProblems(await problemsOf(restarted), [...known, ...shared]);
+  return found ? `new problem on ${found.pods.join(', ')}: ${found.what}` : '';
+}
+
+async function problemsOf(pods: readonly DirectPod[]): Promise<ClusterProblem[]> {
+  return mergedProblems((await askStatus(pods)).reports);
 }
 
 async function whyUnsettled(pods: readonly DirectPod[]): Promise<string> {

@@ -5,12 +5,17 @@ import { UsageError } from '../runtime/usage-error.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import { sipClusterStatusSchema } from '../schema/status/cluster-status-schema.ts';
+import type { Condition } from '../schema/status/status-schema.ts';
 import type { Session, ConsoleContext } from './console-context.ts';
 import { OrderError } from './give-order.ts';
+import { whyUnableToStart } from './restart-obstacles.ts';
 import { WATCH_EVERY_MS } from './show-reports.ts';
 
 /** As `kubectl rollout restart` sets it, which deployment tools leave alone. */
 const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
+
+/** A shorter halt may come from a hiccup. */
+const HALTED_MS = 30_000;
 
 /** Has the operator replace the pods of a SipCluster, or of the only one in the namespace. Rejects with OrderError, UsageError and KubeError. */
 export async function restartSipCluster(
@@ -20,9 +25,11 @@ export async function restartSipCluster(
 ): Promise<void> {
   const { api, namespace } = session;
   const ref = { namespace, name: given ?? (await onlyCluster(session)) };
-  const { metadata, spec } = await api.get(SIP_CLUSTERS, ref);
+  const { metadata, spec, status } = await api.get(SIP_CLUSTERS, ref);
   if (metadata.annotations?.[ANNOTATIONS.paused.key] !== undefined)
     throw new OrderError(`the operator is paused for ${ref.name}, and replaces no pods`);
+  const obstacle = whyUnableToStart(sipClusterStatusSchema.sanitise(status)?.problems ?? []);
+  if (obstacle !== '') throw new OrderError(`${printable(obstacle)}; no pod is restarted`);
   const { podTemplate = {} } = spec as { podTemplate?: { annotations?: object } };
   const annotations = { ...podTemplate.annotations, [RESTARTED_AT]: new Date().toISOString() };
   const patched = await api.patch(SIP_CLUSTERS, ref, [
@@ -47,13 +54,15 @@ async function untilRolledOut(
   { interrupted, pause, stdout }: ConsoleContext,
 ): Promise<void> {
   let shown = '';
+  let movingAtMs = Date.now();
   while (!interrupted.aborted) {
     const status = sipClusterStatusSchema.sanitise((await read()).status);
     const { conditions, observedGeneration = 0 } = status ?? {};
     const [stalled, ready, upToDate] = (['Stalled', 'Ready', 'UpToDate'] as const).map((type) =>
       conditionIn(observedGeneration >= generation ? conditions : undefined, type),
     );
-    if (stalled?.status === 'True') throw new OrderError(printable(stalled.message));
+    if (upToDate?.reason !== 'RolloutHalted') movingAtMs = Date.now();
+    throwIfStopped(stalled, Date.now() - movingAtMs > HALTED_MS ? upToDate : undefined);
     const awaited = [upToDate, ready].find((each) => each?.status === 'False') ?? upToDate;
     const text = `${printable(awaited?.message ?? 'waiting for the operator')}\n`;
     if (text !== shown) stdout.write((shown = text));
@@ -61,4 +70,9 @@ async function untilRolledOut(
     await pause(WATCH_EVERY_MS);
   }
   throw new OrderError('interrupted; the rollout goes on');
+}
+
+function throwIfStopped(stalled: Condition | undefined, halted: Condition | undefined): void {
+  if (stalled?.status === 'True') throw new OrderError(printable(stalled.message));
+  if (halted) throw new OrderError(`${printable(halted.message)}; it goes on when that is fixed`);
 }

@@ -212,7 +212,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, log);
   const network: PodNetwork = { assignment, targetTls, transports };
   const problems = buildProblems(pod, { accountFiles, keys, network, node, numbers, voterFile });
-  const restart = new Restart(pod, () => file.read().then((read) => (read.ok ? [] : read.problems)));
+  const restart = new Restart(pod, () => file.check());
   const admin = buildAdmin(pod, {
     accountFiles,
     network,

@@ -7,6 +7,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
 import {
+  RESTART_CHECK_MS,
   RESTART_PAGE,
   CANDIDATES_PAGE,
   HANG_UP_PAGE,
@@ -163,7 +164,7 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
       '/log/level',
       { method: 'PUT', isPrivate: true, changes: true, answer: (_query, body) => setLevel(log, body) },
     ],
-    [RESTART_PAGE, { ...orderPage((_body, client) => source.restart(client)), endsCalls: true }],
+    [RESTART_PAGE, restartPage(source)],
     [ORDERS_PAGE, orderPage((body, client) => source.desk.take(body, client))],
     [
       '/servers/drain',
@@ -203,6 +204,15 @@ function orderPage(take: (body: string, client: string) => Result | Promise<Resu
   const answer: Page['answer'] = async (_query, body, { request }) =>
     answerOf(await take(body, request.socket.remoteAddress ?? ''));
   return { method: 'PUT', isPrivate: true, changes: true, answer };
+}
+
+function restartPage(source: AdminSource): Page {
+  const page = orderPage((_body, client) => source.restart(client));
+  const answer: Page['answer'] = (query, body, client) => {
+    client.request.socket.setTimeout(RESTART_CHECK_MS);
+    return page.answer(query, body, client);
+  };
+  return { ...page, answer, endsCalls: true };
 }
 
 function answerOf(result: Result): Answer {

@@ -13,7 +13,7 @@ export interface RestartParts {
   readonly runtime: Runtime;
 }
 
-/** Reads the config file; resolves to its problems. */
+/** Reads the config file and the files that it names; resolves to their problems. */
 type CheckConfig = () => Promise<readonly string[]>;
 
 /** Lets `rehome restart` end the process of a pod without an operator, so that it starts again. */
@@ -35,7 +35,8 @@ export class Restart {
 
   /** `client` is the address that asks. */
   async request(client: string): Promise<OrderReceipt | OrderRefusal> {
-    const problem = this.#obstacle() ?? (await this.#problemOfConfig());
+    // Another pod may stop while large tables are checked.
+    const problem = this.#obstacle() ?? (await this.#problemOfConfig()) ?? this.#obstacle();
     if (problem !== undefined) return { status: 409, problem };
     this.#parts.runtime.log.info('order taken', { kind: 'restart', client });
     this.isRequested = true;
@@ -55,6 +56,6 @@ export class Restart {
 
   async #problemOfConfig(): Promise<string | undefined> {
     const [first] = await this.#checkConfig();
-    return first && `it could not start with its config file: ${first}`;
+    return first && `it could not start with the present files: ${first}`;
   }
 }

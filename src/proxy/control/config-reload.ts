@@ -19,6 +19,8 @@ export interface ConfigFile {
   readonly firstState: FileState;
   /** Never rejects. */
   read(): Promise<ReadConfig>;
+  /** Resolves to the problems of the file, and of all files that it names. */
+  check(): Promise<readonly string[]>;
 }
 
 const WAITING_ROUTES: RestartChange = {

@@ -14,6 +14,9 @@ export const HANG_UP_PAGE = '/hangup';
 
 /** The page that makes a pod without an operator drain and start again. */
 export const RESTART_PAGE = '/restart';
+
+/** How long a pod may take to check its files before it answers a request for a restart. */
+export const RESTART_CHECK_MS = 180_000;
 /** Number of calls in one request. */
 export const MAX_HANG_UPS = 1_000;
 
