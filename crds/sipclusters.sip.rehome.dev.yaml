@@ -2770,6 +2770,13 @@ spec:
                       maximum: 1
                       default: 1
                       type: integer
+                    progressDeadline:
+                      description: "How long a rollout may make no progress before the cluster is `Stalled`. `dns.lag`, or the grace period of a pod that is stopping, is added. The rollout still goes on when it can. Default: 10m. A duration from 30s to 24h."
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 30
+                      maximum: 86400
+                      x-kubernetes-preserve-unknown-fields: true
                 rebalance:
                   description: How calls are distributed again when a pod joins.
                   default: {}
@@ -3791,6 +3798,24 @@ spec:
                       description: When the new pod was created.
                       format: date-time
                       type: string
+                rollout:
+                  description: The progress of the rollout; absent if there is none.
+                  type: object
+                  properties:
+                    stepsLeft:
+                      description: The lowest number of remaining steps so far. Replacing one pod takes four steps.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    progressedAt:
+                      description: When that number last fell, or the spec changed; absent while the operator is paused.
+                      format: date-time
+                      type: string
+                    knownProblems:
+                      description: Kind and subject of each critical problem that the pods had before the rollout. These do not halt it.
+                      type: array
+                      items:
+                        type: string
                 sites:
                   description: All sites, as the pods of this one see them; absent without `spec.sites`.
                   x-kubernetes-list-type: map

@@ -260,7 +260,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       perPeer: { legsPerSecond: 50, maxInFlight: 10 },
     },
     failover: { suspectAfter: '1.5s', delay: '0s', trustReset: false, warmUp: false, unreadyAfter: '5s' },
-    rollout: { maxSurge: 0 },
+    rollout: { maxSurge: 0, progressDeadline: '5m' },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDuration: '4h', mediaTimeout: '1m', keepAlive: { every: '30s', misses: 2 } },
     cdr: {

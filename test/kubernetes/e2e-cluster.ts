@@ -4,7 +4,7 @@ import type { Pod } from '../../src/kube/objects.ts';
 import { isWhole, ownedBy, stayingPods, type DemoView } from '../../workbench/demo/demo-view.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { pause, until } from '../../workbench/until.ts';
-import { helm, kubectl, kubectlWith, listObjects, tryKubectl } from './kubectl.ts';
+import { applyObjects, helm, kubectl, kubectlWith, listObjects, tryKubectl } from './kubectl.ts';
 import { workerNodes } from './nodes.ts';
 import { installOperator } from './operator-release.ts';
 import { PhonesPod } from './phones-pod.ts';
@@ -26,6 +26,8 @@ export interface ClusterOptions {
   shards?: number;
   /** Further fields of the spec of its SipCluster. */
   spec?: Record<string, unknown>;
+  /** Secrets in its namespace: the content of each key, by the name of the Secret. */
+  secrets?: Record<string, Record<string, string>>;
   /** Level of Pod Security in its namespace. */
   podSecurity?: 'restricted' | 'privileged';
   /** Values of its chart for media relays. */
@@ -58,6 +60,8 @@ export class E2eCluster {
     await removeNamespace(namespace);
     await kubectl('create', 'namespace', namespace);
     await kubectl('label', 'namespace', namespace, `pod-security.kubernetes.io/enforce=${podSecurity}`);
+    for (const [name, stringData] of Object.entries(options.secrets ?? {}))
+      await applyObjects({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData });
     const nodes = await workerNodes();
     const phones = await PhonesPod.start(namespace, nodes[0] ?? '');
     const sources = ['0.0.0.0/0', '::/0'];

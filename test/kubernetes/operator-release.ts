@@ -28,6 +28,8 @@ export async function installOperator(): Promise<void> {
     // Some suites use the network of the nodes.
     '--set',
     'policy.hostNetwork=true',
+    '--set-json',
+    'policy.secrets=["accounts-1","accounts-2","accounts-3"]',
   );
   const deployments = ['deployment', '-n', OPERATOR_NAMESPACE, '-l', OPERATOR_SELECTOR];
   const rollout = ['rollout', 'status', ...deployments, `--timeout=${READY_WITHIN_SECONDS}s`];

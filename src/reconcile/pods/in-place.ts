@@ -3,6 +3,7 @@ import { isNeededVoter } from './node-drain.ts';
 import { fitsNode, isSelected } from './node-fit.ts';
 import { isUnschedulable, timeOf, troubleOf, type PodView } from '../views/pod-view.ts';
 import { inRemovalOrder } from './removal-order.ts';
+import { isRecovering, unprovenPods } from './rollout-trial.ts';
 import { dialogsOn, nodeOf, type World } from '../views/world.ts';
 
 /** How long a new pod waits for a node before an old pod makes room for it. */
@@ -47,7 +48,7 @@ export function planInPlace(world: World, staying: readonly PodView[]): InPlace 
 }
 
 /** How long a pod without a node waits before an old pod makes room, unless nodes join. */
-export function nodeWaitMs({ spec }: World): number {
+function nodeWaitMs({ spec }: World): number {
   return spec.replicas > 2 ? NODE_WAIT_MS : SMALL_CLUSTER_NODE_WAIT_MS;
 }
 
@@ -94,6 +95,9 @@ function obstacle(pod: PodView, placed: readonly PodView[], world: World): InPla
   if (placed.length === 1 && hasCalls) return waiting(`${pod.name} will be replaced when it has no calls`);
   const unready = placed.find((each) => each !== pod && !each.ready && !areBothBroken(pod, each, world));
   if (unready !== undefined) return waiting(`${pod.name} will be replaced when ${unready.name} is ready`);
+  const [unproven] = unprovenPods(world);
+  if (unproven !== undefined && (pod.ready || isRecovering(pod, world)))
+    return waiting(`${pod.name} will be replaced when ${unproven.name} has shown no new problem`);
   if (pod.reachable && isNeededVoter(pod, world))
     return waiting(`${pod.name} will be replaced when the other voters are a majority`);
   return undefined;

@@ -5,6 +5,7 @@ import { dialogsOn, type World } from '../views/world.ts';
 import { newPod } from './outdated-pods.ts';
 import { countedPods } from './pods-to-drain.ts';
 import { defaultRequests } from './pod-resources.ts';
+import { faultyPods } from './rollout-trial.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { clusterSubject, eventStep, type Step } from '../step.ts';
 
@@ -46,7 +47,7 @@ function podsToCreate(world: PlacementView): Creation {
   // The next pod is replaced only when the previous one is gone, and its successor runs.
   const isStarting = capacity.some((pod) => !world.outdated.has(pod) && !pod.joined);
   const isNext = isOutdated && !isStarting && living.every((pod) => !pod.terminating || isLost(pod, world));
-  const desired = spec.replicas + (isNext ? maxSurge : 0);
+  const desired = spec.replicas + (isNext && faultyPods(world).length === 0 ? maxSurge : 0);
   // Without surge, names, host ports and addresses are free only when the object of the previous pod is gone.
   const present = (
     maxSurge === 0 && !needsSuccessors(world) ? pods : living.filter((pod) => !pod.terminating)

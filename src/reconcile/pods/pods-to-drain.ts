@@ -7,6 +7,7 @@ import { isLost, isUnreadyForKubelet } from '../views/evidence.ts';
 import { planInPlace, type InPlace } from './in-place.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { inRemovalOrder } from './removal-order.ts';
+import { isRecovering, unprovenPods } from './rollout-trial.ts';
 import { isReplacementStarting, replacementPod } from './shared-node.ts';
 import { isInMinority } from '../sites/site-reports.ts';
 import { shardsOn, type World } from '../views/world.ts';
@@ -181,13 +182,15 @@ function extraPods(world: World, staying: readonly PodView[]): Map<string, MoveR
   return going;
 }
 
-/** Old pods beyond `replicas`: unready ones at once, ready ones while enough ready pods remain. */
+/** Old pods beyond `replicas`: unready ones at once, ready ones while enough ready and proven pods remain. */
 function supersededPods(world: World, staying: readonly PodView[], old: readonly PodView[]): PodView[] {
   const { replicas } = world.spec;
   const extra = staying.length - replicas;
-  let ready = staying.filter((pod) => pod.ready).length;
+  const unproven = unprovenPods(world);
+  let ready = staying.filter((pod) => pod.ready && !unproven.includes(pod)).length;
   const gone: PodView[] = [];
   for (const pod of inRemovalOrder(world, old)) {
+    if (isRecovering(pod, world)) continue;
     if (gone.length === extra || (pod.ready && ready <= replicas)) break;
     gone.push(pod);
     if (pod.ready) ready--;

@@ -1,12 +1,14 @@
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause } from '../../schema/resources/dialog-shard.ts';
 import { drainReason } from './node-drain.ts';
+import { hasWorsened } from './rollout-trial.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { dialogsOn, type World } from '../views/world.ts';
 
 /**
- * First the pods that are being removed already, then those on nodes to drain, unready ones, those without a vote, those that share their
- * node or zone with most others, those with few dialogs, and high ordinals.
+ * First the pods that are being removed already, then those on nodes to drain, unready ones, those with a problem that a rollout has
+ * brought, those without a vote, those that share their node or zone with most others, those with few dialogs, and high
+ * ordinals.
  */
 export function inRemovalOrder(world: World, pods: readonly PodView[]): PodView[] {
   const staying = new Set(world.pods.filter((pod) => !pod.dead && !pod.terminating));
@@ -33,7 +35,13 @@ function removalKey(pod: PodView, world: World): { state: Rank; load: Rank } {
   const before = status?.pods.find(({ uid }) => uid === pod.uid)?.cause;
   const isGoing = before !== undefined && SURPLUS_CAUSES.includes(before);
   const isVoter = status?.roster?.members.some((member) => member.pod === pod.member) === true;
-  const state = [!isGoing, drainReason(pod, world) === undefined, pod.ready, isVoter];
+  const state = [
+    !isGoing,
+    drainReason(pod, world) === undefined,
+    pod.ready,
+    !hasWorsened(pod, world),
+    isVoter,
+  ];
   return { state, load: [dialogsOn(pod, world), -pod.ordinal] };
 }
 

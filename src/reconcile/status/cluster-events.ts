@@ -78,8 +78,9 @@ function rolloutEvents({ about, after, before, condition }: Change): Step[] {
   const was = before.pods.filter((pod) => pod.outdated === true).length;
   const is = after.pods.filter((pod) => pod.outdated === true).length;
   const [former, upToDate] = condition('UpToDate');
-  if (upToDate?.reason === 'RolloutStuck' && former?.reason !== 'RolloutStuck')
-    return [eventStep(about, 'RolloutStuck', upToDate.message)];
+  for (const reason of ['RolloutHalted', 'RolloutStuck'] as const)
+    if (upToDate?.reason === reason && former?.reason !== reason)
+      return [eventStep(about, reason, upToDate.message)];
   if (was === 0 && is > 0) return [eventStep(about, 'RolloutStarted', `${is} pods have an older template`)];
   return was > 0 && is === 0
     ? [eventStep(about, 'RolloutFinished', 'all pods have the current template')]

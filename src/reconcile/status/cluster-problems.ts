@@ -26,6 +26,7 @@ const OF_OPERATOR: Partial<Record<ConditionReason, Pick<KindOfProblem, 'cost' | 
   NoPodReady: { severity: 'critical', cost: 'All new calls fail.' },
   PodsSilent: { severity: 'critical', cost: 'The operator cannot steer the pods, which may be dead.' },
   SpecInvalid: NOT_IN_FORCE,
+  RolloutHalted: NOT_IN_FORCE,
   RolloutStuck: NOT_IN_FORCE,
   PodsTooOld: NOT_IN_FORCE,
   NumberTableRefused: NOT_IN_FORCE,

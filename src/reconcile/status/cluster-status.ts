@@ -15,6 +15,7 @@ import { callMoveStatus } from '../shards/call-move.ts';
 import { podStatuses } from './pod-status.ts';
 import { relocationStatus } from '../pods/relocation.ts';
 import { siteStatuses } from '../sites/site-status.ts';
+import { rolloutStatus } from './rollout-progress.ts';
 import { progressFindings } from './progress-conditions.ts';
 import {
   conditionIn,
@@ -56,6 +57,7 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
     callMove: world.paused === undefined ? callMoveStatus(world) : before?.callMove,
     callsLost: clusterLosses(world),
     relocation: relocationStatus(world, world.relocation),
+    rollout: rolloutStatus(world),
     sites: siteStatuses(world),
     ...restartStatus(world),
     problems: unlessEmpty(problems),
@@ -109,6 +111,9 @@ export function decideClusterWrite(
   return decideWrite(before && without(before, 'roster'), desired, withoutCounts, nowMs);
 }
 
+/** Reasons whose message may quote the problem of a pod. */
+const QUOTING: readonly string[] = ['RolloutHalted', 'RolloutStuck'];
+
 function withoutCounts(status: ClusterStatus): unknown {
   const { conditions, message, pods, problems } = status;
   // What pods report has counts, too.
@@ -119,7 +124,11 @@ function withoutCounts(status: ClusterStatus): unknown {
     dialogs: 0,
     pods: pods.map((pod) => ({ ...pod, dialogs: 0 })),
     message: isCounting ? withoutNumbers(message) : message,
-    conditions: conditions.map((each) => (each.type === 'Healthy' ? { ...each, message: '' } : each)),
+    conditions: conditions.map((each) =>
+      each.type === 'Healthy' || (isCounting && QUOTING.includes(each.reason))
+        ? { ...each, message: '' }
+        : each,
+    ),
     problems: [...new Set(problems?.map(({ what }) => withoutNumbers(what)))],
   };
 }

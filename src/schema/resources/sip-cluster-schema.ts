@@ -1,4 +1,4 @@
-import { HOUR_MS, MINUTE_MS, YEAR_MS } from '../../common/time-units.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { parsePeer, PEER } from '../base/address.ts';
 import { clusterListenerAccounts } from '../config/account-settings.ts';
@@ -46,6 +46,9 @@ import { AFTER_ADDRESS, BEFORE_ADDRESS, withoutScheme } from '../base/sip-addres
 import { targetAddress, targetAddressDoc } from '../routing/target-address.ts';
 import { clusterListenerContact, clusterTargetContact } from '../config/contact-settings.ts';
 import { clusterListenerTls, clusterTargetTls } from '../config/tls-settings.ts';
+
+/** As that of a Deployment. */
+export const DEFAULT_PROGRESS_DEADLINE_MS = 600_000;
 
 /** Image of the proxies if the spec has none. */
 const DEFAULT_IMAGE = 'rehome:0.6.0';
@@ -344,6 +347,11 @@ export const sipClusterSchema = object({
         schema: integer(0, 1),
         doc: 'Number of additional pods during a rollout. 1: the new pod starts first; if no node has room for it within 30 s (2 minutes with one or two replicas), an old pod is drained and deleted to make room. 0: the old pod is always drained and deleted first. 0 is also used while an `advertise.map` has no entry for another pod.',
         default: 1,
+      },
+      progressDeadlineMs: {
+        schema: duration(30 * SECOND_MS, DAY_MS),
+        doc: 'How long a rollout may make no progress before the cluster is `Stalled`. `dns.lag`, or the grace period of a pod that is stopping, is added. The rollout still goes on when it can. Default: 10m.',
+        optional: true,
       },
     }),
     doc: 'How pods are replaced after a change of image or template. They are always drained first, one at a time.',

@@ -150,6 +150,24 @@ const callsLost = object({
   at: { schema: time, doc: 'When the operator learned of the last loss.', default: '' },
 });
 
+const rollout = object({
+  stepsLeft: {
+    schema: count,
+    doc: 'The lowest number of remaining steps so far. Replacing one pod takes four steps.',
+    default: 0,
+  },
+  progressedAt: {
+    schema: time,
+    doc: 'When that number last fell, or the spec changed; absent while the operator is paused.',
+    optional: true,
+  },
+  knownProblems: {
+    schema: list(anyText),
+    doc: 'Kind and subject of each critical problem that the pods had before the rollout. These do not halt it.',
+    default: [],
+  },
+});
+
 /** The schema of `status` of a SipCluster. */
 export const sipClusterStatusSchema = object({
   observedGeneration,
@@ -225,6 +243,7 @@ export const sipClusterStatusSchema = object({
     doc: 'The last attempt to move a pod off a node with a majority of the voters. It is repeated after 10 minutes; absent while the pods are spread.',
     optional: true,
   },
+  rollout: { schema: rollout, doc: 'The progress of the rollout; absent if there is none.', optional: true },
   sites: {
     schema: list(siteStatusSchema, { keys: ['name'] }),
     doc: 'All sites, as the pods of this one see them; absent without `spec.sites`.',
@@ -261,5 +280,7 @@ export type CallMoveStatus = ValueOf<typeof callMove>;
 export type RelocationStatus = ValueOf<typeof relocation>;
 /** Calls of a cluster of which no copy was left. */
 export type CallsLostStatus = ValueOf<typeof callsLost>;
+/** The progress of a rollout. */
+export type RolloutStatus = ValueOf<typeof rollout>;
 /** A voter in a roster. */
 export type RosterMember = ValueOf<typeof rosterMember>;

@@ -177,9 +177,16 @@ export const EVENT_REASONS = {
     meaning: 'Pods with an older image or template are being replaced, one at a time.',
     action: 'Nothing.',
   },
+  RolloutHalted: {
+    type: 'Warning',
+    meaning:
+      'A new pod has a critical problem that the old pods do not have. The remaining pods are not touched.',
+    action: 'Fix what the note says, or restore the previous spec.',
+  },
   RolloutStuck: {
     type: 'Warning',
-    meaning: 'A new pod does not become ready. The remaining pods are not touched.',
+    meaning:
+      'A rollout has made no progress for `rollout.progressDeadline`. The remaining pods are not touched.',
     action: 'Fix what the note says, or restore the previous image or template.',
   },
   RolloutFinished: {

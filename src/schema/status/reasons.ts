@@ -219,8 +219,14 @@ export const CONDITION_REASONS = {
     action: 'Set `image` to the release of the operator, or remove the fields in the message.',
   },
   RollingOut: { meaning: 'Pods are being replaced, one at a time.', action: 'Wait.' },
+  RolloutHalted: {
+    meaning:
+      'A new pod has a critical problem that the old pods do not have. The remaining pods are not touched.',
+    action: 'Fix the problem, or restore the previous spec. The rollout then goes on by itself.',
+  },
   RolloutStuck: {
-    meaning: 'A new pod does not become ready, or is rejected. The remaining pods are not touched.',
+    meaning:
+      'A rollout has made no progress for `rollout.progressDeadline`. A new pod that is rejected or cannot start is listed as a problem at once. The remaining pods are not touched.',
     action:
       'Fix what the message says, or restore the previous image or template. Either takes effect at once.',
   },

@@ -48,11 +48,11 @@ describe('a change of settings', () => {
   it('reaches the old pods while a rollout is stuck', () => {
     const cluster = running();
     cluster.breaks = { trouble: 'ImagePullBackOff', failed: false };
-    cluster.change({ image: 'rehome:missing' });
+    cluster.change({ image: 'rehome:missing', rollout: { progressDeadline: '1m' } });
     cluster.run(70);
+    expect(conditionIn(cluster.status?.conditions, 'UpToDate')?.reason).toBe('RolloutStuck');
     cluster.change(BLOCKING);
     cluster.run(2);
-    expect(conditionIn(cluster.status?.conditions, 'UpToDate')?.reason).toBe('RolloutStuck');
     expect(sourcesOf(cluster)).toHaveLength(3);
     expect(applied(cluster)).toMatchObject({ status: 'True', observedGeneration: 3 });
   });

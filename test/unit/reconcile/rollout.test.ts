@@ -12,7 +12,7 @@ function condition({ status }: SimulatedCluster, type: string): Condition | unde
 
 /** A cluster at rest after a change to an image that does not start. */
 function stuck(maxSurge: number, rounds = 100): SimulatedCluster {
-  const cluster = settled({ rollout: { maxSurge }, image: 'rehome:1' });
+  const cluster = settled({ rollout: { maxSurge, progressDeadline: '1m' }, image: 'rehome:1' });
   for (const shard of cluster.ownership.values()) shard.dialogs = 10;
   eventCounts(cluster);
   cluster.change({ image: 'rehome:2' });
@@ -123,9 +123,12 @@ describe('pods that Kubernetes rejects', () => {
     const { steps } = plan({ ...cluster.observed(), rejectedPods }, cluster.nowMs);
     const [status] = steps.flatMap((step) => (step.type === 'clusterStatus' ? [step.status] : []));
     expect(status?.conditions.find(({ type }) => type === 'UpToDate')).toMatchObject({
-      reason: 'RolloutStuck',
+      reason: 'RollingOut',
       message: '3 of 3 pods have an older template; Kubernetes rejected edge-3: exceeded quota: pods',
     });
+    expect(status?.problems).toMatchObject([
+      { kind: 'RolloutStuck', what: expect.stringContaining('quota') },
+    ]);
   });
 
   it('because their node is full are created again only a few times per minute', () => {

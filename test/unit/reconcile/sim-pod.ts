@@ -6,6 +6,7 @@ import type {
   CallMoveReport,
   TakeoverReport,
 } from '../../../src/schema/reports/control.ts';
+import type { PodProblem } from '../../../src/schema/reports/listed-problem.ts';
 import type { ObjectMeta } from '../../../src/schema/resources/object-type.ts';
 import type { ObservedNode, ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import type {
@@ -57,6 +58,8 @@ export interface SimPod {
   isLeaseless?: boolean;
   granted: Record<string, number>;
   takeovers: TakeoverReport[];
+  problems?: PodProblem[];
+  missingMounts?: string[];
   targetRegistrations?: TargetRegistrationStatus[];
   unavailableMediaRelays?: string[];
   /** Progress of a requested move of media; nothing is left to do by default. */
@@ -115,7 +118,7 @@ export function reportOf(
       boot: pod.boot ?? `boot-${member}`,
       ready: pod.ready,
       reason: pod.ready ? '' : (pod.sickness ?? 'not yet'),
-      ...(pod.isOfEarlierRelease !== true && { advertised: advertisedBy(pod) }),
+      ...(pod.isOfEarlierRelease !== true && { advertised: advertisedBy(pod), problems: pod.problems ?? [] }),
       draining: false,
       members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
       roster: { number: pod.rosterNumber, majority: 1, conflict: false },
@@ -134,6 +137,7 @@ export function reportOf(
     relaying: 0,
     takeovers: pod.takeovers,
     refusedHandOvers: [],
+    ...(pod.missingMounts && { missingMounts: pod.missingMounts }),
     ...(pod.state?.callMove && { callMove: callMoveReport(pod, pod.state.callMove) }),
   };
 }

@@ -82,13 +82,14 @@ export class SimulatedCluster extends SimObjects {
     }
   }
 
-  /** Runs until five plans in a row have no steps; throws if that does not happen. */
+  /** Runs until five plans in a row have no steps, and no new pod is on trial; throws if that does not happen. */
   settle(limit = 300, watch: (cluster: SimulatedCluster, planned: Plan) => void = () => undefined): number {
     let quiet = 0;
     for (let round = 0; round < limit; round++) {
       const planned = this.plan();
       watch(this, planned);
-      quiet = planned.steps.length === 0 ? quiet + 1 : 0;
+      const isOnTrial = this.status?.conditions.some(({ message }) => message.includes('is watched for'));
+      quiet = planned.steps.length === 0 && isOnTrial !== true ? quiet + 1 : 0;
       if (quiet === 5) return round;
       this.perform(planned);
       this.tick();

@@ -140,7 +140,7 @@ describe('a rollout without a node for an additional pod', () => {
   it('stops after one pod if the new image does not start, and can be rolled back', () => {
     const cluster = full();
     cluster.breaks = { trouble: 'its image rehome:2 cannot be pulled', failed: false };
-    cluster.change({ image: 'rehome:2' });
+    cluster.change({ image: 'rehome:2', rollout: { progressDeadline: '1m' } });
     cluster.run(200, checkPlan);
     expect(cluster.podNames).toEqual(['edge-0', 'edge-1', 'edge-3']);
     expect(upToDate(cluster)?.reason).toBe('RolloutStuck');
@@ -209,7 +209,7 @@ describe('a template that fits no node of an old pod', () => {
     ['node affinity', { podTemplate: { affinity: { nodeAffinity } } }],
     ['request', { podTemplate: { resources: { requests: { cpu: 500 } } } }],
   ])('costs no pod, and is reported (%s)', (_, change) => {
-    const cluster = withPendingPod(change);
+    const cluster = withPendingPod({ ...change, rollout: { progressDeadline: '1m' } });
     for (const node of cluster.nodes) node.allocatable = { cpu: '3920m' };
     cluster.run(100, checkPlan);
     expect(readyNames(cluster)).toEqual(['edge-0', 'edge-1', 'edge-2']);

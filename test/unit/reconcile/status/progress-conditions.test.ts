@@ -25,7 +25,7 @@ test('a rollout is in progress from its first status until the last old pod is g
 });
 
 test('a rollout whose pod does not start fails, and is a problem until it is rolled back', () => {
-  const cluster = settled({ image: 'rehome:good' });
+  const cluster = settled({ image: 'rehome:good', rollout: { progressDeadline: '1m' } });
   cluster.breaks = { trouble: 'its image cannot be pulled' };
   cluster.change({ image: 'rehome:bad' });
   cluster.run(90);

@@ -1,0 +1,39 @@
+import { DEFAULT_PROGRESS_DEADLINE_MS } from '../../schema/resources/sip-cluster-schema.ts';
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
+import type { RolloutStatus } from '../../schema/status/cluster-status-schema.ts';
+import { graceSeconds } from '../pods/pod-template.ts';
+import { knownProblems, oldPods, unprovenPods } from '../pods/rollout-trial.ts';
+import { presentPods } from '../views/evidence.ts';
+import { timeOf } from '../views/pod-view.ts';
+import type { World } from '../views/world.ts';
+
+/** `status.rollout`; undefined if there is no rollout. A pod that becomes ready for a second time is no progress. */
+export function rolloutStatus(world: World): RolloutStatus | undefined {
+  if (oldPods(world).length === 0) return undefined;
+  const { metadata, status } = world.observed.cluster;
+  const now = { stepsLeft: stepsLeft(world), knownProblems: knownProblems(world) };
+  if (metadata.annotations?.[ANNOTATIONS.paused.key] !== undefined) return now;
+  const before = status?.observedGeneration === metadata.generation ? status?.rollout : undefined;
+  if (before?.progressedAt !== undefined && before.stepsLeft <= now.stepsLeft) return before;
+  return { ...now, progressedAt: new Date(world.nowMs).toISOString() };
+}
+
+/** When the rollout counts as stuck, unless it makes progress. The waits that the spec itself asks for are added. */
+export function progressDeadlineAtMs(world: World): number {
+  const { progressedAt } = rolloutStatus(world) ?? {};
+  if (progressedAt === undefined) return Infinity;
+  const { spec } = world;
+  const isStopping = oldPods(world).some(({ terminating }) => terminating);
+  const waitMs = isStopping ? graceSeconds(spec) * 1000 : (spec.dns?.lagMs ?? 0);
+  return timeOf(progressedAt) + (spec.rollout.progressDeadlineMs ?? DEFAULT_PROGRESS_DEADLINE_MS) + waitMs;
+}
+
+/** Each old pod has to be deleted and to end. Each new pod has to become ready and to pass its trial. */
+function stepsLeft(world: World): number {
+  const old = oldPods(world);
+  const unproven = unprovenPods(world);
+  const ready = presentPods(world).filter((pod) => pod.ready && !old.includes(pod));
+  const proven = ready.filter((pod) => !unproven.includes(pod));
+  const ofOld = old.length + old.filter(({ terminating }) => !terminating).length;
+  return ofOld + Math.max(0, 2 * world.spec.replicas - ready.length - proven.length);
+}
