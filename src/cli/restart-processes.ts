@@ -28,10 +28,8 @@ export async function restartProcesses(pods: readonly DirectPod[], context: Cons
     await restartProcess(pod, context);
     await settled();
     const [restarted, old] = [pods.slice(0, index + 1), pods.slice(index + 1)];
-    if (await isFirstProxy(restarted)) await context.pause(TRIAL_MS);
-    const whyHalted = async (): Promise<string> =>
-      (await whyWorse(restarted, old, known)) || whyUnsettled(pods);
-    await until(whyHalted, CLEARED_WITHIN_MS, context);
+    if (await isFirstProxy(restarted)) await context.pause(TRIAL_MS).then(settled);
+    await until(() => whyWorse(restarted, old, known), CLEARED_WITHIN_MS, context);
   }
 }
 

@@ -1,0 +1,85 @@
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { restartProcesses } from '../../../src/cli/restart-processes.ts';
+import { restartSipCluster } from '../../../src/cli/restart-sip-cluster.ts';
+
+const since = '2027-01-01T00:00:00Z';
+const DOWN = { kind: 'TargetDown', severity: 'critical', subject: 'pbx', what: 'pbx is down', since };
+const BAD_FILE = { ...DOWN, kind: 'FileUnusable', what: 'accounts.csv is bad' };
+
+afterEach(() => jest.restoreAllMocks());
+
+/** A console whose pauses take no real time. */
+function newContext() {
+  let nowMs = 0;
+  jest.spyOn(Date, 'now').mockImplementation(() => nowMs);
+  const pause = (ms) => Promise.resolve((nowMs += ms));
+  return { interrupted: new AbortController().signal, pause, stdout: { write: () => true }, waits: true };
+}
+
+/** `statusOf` gets the name of a pod, and the time since its restart; NaN before it. */
+async function restartWith(statusOf) {
+  const restarts = new Map();
+  const pods = ['a', 'b', 'c'].map((pod) => ({
+    name: pod,
+    put: () => Promise.resolve(restarts.set(pod, Date.now())),
+    read: () => {
+      const usual = { pod, role: 'proxy', boot: String(restarts.has(pod)), ready: true, shards: [] };
+      return Promise.resolve(JSON.stringify({ ...usual, ...statusOf(pod, Date.now() - restarts.get(pod)) }));
+    },
+  }));
+  const error = await restartProcesses(pods, newContext()).catch(({ message }) => message);
+  return [[...restarts.keys()].join(), error];
+}
+
+test('no proxy restarts while the last one has an unusable file', async () => {
+  expect(await restartWith((pod) => pod === 'c' && { problems: [BAD_FILE] })).toEqual([
+    '',
+    expect.stringMatching(/^c could not start .*accounts.csv is bad/),
+  ]);
+});
+
+test.each([
+  ['pbx is down', (_, ageMs) => ageMs >= 7000 && { problems: [DOWN] }],
+  ['no accounts', (_, ageMs) => ageMs >= 0 && { ready: false, reason: 'no accounts' }],
+])('a restart stops at the first proxy if that says "%s"', async (text, statusOf) => {
+  expect(await restartWith(statusOf)).toEqual(['a', expect.stringContaining(`a: ${text}; no further pod`)]);
+});
+
+test.each([
+  ['a problem from before', (pod) => pod === 'a' && { problems: [DOWN] }],
+  ['a problem that all proxies get', () => Date.now() > 3000 && { problems: [DOWN] }],
+  ['a warning', (_, ageMs) => ageMs >= 0 && { problems: [{ ...DOWN, severity: 'warning' }] }],
+  ['a file that was just corrected', () => Date.now() < 10_000 && { problems: [BAD_FILE] }],
+])('a restart is not stopped by %s', async (_, statusOf) => {
+  expect(await restartWith(statusOf)).toEqual(['a,b,c', undefined]);
+});
+
+function sessionWith(statusOf) {
+  const get = () =>
+    Promise.resolve({
+      metadata: { generation: 1 },
+      spec: {},
+      status: { observedGeneration: 1, ...statusOf() },
+    });
+  return { namespace: 'sip', api: { get, patch: jest.fn(get) } };
+}
+
+test('a SipCluster is not restarted while a pod has an unusable file', async () => {
+  const session = sessionWith(() => ({ problems: [{ ...BAD_FILE, pods: ['edge-0'] }] }));
+  await expect(restartSipCluster(session, 'edge', newContext())).rejects.toThrow('accounts.csv is bad');
+  expect(session.api.patch).not.toHaveBeenCalled();
+});
+
+test('the restart of a SipCluster outlasts a short halt, and fails at a long one', async () => {
+  const done = {
+    type: 'UpToDate',
+    status: 'True',
+    reason: 'AsDesired',
+    message: '',
+    lastTransitionTime: since,
+  };
+  const halted = { ...done, status: 'False', reason: 'RolloutHalted', message: 'pbx is down' };
+  const haltedFor = (ms) => sessionWith(() => ({ conditions: [Date.now() < ms ? halted : done] }));
+  await expect(restartSipCluster(haltedFor(10_000), 'edge', newContext())).resolves.toBeUndefined();
+  await expect(restartSipCluster(haltedFor(60_000), 'edge', newContext())).rejects.toThrow('pbx is down');
+});
