@@ -3802,13 +3802,18 @@ spec:
                   description: The progress of the rollout; absent if there is none.
                   type: object
                   properties:
-                    stepsLeft:
-                      description: The lowest number of remaining steps so far. Replacing one pod takes four steps.
+                    oldPodSteps:
+                      description: The fewest steps that were left so far for old pods. Each must be deleted, and end.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    newPodSteps:
+                      description: The fewest steps that were left so far for new pods. Each must become ready, and show no new problem.
                       format: int64
                       minimum: 0
                       type: integer
                     progressedAt:
-                      description: When that number last fell, or the spec changed; absent while the operator is paused.
+                      description: When one of these numbers last fell, or the spec changed; absent while the operator is paused.
                       format: date-time
                       type: string
                     knownProblems:

@@ -37,13 +37,24 @@ describe('a new name for the Secret with the accounts', () => {
 
   async function expectLoginsAt(addresses) {
     const node = ['node', '--no-warnings', '--input-type=module-typescript', '-', ...ACCOUNT, ...addresses];
-    const printed = await kubectlWith({ input: PROGRAM }, 'exec', '-i', '-n', cluster.namespace, 'phones', '--', ...node);
+    const printed = await kubectlWith(
+      { input: PROGRAM },
+      'exec',
+      '-i',
+      '-n',
+      cluster.namespace,
+      'phones',
+      '--',
+      ...node,
+    );
     expect(JSON.parse(printed)).toEqual(addresses.map(() => 200));
   }
 
   async function condition(type) {
     const { metadata, status } = await cluster.sipCluster();
-    return status.observedGeneration === metadata.generation ? conditionIn(status.conditions, type) : undefined;
+    return status.observedGeneration === metadata.generation
+      ? conditionIn(status.conditions, type)
+      : undefined;
   }
 
   /** Logs in through the Service again and again, until UpToDate has this reason. */

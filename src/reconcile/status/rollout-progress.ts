@@ -11,11 +11,15 @@ import type { World } from '../views/world.ts';
 export function rolloutStatus(world: World): RolloutStatus | undefined {
   if (oldPods(world).length === 0) return undefined;
   const { metadata, status } = world.observed.cluster;
-  const now = { stepsLeft: stepsLeft(world), knownProblems: knownProblems(world) };
+  const now = { ...stepsLeft(world), knownProblems: knownProblems(world) };
   if (metadata.annotations?.[ANNOTATIONS.paused.key] !== undefined) return now;
   const before = status?.observedGeneration === metadata.generation ? status?.rollout : undefined;
-  if (before?.progressedAt !== undefined && before.stepsLeft <= now.stepsLeft) return before;
-  return { ...now, progressedAt: new Date(world.nowMs).toISOString() };
+  const progressedAt = new Date(world.nowMs).toISOString();
+  if (before?.progressedAt === undefined) return { ...now, progressedAt };
+  const oldPodSteps = Math.min(before.oldPodSteps, now.oldPodSteps);
+  const newPodSteps = Math.min(before.newPodSteps, now.newPodSteps);
+  const isSame = oldPodSteps === before.oldPodSteps && newPodSteps === before.newPodSteps;
+  return isSame ? before : { ...now, oldPodSteps, newPodSteps, progressedAt };
 }
 
 /** When the rollout counts as stuck, unless it makes progress. The waits that the spec itself asks for are added. */
@@ -28,12 +32,14 @@ export function progressDeadlineAtMs(world: World): number {
   return timeOf(progressedAt) + (spec.rollout.progressDeadlineMs ?? DEFAULT_PROGRESS_DEADLINE_MS) + waitMs;
 }
 
-/** Each old pod has to be deleted and to end. Each new pod has to become ready and to pass its trial. */
-function stepsLeft(world: World): number {
+/** Two counts, so that the hiccup of a new pod cannot hide the end of an old one. */
+function stepsLeft(world: World): Pick<RolloutStatus, 'newPodSteps' | 'oldPodSteps'> {
   const old = oldPods(world);
   const unproven = unprovenPods(world);
   const ready = presentPods(world).filter((pod) => pod.ready && !old.includes(pod));
   const proven = ready.filter((pod) => !unproven.includes(pod));
-  const ofOld = old.length + old.filter(({ terminating }) => !terminating).length;
-  return ofOld + Math.max(0, 2 * world.spec.replicas - ready.length - proven.length);
+  return {
+    oldPodSteps: old.length + old.filter(({ terminating }) => !terminating).length,
+    newPodSteps: Math.max(0, 2 * world.spec.replicas - ready.length - proven.length),
+  };
 }

@@ -87,7 +87,12 @@ function complete(given: SipClusterDocument): SipClusterSpec {
   const factor = given.replication.factor ?? Math.min(DEFAULT_REPLICATION_FACTOR, given.replicas - 1);
   const maxSurge = hasSpareAddress(given) ? given.rollout.maxSurge : 0;
   const targets = given.targets.map(securedTarget);
-  return { ...given, targets, replication: { ...given.replication, factor }, rollout: { ...given.rollout, maxSurge } };
+  return {
+    ...given,
+    targets,
+    replication: { ...given.replication, factor },
+    rollout: { ...given.rollout, maxSurge },
+  };
 }
 
 /** Whether there is an address for one more pod; where addresses are listed by pod name, every pod needs an entry. */

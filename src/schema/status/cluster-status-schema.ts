@@ -151,14 +151,19 @@ const callsLost = object({
 });
 
 const rollout = object({
-  stepsLeft: {
+  oldPodSteps: {
     schema: count,
-    doc: 'The lowest number of remaining steps so far. Replacing one pod takes four steps.',
+    doc: 'The fewest steps that were left so far for old pods. Each must be deleted, and end.',
+    default: 0,
+  },
+  newPodSteps: {
+    schema: count,
+    doc: 'The fewest steps that were left so far for new pods. Each must become ready, and show no new problem.',
     default: 0,
   },
   progressedAt: {
     schema: time,
-    doc: 'When that number last fell, or the spec changed; absent while the operator is paused.',
+    doc: 'When one of these numbers last fell, or the spec changed; absent while the operator is paused.',
     optional: true,
   },
   knownProblems: {

@@ -49,7 +49,14 @@ async function logIn(address: string): Promise<number> {
   const challenge = await register(socket, callId, 1);
   const [, nonce] = /nonce="(.*?)"/.exec(challenge) ?? [];
   if (nonce === undefined) return Number(challenge.split(' ')[1]);
-  const response = md5(md5(user, 'rehome', password), nonce, '00000001', callId, 'auth', md5('REGISTER', URI));
+  const response = md5(
+    md5(user, 'rehome', password),
+    nonce,
+    '00000001',
+    callId,
+    'auth',
+    md5('REGISTER', URI),
+  );
   const credentials = `username="${user}", realm="rehome", nonce="${nonce}", uri="${URI}", response="${response}", qop=auth, nc=00000001, cnonce="${callId}"`;
   return Number((await register(socket, callId, 2, `Authorization: Digest ${credentials}`)).split(' ')[1]);
 }
