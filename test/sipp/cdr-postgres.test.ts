@@ -153,7 +153,7 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
     { account: 'office', callingNumber: '+4930123', attempts: [tried('cheap', 503), tried('dear', 200)] },
     { account: 'office', durationMs: 3_600_000, endGuessed: true, lastAlive: at(130) },
     { from: '"sip:Bob" <sip:201@pbx.example>', rate: '' },
-    { from: '<sip:201@10.0.0.1;user=phone>', durationMs: 1 },
+    { from: '<sip:201@10.0.0.1;user=phone>', durationMs: 1, via: 'outside' },
     { answer: '', durationMs: 0, status: 486, attempts: [tried('cheap', 503), tried('dear', 486)] },
     { via: 'internal', from: '<sip:+4940999@carrier.example>', attempts: [tried('pbx', 200)] },
     { start: '2020-01-01T00:00:00Z', answer: '' },
@@ -161,8 +161,27 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
   expect(await send(calls, { caFile: database.caFile })).toBeUndefined();
   const [bill, rates, retention] = statementsOf('docs/configure/recipes/billing.md');
   expect(await database.query(bill)).toMatchObject([
-    { customer: '201', calls: '2', minutes: '3', cost: '0.02', calls_to_review: '0' },
-    { customer: 'office', calls: '2', minutes: '5', cost: '0.10', calls_to_review: '1' },
+    {
+      customer: '201',
+      calls: '2',
+      minutes: '3',
+      cost: '0.02',
+      calls_without_rate: '1',
+      calls_to_review: '1',
+    },
+    {
+      customer: 'office',
+      calls: '2',
+      minutes: '5',
+      cost: '0.1',
+      calls_without_rate: '0',
+      calls_to_review: '1',
+    },
+  ]);
+  const bySixSeconds = bill.replace('60 AS first_seconds, 60', '30 AS first_seconds, 6');
+  expect(await database.query(bySixSeconds)).toMatchObject([
+    { minutes: '1.6', cost: '0.01' },
+    { minutes: '3.3', cost: '0.066' },
   ]);
   expect(await database.query(rates)).toEqual([
     { carrier: 'cheap', attempts: '2', answer_rate: '0.0' },
