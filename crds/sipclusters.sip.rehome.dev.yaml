@@ -707,6 +707,216 @@ spec:
                                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                                   maxLength: 253
                                   type: string
+                                columns:
+                                  description: The columns of this deck, in place of `numbers.columns`.
+                                  nullable: true
+                                  type: object
+                                  properties:
+                                    prefix:
+                                      description: Prefixes, which need no `*`.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    number:
+                                      description: "Instead of `prefix`: numbers or ranges."
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    priority:
+                                      description: Priorities.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    rate:
+                                      description: Prices of a minute.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    callers:
+                                      description: Prefixes of the callers that a row is for.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    firstDay:
+                                      description: The day on which a row begins.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    lastDay:
+                                      description: The day after which a row ends.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    state:
+                                      description: Words such as new, blocked or deleted.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    blocked:
+                                      description: Yes for a row that is blocked.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    enabled:
+                                      description: No for a row that is blocked.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    weight:
+                                      description: Weights.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    reject:
+                                      description: Yes or a status for a row that rejects.
+                                      maxLength: 128
+                                      pattern: ^[^\r\n]+$
+                                      minimum: 1
+                                      maximum: 256
+                                      x-kubernetes-int-or-string: true
+                                    ignore:
+                                      description: Columns that are not read, and get no warning.
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        maxLength: 128
+                                        pattern: ^[^\r\n]+$
+                                        minimum: 1
+                                        maximum: 256
+                                        x-kubernetes-int-or-string: true
+                                countryCode:
+                                  description: "The country code that its prefixes lack. Default: 1 for a column `NPANXX`, and otherwise none. From 1 to 999."
+                                  minimum: 1
+                                  maximum: 999
+                                  type: integer
+                          columns:
+                            description: What the columns mean, each named by its header or by its position from 1 on. A file without a header needs positions. Other columns are recognised by their usual headers.
+                            nullable: true
+                            type: object
+                            properties:
+                              target:
+                                description: Targets.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              prefix:
+                                description: Prefixes, which need no `*`.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              number:
+                                description: "Instead of `prefix`: numbers or ranges."
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              priority:
+                                description: Priorities.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              rate:
+                                description: Prices of a minute.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              callers:
+                                description: Prefixes of the callers that a row is for.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              firstDay:
+                                description: The day on which a row begins.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              lastDay:
+                                description: The day after which a row ends.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              state:
+                                description: Words such as new, blocked or deleted.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              blocked:
+                                description: Yes for a row that is blocked.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              enabled:
+                                description: No for a row that is blocked.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              weight:
+                                description: Weights.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              reject:
+                                description: Yes or a status for a row that rejects.
+                                maxLength: 128
+                                pattern: ^[^\r\n]+$
+                                minimum: 1
+                                maximum: 256
+                                x-kubernetes-int-or-string: true
+                              ignore:
+                                description: Columns that are not read, and get no warning.
+                                maxItems: 64
+                                type: array
+                                items:
+                                  maxLength: 128
+                                  pattern: ^[^\r\n]+$
+                                  minimum: 1
+                                  maximum: 256
+                                  x-kubernetes-int-or-string: true
                           order:
                             description: "Which rows count, and in which order. Longest: those of the longest match, by `priority`. Priority: the longest row of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without them. Values: Longest, Priority, Rate."
                             type: string

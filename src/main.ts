@@ -112,7 +112,7 @@ async function runProxy(line: CommandLine): Promise<number> {
   for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...warnings])
     process.stderr.write(`${file}: warning: ${warning}\n`);
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
-  return print(verdictLine(file, config.value));
+  return print(tables.readings + verdictLine(file, config.value));
 }
 
 async function runOperator(line: CommandLine): Promise<number> {

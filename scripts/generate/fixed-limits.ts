@@ -99,6 +99,22 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The table is refused.',
     },
     {
+      what: 'prefixes in one cell',
+      constant: ['numbers/prefix-cell.ts', 'MAX_LISTED'],
+      beyond: 'The table is refused.',
+    },
+    {
+      what: 'different lists of callers in a table',
+      constant: ['numbers/collected-terms.ts', 'MAX_CALLER_LISTS'],
+      beyond: 'The table is refused.',
+    },
+    {
+      what: 'those lists together',
+      constant: ['numbers/collected-terms.ts', 'MAX_CALLER_BYTES'],
+      unit: 'bytes',
+      beyond: 'The table is refused.',
+    },
+    {
       what: 'targets that a table names',
       constant: ['numbers/table-rows.ts', 'MAX_TARGETS'],
       beyond: 'The table is refused.',

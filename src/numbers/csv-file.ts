@@ -35,6 +35,8 @@ export interface CsvFormat<Columns> {
   isBetter?(later: Columns, earlier: Columns): boolean;
   /** The positions of the columns whose names must be unique. */
   unique(columns: Columns): readonly number[];
+  /** For a file that may have no header: whether cells are a proper row. The delimiter that gives the most such rows counts. */
+  isRow?(cells: readonly string[]): boolean;
   /** What a header has to name, for the message about a file without one. */
   readonly needed: string;
 }
@@ -129,7 +131,7 @@ async function findHeader<Columns>(
   head: Buffer,
   format: CsvFormat<Columns>,
 ): Promise<CsvHeader<Columns> | string> {
-  for (const delimiter of DELIMITERS) {
+  for (const delimiter of await delimitersFor(head, format)) {
     await setImmediate();
     const header = headerWith(delimiter, head, format);
     if (header === undefined) continue;
@@ -141,6 +143,19 @@ async function findHeader<Columns>(
     return twice === undefined ? header : `has two columns named ${twice}`;
   }
   return `has no header: one of the first ${HEAD.rows} rows must name ${format.needed}`;
+}
+
+/** The delimiters to try. Without a header, a comma loses a tie, since it may be a decimal one. */
+async function delimitersFor(head: Buffer, format: CsvFormat<unknown>): Promise<readonly string[]> {
+  if (format.isRow === undefined) return DELIMITERS;
+  let best = { delimiters: DELIMITERS, rows: 1 };
+  for (const delimiter of DELIMITERS) {
+    await setImmediate();
+    const records = parseAtOnce(head, { ...CSV, delimiter, skip_records_with_error: true, to: HEAD.rows });
+    const rows = records.filter((cells) => format.isRow?.(cells.map(plainCell))).length;
+    if (rows >= best.rows) best = { delimiters: [delimiter], rows };
+  }
+  return best.delimiters;
 }
 
 function headerWith<Columns>(

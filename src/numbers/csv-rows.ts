@@ -1,10 +1,15 @@
-import type { RowOrder } from '../schema/routing/number-settings.ts';
-import { nameOf, openCsv, type CsvFile, type CsvSink, type CsvFormat } from './csv-file.ts';
-import { DatedColumns } from './dated-columns.ts';
+import { nameOf, openCsv, plainName, type CsvHeader, type CsvSink } from './csv-file.ts';
+import { FileColumns, type ReadColumn } from './file-columns.ts';
+import type { FileHabits } from './file-habits.ts';
 import { plainCell } from './number-cell.ts';
-import type { RowTerms } from './row-terms.ts';
-import { columnsIn, formerColumnsIn, type Columns } from './table-columns.ts';
-import { TermColumns } from './term-columns.ts';
+import type { Oddity } from './number-table.ts';
+import { PLAIN_TERMS, type RowTerms } from './row-terms.ts';
+import { formatFor, type FileSettings, type Header } from './table-header.ts';
+import { quoted } from './table-problems.ts';
+import { rejectionIn } from './term-columns.ts';
+
+/** An area code and an exchange of North America. */
+const NPA_NXX = /^[2-9]\d\d[- ]?[2-9]\d\d$/;
 
 /** The plain cells of a row, of which the number or the target has text. */
 export interface Row {
@@ -12,6 +17,8 @@ export interface Row {
   /** One cell, or the two ends of a range. */
   readonly numbers: readonly string[];
   readonly isPrefix: boolean;
+  /** The code that its numbers lack; empty for none. */
+  readonly countryCode: string;
   /** Whether 0.3 has read the same columns. */
   readonly isOfFormerTable: boolean;
   readonly target: string;
@@ -22,65 +29,123 @@ export interface Row {
 
 /** Takes what a file has, in order. */
 export interface RowSink extends Omit<CsvSink, 'row'> {
-  /** Whether only a header counts that 0.3 has read. */
-  readonly needsFormerHeader: boolean;
-  readonly order: RowOrder | undefined;
-  /** That of all rows, if the file is the deck of one. */
-  readonly target: string | undefined;
-  /** A column that looks meant, but is not read. */
-  ignored(kind: 'column' | 'dates', line: number, name: string): void;
+  /** A cell or column that may not be read as it is meant. */
+  oddity(kind: Oddity['kind'], line: number, cell: string): void;
   row(row: Row): void;
 }
 
-type Header = CsvFile<Columns> & { readonly dated: DatedColumns; readonly terms: TermColumns | undefined };
-
-function formatFor({ needsFormerHeader, order, target }: RowSink): CsvFormat<Columns> {
-  if (target === undefined)
-    return {
-      columnsIn: needsFormerHeader ? formerColumnsIn : (names) => columnsIn(names),
-      isBetter: (later, earlier) => later.isExact && !earlier.isExact,
-      unique: (columns) => [columns.number, columns.target],
-      needed: 'the columns number and target, or others such as prefix and carrier',
-    };
-  return {
-    // A title may have one such word.
-    columnsIn: (names) =>
-      order === 'Rate' && !new TermColumns(names, [], order).hasRates ? undefined : columnsIn(names, true),
-    unique: ({ number }) => [number],
-    needed: order === 'Rate' ? 'the columns prefix and rate' : 'the column prefix',
-  };
-}
-
-/** A table of 0.4 keeps its meaning: only `order`, or a column `reject`, makes its further columns count. */
-function headerOf(file: CsvFile<Columns>, { needsFormerHeader, order }: RowSink): Header {
-  const { columns, names } = file;
-  const taken = [columns.number, columns.last, columns.target, columns.priority];
-  const hasTerms = order !== undefined || (names.includes('reject') && !needsFormerHeader);
-  const terms = hasTerms ? new TermColumns(names, taken, order ?? 'Longest') : undefined;
-  return { ...file, terms, dated: new DatedColumns(names, columns, terms?.positions) };
-}
-
-/** Reads the rows of a number table, piece by piece. */
-export async function readRows(bytes: Uint8Array, sink: RowSink): Promise<void> {
-  const file = await openCsv(bytes, formatFor(sink));
-  const header = typeof file === 'string' ? file : headerOf(file, sink);
-  if (typeof header === 'string' || header.terms?.problem !== undefined) {
-    sink.problem(0, typeof header === 'string' ? header : (header.terms?.problem ?? ''));
-    return;
+/** Reads the rows of a number table, piece by piece. Returns the columns of the file. */
+export async function readRows(
+  bytes: Uint8Array,
+  settings: FileSettings,
+  habits: FileHabits,
+  sink: RowSink,
+): Promise<readonly ReadColumn[]> {
+  const file = await openCsv(bytes, formatFor(settings));
+  if (typeof file === 'string') {
+    sink.problem(0, file);
+    return [];
   }
-  const namesAt = (positions: readonly number[] = []): string[] =>
-    positions.map((at) => header.names[at] ?? '');
-  const dated = namesAt(header.dated.named);
-  const known = [...dated, ...namesAt(header.terms?.positions)];
-  for (const name of dated) sink.ignored('dates', header.line, name);
-  for (const name of header.columns.ignored)
-    if (!known.includes(name)) sink.ignored('column', header.line, name);
-  await header.read({
-    ...sink,
-    row: (cells, line) => {
-      takeRow(cells, line, header, sink);
-    },
+  const columns = new FileColumns(file, settings, habits, (kind, name) => {
+    sink.oddity(kind, file.line, name);
   });
+  const problem = columns.terms?.problem;
+  if (problem === undefined) {
+    const rows = new FileRows(file, columns, settings, sink);
+    await file.read({ ...sink, row: rows.take.bind(rows) });
+    rows.end();
+  } else sink.problem(0, problem);
+  return columns.all;
+}
+
+/** Makes rows of the cells of one file. */
+class FileRows {
+  readonly #file: CsvHeader<Header>;
+  readonly #columns: FileColumns;
+  readonly #settings: FileSettings;
+  readonly #sink: RowSink;
+  readonly #countryCode: string | undefined;
+  #first: { line: number; cell: string } | undefined;
+  #firstBadRate: { line: number; cell: string } | undefined;
+  /** Whether all rows so far may lack the country code 1. */
+  #looksAmerican: boolean;
+
+  constructor(file: CsvHeader<Header>, columns: FileColumns, settings: FileSettings, sink: RowSink) {
+    this.#file = file;
+    this.#columns = columns;
+    this.#settings = settings;
+    this.#sink = sink;
+    const isAmerican = /^npa\/?(?:nxx)?$/.test(plainName(file.names[file.columns.number] ?? ''));
+    this.#countryCode = settings.countryCode ?? (isAmerican ? '1' : undefined);
+    this.#looksAmerican = settings.target !== undefined && this.#countryCode === undefined;
+  }
+
+  take(cells: readonly string[], line: number): void {
+    const { columns } = this.#file;
+    const cellAt = (column: number): string => (column < 0 ? '' : plainCell(cells[column] ?? ''));
+    const [number, last, target] = [cellAt(columns.number), cellAt(columns.last), cellAt(columns.target)];
+    if (this.#isNoRow(cells, number, target)) return;
+    this.#first ??= { line, cell: number };
+    this.#looksAmerican &&= NPA_NXX.test(number);
+    const first = withExponent(number, cells[columns.number + 1]);
+    const terms = this.#termsIn(cells, line) ?? this.#formerRejection(cells, target);
+    if (typeof terms === 'string') this.#sink.problem(line, terms);
+    else
+      this.#sink.row({
+        line,
+        numbers: last === '' ? [first] : [first, last],
+        isPrefix: this.#isPrefix(cells, terms),
+        countryCode: this.#countryCode ?? '',
+        isOfFormerTable: columns.isFormer && !this.#columns.terms,
+        target: this.#settings.target ?? target,
+        priority: cellAt(columns.priority),
+        terms,
+      });
+  }
+
+  /** Reports what only the whole file shows. */
+  end(): void {
+    if (this.#first && this.#looksAmerican) this.#sink.oddity('american', this.#first.line, this.#first.cell);
+    const bad = this.#firstBadRate;
+    if (bad && this.#settings.order === 'Rate' && this.#columns.terms?.hasAmounts === false)
+      this.#sink.problem(
+        bad.line,
+        `${quoted(bad.cell)} is no rate, such as 0.0125, and no other row has a rate`,
+      );
+  }
+
+  #isPrefix(cells: readonly string[], terms: RowTerms | undefined): boolean {
+    return this.#file.columns.hasPrefixes && !(terms?.reject === 0 && this.#columns.terms?.isExact(cells));
+  }
+
+  #isNoRow(cells: readonly string[], number: string, target: string): boolean {
+    const { columns, names } = this.#file;
+    if (number + target === '' || (this.#settings.target !== undefined && isNote(cells, number))) return true;
+    return (
+      !columns.isMissing &&
+      nameOf(number) === names[columns.number] &&
+      nameOf(target) === (names[columns.target] ?? '')
+    );
+  }
+
+  #termsIn(cells: readonly string[], line: number): RowTerms | string | undefined {
+    const doubtful = this.#columns.watch(cells);
+    const terms = this.#columns.terms?.read(cells, (kind, cell) => {
+      if (kind === 'noRate' && cell !== '') this.#firstBadRate ??= { line, cell };
+      this.#sink.oddity(kind, line, cell);
+    });
+    if (doubtful === undefined || typeof terms !== 'object' || terms.state !== 'open' || terms.reject !== 0)
+      return terms;
+    this.#sink.oddity('state', line, doubtful);
+    return { ...terms, rate: Infinity };
+  }
+
+  /** A bad cell can make a table fall back to the reading of 0.3, in which each row has a target. That must not lift its blocks. */
+  #formerRejection(cells: readonly string[], target: string): RowTerms | undefined {
+    if (!this.#settings.needsFormerHeader || target === '') return undefined;
+    const reject = rejectionIn(plainCell(cells[this.#file.names.indexOf('reject')] ?? ''));
+    return reject === undefined ? undefined : { ...PLAIN_TERMS, reject };
+  }
 }
 
 /** Carriers write their conditions below a deck, one sentence in a row. */
@@ -88,33 +153,7 @@ function isNote(cells: readonly string[], number: string): boolean {
   return /\p{L}{3}/u.test(number) && cells.filter((cell) => cell.trim() !== '').length === 1;
 }
 
-function repeatsHeader({ columns, names }: Header, number: string, target: string): boolean {
-  return nameOf(number) === names[columns.number] && nameOf(target) === (names[columns.target] ?? '');
-}
-
 /** The decimal comma of 4,93E+11 ends a cell that has no quotation marks. */
 function withExponent(number: string, next = ''): string {
   return /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number;
-}
-
-function takeRow(cells: readonly string[], line: number, header: Header, sink: RowSink): void {
-  const { columns, dated, names } = header;
-  const cellAt = (column: number): string => (column < 0 ? '' : plainCell(cells[column] ?? ''));
-  const [number, last, target] = [cellAt(columns.number), cellAt(columns.last), cellAt(columns.target)];
-  if (number + target === '' || repeatsHeader(header, number, target)) return;
-  if (sink.target !== undefined && isNote(cells, number)) return;
-  const first = withExponent(number, cells[columns.number + 1]);
-  const numbers = last === '' ? [first] : [first, last];
-  for (const at of dated.shownBy(cells)) sink.ignored('dates', header.line, names[at] ?? '');
-  const { hasPrefixes: isPrefix, isFormer: isOfFormerTable } = columns;
-  const terms = header.terms?.read(cells);
-  const row = {
-    line,
-    numbers,
-    isPrefix,
-    isOfFormerTable: isOfFormerTable && !terms,
-    priority: cellAt(columns.priority),
-  };
-  if (typeof terms === 'string') sink.problem(line, terms);
-  else sink.row({ ...row, target: sink.target ?? target, terms });
 }

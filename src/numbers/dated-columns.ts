@@ -1,5 +1,3 @@
-import type { Columns } from './table-columns.ts';
-
 /** In a name without its separators. */
 const NAME =
   /date|datum|effectiv|expir|valid|g[uü]e?ltig|activation|since$|until|timerec|^(?:start|end|from|to)(?:time|day|s?at|s?on)$|status|^state$/;
@@ -21,17 +19,11 @@ export class DatedColumns {
   /** The columns of a rate deck whose cells may still do so. */
   readonly #open: Set<number>;
 
-  /** `cells` are the names in the header. */
-  constructor(
-    cells: readonly string[],
-    { hasPrefixes, last, number, priority, target }: Columns,
-    obeyed: readonly number[] = [],
-  ) {
+  /** `cells` are the names in the header, and `positions` those of the columns that are not read. */
+  constructor(cells: readonly string[], hasPrefixes: boolean, positions: readonly number[]) {
     const names = cells.slice(0, MAX_COLUMNS).map((cell) => cell.replace(/[\s_.-]/g, ''));
     const isDeck = hasPrefixes || names.some((name) => /^(?:rate|price|cost|tariff)/.test(name));
-    const unread = [...names.entries()].filter(
-      ([at]) => ![number, last, target, priority, ...obeyed].includes(at),
-    );
+    const unread = [...names.entries()].filter(([at]) => positions.includes(at));
     this.named = unread
       .filter(([, name]) => NAME.test(name) || (isDeck && NAME_IN_DECK.test(name)))
       .map(([at]) => at);

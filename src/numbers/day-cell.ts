@@ -13,24 +13,43 @@ const TIME =
 
 type Day = readonly [year: string, month: string, day: string];
 
-/** A point in time in ms since 1970, and whether the cell names a whole day; or what is wrong, in words that follow the cell. */
-export type ReadDay = { readonly atMs: number; readonly isWholeDay: boolean } | { readonly problem: string };
+/** What comes first in a date, in the order of `readingsOf`. */
+const ORDERS = ['day', 'month', 'year'] as const;
 
-/** Reads the plain cell with a date, in UTC unless it has an offset; undefined if it stands for none. */
-export function readDay(cell: string): ReadDay | undefined {
+export type DayOrder = (typeof ORDERS)[number];
+
+/**
+ * A point in time in ms since 1970, whether the cell names a whole day, and the order that it `shows` as `12/25/2026` does; or what is
+ * wrong, in words that follow the cell.
+ */
+export type ReadDay =
+  | { readonly atMs: number; readonly isWholeDay: boolean; readonly shows?: DayOrder | undefined }
+  | { readonly problem: string; readonly isAmbiguous?: true };
+
+/** Reads the plain cell with a date, in UTC unless it has an offset; undefined if it stands for none. `order` settles an ambiguous date. */
+export function readDay(cell: string, order?: DayOrder): ReadDay | undefined {
   const text = cell
     .toLowerCase()
     .replace(/\s+/g, ' ')
     .replace(/\p{Pd}/gu, '-');
   if (NO_DAY.test(text)) return undefined;
   const time = TIME.exec(text);
-  const days = new Set(readingsOf(text.slice(0, time?.index)).flatMap((each) => startOf(each) ?? []));
-  const [dayMs] = days;
-  if (dayMs === undefined) return { problem: 'is no date: write it as YYYY-MM-DD' };
-  if (days.size > 1) return { problem: 'can be read as two dates: write it as YYYY-MM-DD' };
+  const day = dayIn(text.slice(0, time?.index), order);
+  if ('problem' in day) return day;
   const { clockMs, offsetMs } = clockIn(time ?? []);
   // A spreadsheet adds midnight to a day.
-  return { atMs: dayMs + clockMs - offsetMs, isWholeDay: clockMs === 0 };
+  return { ...day, atMs: day.atMs + clockMs - offsetMs, isWholeDay: clockMs === 0 };
+}
+
+function dayIn(text: string, order: DayOrder | undefined): ReadDay {
+  const readings = readingsOf(text).map(startOf);
+  const days = readings.filter((each) => each !== undefined);
+  if (days.length === 0) return { problem: 'is no date: write it as YYYY-MM-DD' };
+  const atMs = new Set(days).size === 1 ? days[0] : order && readings[ORDERS.indexOf(order)];
+  if (atMs === undefined)
+    return { problem: 'can be read as two dates: write it as YYYY-MM-DD', isAmbiguous: true };
+  const isTelling = readings.length > 1 && days.length === 1 && !/\p{L}/u.test(text);
+  return { atMs, isWholeDay: true, shows: isTelling ? ORDERS[readings.indexOf(atMs)] : undefined };
 }
 
 function clockIn([

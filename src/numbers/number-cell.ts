@@ -74,6 +74,11 @@ export function readPatterns(cells: readonly string[], isPrefix: boolean): Patte
   return { ...read, patterns: read.patterns.map((pattern) => pattern.replace(/^(\+?\d+)X*$/, '$1*')) };
 }
 
+/** Whether a plain cell looks like what a spreadsheet has made of one number. */
+export function isDamaged(cell: string): boolean {
+  return cell.length <= MAX_CELL_LENGTH && DAMAGES.some(([shape]) => shape.test(cell));
+}
+
 /** The number or prefix that 0.3 made of a plain cell, in which all dashes were separators; undefined if it refused the cell. */
 export function formerPattern(cell: string): string | undefined {
   const refusals =

@@ -1,15 +1,15 @@
 import { fnv1a } from '../common/fnv.ts';
-import type { NumberLookup, NumberReading, NumberRow } from '../schema/routing/number-settings.ts';
+import type { NumberLookup, NumberReading, NumberRow, RowOrder } from '../schema/routing/number-settings.ts';
 import { dialledIn, keyOf, prefixKeys, withoutLeadingZero } from './number-keys.ts';
 import { chooseRows, type Choosing, type TermRow } from './row-choice.ts';
-import { termsAt, TERMS_BYTES } from './row-terms.ts';
+import { CALLERS_BYTES, termsAt, TERMS_BYTES } from './row-terms.ts';
 
 /**
  * The first word of the bytes of a table. It changes with their layout, and with `keyOf`. The second format has blocks, and several rows
  * for a key, whose priorities end its bytes. A table without those keeps the first, which is the only one that 0.3 reads. The third
- * has the terms of each row before the priorities.
+ * has the terms of each row before the priorities. The fourth, which 0.5 does not read, has the callers of each row before the terms.
  */
-const FORMATS = { plain: 1, ranked: 2, withTerms: 3 } as const;
+const FORMATS = { plain: 1, ranked: 2, withTerms: 3, withCallers: 4 } as const;
 /** The priority of a row that has none. */
 export const NO_PRIORITY = 0xffff_ffff;
 /** The format, and the length of the summary. */
@@ -30,7 +30,23 @@ export interface TableTarget {
 
 /** The kinds that 0.4 knows. It fails on others, so those have a list of their own. */
 export const FIRST_ODDITIES = ['column', 'national', 'priority', 'shortNumber', 'shortPrefix'] as const;
-type LaterOddity = 'dates' | 'formerNumber' | 'formerRange' | 'formerTable' | 'list' | 'maybeList';
+type LaterOddity =
+  | 'dates'
+  | 'formerNumber'
+  | 'formerRange'
+  | 'formerTable'
+  | 'list'
+  | 'maybeList'
+  | 'american'
+  | 'callers'
+  | 'duplicate'
+  | 'lapsed'
+  | 'noRate'
+  | 'state'
+  | 'stillRejects'
+  | 'unit'
+  | 'unitColumn'
+  | 'unread';
 
 /** What may not be meant in a table: the first row with it, and the number of all. `text` is that row's cell. */
 export interface Oddity {
@@ -43,8 +59,12 @@ export interface Oddity {
 
 /** What a table has besides its rows. */
 export interface TableSummary {
-  /** In the order of the rows. */
-  readonly files: readonly { readonly name: string; readonly rows: number }[];
+  /** In the order of the rows. A deck has a target. */
+  readonly files: readonly {
+    readonly name: string;
+    readonly rows: number;
+    readonly target?: string | undefined;
+  }[];
   readonly targets: readonly TableTarget[];
   /** As `prefixKeys` takes them. */
   readonly prefixLengths: readonly number[];
@@ -53,6 +73,10 @@ export interface TableSummary {
   readonly laterOddities?: readonly Oddity[] | undefined;
   /** Set if the rows have terms. */
   readonly choosing?: (Choosing & { readonly rejects: boolean }) | undefined;
+  /** The different lists of callers, if some row has one. */
+  readonly callers?: readonly string[] | undefined;
+  /** A bit for each row, in base64: whether it is marked as new. It stands here so that 0.5 can read such a table. */
+  readonly newRows?: string | undefined;
 }
 
 /**
@@ -72,6 +96,7 @@ export class NumberTable implements NumberLookup {
   /** The position of a row plus 1; 0 in a free slot. */
   readonly #slots: Uint32Array;
   readonly #patterns: Buffer;
+  readonly #newRows: Buffer;
 
   /** Throws if the bytes have another format. */
   constructor(given: Uint8Array) {
@@ -79,7 +104,7 @@ export class NumberTable implements NumberLookup {
       given.byteOffset % WORD_BYTES === 0 ? given : new Uint8Array(given);
     this.bytes = Buffer.from(buffer, byteOffset, length);
     const format = this.bytes.readUInt32LE(0);
-    this.#isRanked = format === FORMATS.ranked || format === FORMATS.withTerms;
+    this.#isRanked = format >= FORMATS.ranked && format <= FORMATS.withCallers;
     if (format !== FORMATS.plain && !this.#isRanked)
       throw new Error('the number table has an unknown format');
     const start = PREAMBLE_BYTES + this.bytes.readUInt32LE(WORD_BYTES);
@@ -91,6 +116,16 @@ export class NumberTable implements NumberLookup {
     this.#rows = new Uint32Array(buffer, byteOffset + start, this.size * WORDS_PER_ROW);
     this.#slots = new Uint32Array(buffer, byteOffset + start + this.#rows.byteLength, slotsFor(this.size));
     this.#patterns = this.bytes.subarray(start + this.#rows.byteLength + this.#slots.byteLength);
+    this.#newRows = Buffer.from(this.#summary.newRows ?? '', 'base64');
+  }
+
+  get files(): TableSummary['files'] {
+    return this.#summary.files;
+  }
+
+  /** Undefined if the rows have no terms. */
+  get order(): RowOrder | undefined {
+    return this.#summary.choosing?.order;
   }
 
   /** A table whose rows are yet to be entered into the index. */
@@ -100,24 +135,24 @@ export class NumberTable implements NumberLookup {
     patterns: Uint8Array,
     {
       priorities = new Uint32Array(),
-      terms = new Uint8Array(),
-    }: { priorities?: Uint32Array; terms?: Uint8Array } = {},
+      terms = [],
+    }: { priorities?: Uint32Array; terms?: readonly Uint8Array[] } = {},
   ): NumberTable {
     const json = JSON.stringify(summary);
     const length = Math.ceil(Buffer.byteLength(json) / WORD_BYTES) * WORD_BYTES;
     const start = PREAMBLE_BYTES + length;
     const indexBytes = slotsFor(rows.length / WORDS_PER_ROW) * WORD_BYTES;
-    const bytes = Buffer.alloc(
-      start + rows.byteLength + indexBytes + patterns.length + terms.length + priorities.byteLength,
-    );
-    const withoutTerms = priorities.length > 0 ? FORMATS.ranked : FORMATS.plain;
-    bytes.writeUInt32LE(summary.choosing ? FORMATS.withTerms : withoutTerms, 0);
-    bytes.set(terms, bytes.length - priorities.byteLength - terms.length);
+    const sections = [patterns, ...terms, bytesOf(priorities)];
+    let at = start + rows.byteLength + indexBytes;
+    const bytes = Buffer.alloc(sections.reduce((sum, section) => sum + section.length, at));
+    bytes.writeUInt32LE(formatOf(summary, priorities.length > 0), 0);
     bytes.writeUInt32LE(length, WORD_BYTES);
     bytes.fill(' ', PREAMBLE_BYTES, start).write(json, PREAMBLE_BYTES);
     bytes.set(bytesOf(rows), start);
-    bytes.set(patterns, start + rows.byteLength + indexBytes);
-    bytes.set(bytesOf(priorities), bytes.length - priorities.byteLength);
+    for (const section of sections) {
+      bytes.set(section, at);
+      at += section.length;
+    }
     return new NumberTable(bytes);
   }
 
@@ -131,10 +166,8 @@ export class NumberTable implements NumberLookup {
   }
 
   /** The best row with the longest match for the user part of a URI, whose escapes have been replaced. */
-  find(
-    user: string,
-    { callId = '', international = false, isLocal }: NumberReading = {},
-  ): NumberRow | undefined {
+  find(user: string, reading: NumberReading = {}): NumberRow | undefined {
+    const { international = false, isLocal } = reading;
     const written = dialledIn(user);
     const dialled = international && isLocal !== true ? written.replace(/^(?=[1-9]\d{6})/, '+') : written;
     const isNational = isLocal === true || (international && !/^(?:\+|00)/.test(dialled));
@@ -142,9 +175,14 @@ export class NumberTable implements NumberLookup {
     const foreign = international ? /^(?:\+|00|[1-9](?!\d{0,5}$))/ : /^(?:\+|00)/;
     const matches = without(this.#matches(dialled, international), isNational ? foreign : undefined);
     const { choosing } = this.#summary;
-    if (choosing) return chooseRows(matches, choosing, callId, Date.now());
+    if (choosing) return chooseRows(matches, choosing, reading, Date.now());
     const [longest = []] = matches;
     return bestOf(longest);
+  }
+
+  /** All rows for the same numbers as this row, which is among them. */
+  rowsLike({ pattern }: NumberRow): TermRow[] {
+    return this.#withKey(keyOf(pattern), false);
   }
 
   rowAt(position: number): TermRow {
@@ -165,7 +203,11 @@ export class NumberTable implements NumberLookup {
 
   #termsAt(position: number): Pick<TermRow, 'rate' | 'reject' | 'terms'> {
     const fromEnd = this.size * WORD_BYTES + (this.size - position) * TERMS_BYTES;
-    const terms = termsAt(this.bytes, this.bytes.length - fromEnd);
+    const callersFromEnd = this.size * (WORD_BYTES + TERMS_BYTES) + (this.size - position) * CALLERS_BYTES;
+    const callers =
+      this.#summary.callers?.[this.bytes.readUInt16LE(this.bytes.length - callersFromEnd)] ?? '';
+    const isNew = ((this.#newRows[position >> 3] ?? 0) & (1 << (position & 7))) !== 0;
+    const terms = termsAt(this.bytes, this.bytes.length - fromEnd, isNew, callers);
     return {
       terms,
       rate: terms.rate === Infinity ? undefined : terms.rate,
@@ -207,6 +249,12 @@ export class NumberTable implements NumberLookup {
     const start = position === 0 ? 0 : this.#rows[(position - 1) * WORDS_PER_ROW];
     return this.#patterns.toString('latin1', start, this.#rows[position * WORDS_PER_ROW]);
   }
+}
+
+/** The earliest format that can hold a table, so that pods of earlier releases get the most tables. */
+function formatOf({ callers, choosing }: TableSummary, isRanked: boolean): number {
+  if (choosing) return callers ? FORMATS.withCallers : FORMATS.withTerms;
+  return isRanked ? FORMATS.ranked : FORMATS.plain;
 }
 
 /** The matches that have rows, without those whose pattern is `excluded`. */

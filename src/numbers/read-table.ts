@@ -1,13 +1,15 @@
 import type { TablePart, RowOrder } from '../schema/routing/number-settings.ts';
 import { readRows, type RowSink } from './csv-rows.ts';
+import type { ReadColumn } from './file-columns.ts';
+import { FileHabits } from './file-habits.ts';
 import type { NumberTable } from './number-table.ts';
 import { Pace } from './pace.ts';
-import type { TermRow } from './row-choice.ts';
+import { termsOf, type TermRow } from './row-choice.ts';
 import { RowReader, type Reading } from './row-reader.ts';
+import type { RowTerms } from './row-terms.ts';
 import { TableProblems, type Place } from './table-problems.ts';
 import { Rows } from './table-rows.ts';
 import { digestOf, type TableVersion } from './table-version.ts';
-import { isDeepStrictEqual } from 'node:util';
 
 const MAX_ROWS_PER_NUMBER = 16;
 /** With terms, each target may have rows for several periods. */
@@ -24,7 +26,12 @@ export type TableFile = TablePart & ({ readonly bytes: Uint8Array } | { readonly
 /** The usable rows of some files, and the problems of the others. Whether the targets exist has not been checked. */
 export interface ReadTable extends TableVersion {
   readonly problems: TableProblems;
+  /** The columns of each file. */
+  readonly columns: readonly (readonly ReadColumn[])[];
 }
+
+/** A file, and what its first reading has shown. */
+type KnownFile = TableFile & { readonly habits: FileHabits };
 
 /** One reading of some files. */
 interface Attempt extends Omit<ReadTable, 'digest'> {
@@ -39,10 +46,10 @@ export function bytesToRead(fileBytes: number): number {
 }
 
 /** Makes one table of CSV files, in steps between which the event loop goes on. */
-export async function readTable(files: readonly TableFile[], order?: RowOrder): Promise<ReadTable> {
-  let attempt = await readAs(files, { order });
-  if (attempt.reader.suggestsGroupedDigits) attempt = await readAs(files, { order, hasGroupedDigits: true });
-  if (order !== undefined) return finished(attempt);
+export async function readTable(given: readonly TableFile[], order?: RowOrder): Promise<ReadTable> {
+  const files = given.map((file) => ({ ...file, habits: new FileHabits(order !== undefined) }));
+  const attempt = (await firstReading(files, order)) ?? (await readAs(files, { order }));
+  if (order !== undefined || files.some(({ columns }) => columns)) return finished(attempt);
   for (const former of formerReadings(attempt)) {
     const other = await readAs(files, { former }, attempt.problems.firstPlace);
     if (other.problems.isEmpty) return finished(other);
@@ -50,8 +57,17 @@ export async function readTable(files: readonly TableFile[], order?: RowOrder): 
   return finished(attempt);
 }
 
-async function finished({ problems, table }: Attempt): Promise<ReadTable> {
-  return { table, digest: await digestOf(table.bytes), problems };
+/** Undefined if the files have to be read again. Its memory is then free for that. */
+async function firstReading(
+  files: readonly KnownFile[],
+  order: RowOrder | undefined,
+): Promise<Attempt | undefined> {
+  const attempt = await readAs(files, { order });
+  return FileHabits.settle(files.map(({ habits }) => habits)) ? undefined : attempt;
+}
+
+async function finished({ columns, problems, table }: Attempt): Promise<ReadTable> {
+  return { table, digest: await digestOf(table.bytes), problems, columns };
 }
 
 /** The readings to try for a table that 0.4 has refused, and 0.3 may have accepted: none of its numbers may be lost. */
@@ -61,37 +77,36 @@ function formerReadings({ hasOtherColumns, problems, reader }: Attempt): NonNull
 }
 
 /** `refused` is the row at which today's reading has failed. */
-async function readAs(files: readonly TableFile[], reading: Reading, refused?: Place): Promise<Attempt> {
+async function readAs(files: readonly KnownFile[], reading: Reading, refused?: Place): Promise<Attempt> {
   const problems = new TableProblems();
   const reader = new RowReader(reading);
   const rows = new Rows(
     files.reduce((sum, file) => sum + ('bytes' in file ? file.bytes.length : 0), 0),
     reading.order,
   );
+  const columns: (readonly ReadColumn[])[] = [];
   let formerFiles = 0;
   if (refused) rows.oddities.note('formerTable', refused, '');
   for (const file of files) {
     let isFormer = false;
+    const settings = { ...file, order: reading.order, needsFormerHeader: reading.former === 'only' };
     const sink: RowSink = {
-      needsFormerHeader: reading.former === 'only',
-      order: reading.order,
-      target: file.target,
       problem: (line, message) => {
         problems.add({ file: file.name, line }, message);
       },
       row: (row) => {
-        const why = rows.add(row, reader, file.name);
+        const why = rows.add(row, reader.read(row, file.habits), file.name);
         if (why !== undefined) sink.problem(row.line, why);
         isFormer = row.isOfFormerTable;
       },
-      ignored: (kind, line, name) => {
-        rows.oddities.note(kind, { file: file.name, line }, name);
+      oddity: (kind, line, cell) => {
+        rows.oddities.note(kind, { file: file.name, line }, cell);
       },
       hasEnough: () => problems.hasEnough,
     };
     if ('problem' in file) sink.problem(0, file.problem);
-    else await readRows(file.bytes, sink);
-    rows.endFile(file.name);
+    columns.push('bytes' in file ? await readRows(file.bytes, settings, file.habits, sink) : []);
+    rows.endFile(file);
     formerFiles += Number(isFormer);
     if (problems.hasEnough) break;
   }
@@ -99,7 +114,7 @@ async function readAs(files: readonly TableFile[], reading: Reading, refused?: P
   if (table.size === 0 && problems.isEmpty && !table.oddities.some(({ kind }) => kind === 'list'))
     problems.add({ file: files[0]?.name ?? 'the table', line: 0 }, 'has no numbers');
   await index(table, problems);
-  return { table, problems, reader, hasOtherColumns: formerFiles < files.length };
+  return { table, problems, columns, reader, hasOtherColumns: formerFiles < files.length };
 }
 
 async function index(table: NumberTable, problems: TableProblems): Promise<void> {
@@ -117,7 +132,7 @@ function conflictOf(row: TermRow, others: readonly TermRow[]): string | undefine
   if (others.length >= most) return `${row.pattern} has more than ${most} rows`;
   const first = others.find(({ priority, target, terms }) =>
     terms
-      ? target === row.target && terms.from === row.terms?.from && !isDeepStrictEqual(terms, row.terms)
+      ? target === row.target && contradict(terms, termsOf(row))
       : target === row.target || [priority, row.priority].includes(undefined),
   );
   if (first === undefined) return undefined;
@@ -126,4 +141,11 @@ function conflictOf(row: TermRow, others: readonly TermRow[]): string | undefine
   const advice =
     first.target === row.target ? '' : ': to try both, give each a whole number in a column priority';
   return `${row.pattern} is a duplicate of ${where}${spelling}${advice}`;
+}
+
+/** Of two rates or states, the less favourable counts. No such rule chooses between two weights or statuses. */
+function contradict(one: RowTerms, other: RowTerms): boolean {
+  const areRivals =
+    one.from === other.from && one.callers === other.callers && Math.min(one.until, other.until) > 0;
+  return areRivals && (one.weight !== other.weight || one.reject !== other.reject);
 }

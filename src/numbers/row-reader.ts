@@ -1,33 +1,29 @@
 import type { RowOrder } from '../schema/routing/number-settings.ts';
 import { listSignOf } from './code-lists.ts';
 import type { Row } from './csv-rows.ts';
+import type { FileHabits } from './file-habits.ts';
 import { formerPattern, readPatterns, type Patterns } from './number-cell.ts';
 import type { Oddity } from './number-table.ts';
+import { planOfCode } from './numbering-plan.ts';
+import { readPrefixes } from './prefix-cell.ts';
 
 /** What has to be known about a whole table to read its rows. */
 export interface Reading {
   readonly order?: RowOrder | undefined;
-  /** Whether commas in prefixes stand between thousands. */
-  readonly hasGroupedDigits?: true;
   /** 0.3 had no ranges, and read such a row as one number. That reading can count beside today's, or in its place. */
   readonly former?: 'also' | 'only';
 }
 
-/** The patterns of a row, of which a list has none, or why it is refused. */
+/** The patterns of a row, or why it is refused. With the oddity `list`, they are what the cell may mean, and must take no calls. */
 export type RowPatterns = { patterns: readonly string[]; oddity?: Oddity['kind'] } | { problem: string };
 
 /** Reads the numbers of rows, and notes what calls for another reading of their table. */
 export class RowReader {
   readonly #reading: Reading;
-  readonly #seen = new Set<'grouped' | 'ungrouped' | 'formerNumber' | 'formerRange'>();
+  readonly #seen = new Set<'formerNumber' | 'formerRange'>();
 
   constructor(reading: Reading) {
     this.#reading = reading;
-  }
-
-  /** A spreadsheet groups all long numbers of a column, and then some begin with one digit, as hardly any list does. */
-  get suggestsGroupedDigits(): boolean {
-    return this.#seen.has('grouped') && !this.#seen.has('ungrouped');
   }
 
   /** Whether a range has been one number in 0.3. */
@@ -40,30 +36,38 @@ export class RowReader {
     return this.#seen.has('formerNumber');
   }
 
-  read(row: Row): RowPatterns {
+  read(row: Row, habits: FileHabits): RowPatterns {
+    const read = this.#withoutDoubtfulList(row, habits);
+    if ('problem' in read || row.countryCode === '') return read;
+    return { ...read, patterns: read.patterns.map((pattern) => inCountry(pattern, row.countryCode)) };
+  }
+
+  #withoutDoubtfulList(row: Row, habits: FileHabits): RowPatterns {
     const { isPrefix: isInPrefixColumn, numbers } = row;
     const [cell = ''] = numbers;
-    if (isInPrefixColumn) this.#noteDigits(cell);
-    const read = this.#withFormer(row);
-    if ('problem' in read) return read;
+    if (isInPrefixColumn) habits.notePrefix(cell);
+    const read = this.#patternsOf(row);
+    if ('problem' in read || 'isList' in read) return read;
     const first = read.rangeStart === undefined ? cell : read.rangeStart + (cell.endsWith('*') ? '*' : '');
-    const sign = listSignOf(first, {
-      isInPrefixColumn,
-      hasGroupedDigits: this.#reading.hasGroupedDigits === true,
-    });
-    if (sign === 'list') return { patterns: [], oddity: 'list' };
+    const sign = listSignOf(first, { isInPrefixColumn, hasGroupedDigits: habits.hasGroupedDigits });
+    if (sign === 'list')
+      return {
+        patterns: this.#reading.order === 'Rate' ? [...read.patterns, ...codesIn(first)] : [],
+        oddity: 'list',
+      };
     return sign === 'doubt' ? { oddity: 'maybeList', ...read } : read;
   }
 
-  #noteDigits(cell: string): void {
-    if (/^[1-9],/.test(cell)) this.#seen.add('grouped');
-    else if (/^[1-9]\d{3,}$/.test(cell)) this.#seen.add('ungrouped');
+  #patternsOf({ isOfFormerTable, isPrefix, numbers, terms }: Row): RowPatterns & { rangeStart?: string } {
+    const [cell = '', last] = numbers;
+    if (isPrefix && last === undefined) return readPrefixes(cell, terms !== undefined);
+    return isOfFormerTable ? this.#alsoAsFormer(cell) : readPatterns(numbers, isPrefix);
   }
 
-  #withFormer({ isOfFormerTable, isPrefix, numbers }: Row): RowPatterns & { rangeStart?: string } {
-    const read = readPatterns(numbers, isPrefix);
-    if (!isOfFormerTable || !('problem' in read || 'rangeStart' in read)) return this.#unlessOnlyFormer(read);
-    const former = formerPattern(numbers[0] ?? '');
+  #alsoAsFormer(cell: string): RowPatterns & { rangeStart?: string } {
+    const read = readPatterns([cell], false);
+    if (!('problem' in read || 'rangeStart' in read)) return this.#unlessOnlyFormer(read);
+    const former = formerPattern(cell);
     if (former === undefined) return this.#unlessOnlyFormer(read);
     if ('problem' in read || this.#reading.former === 'only') {
       this.#seen.add('formerNumber');
@@ -81,4 +85,15 @@ export class RowReader {
       ? { problem: 'is a range' }
       : read;
   }
+}
+
+function codesIn(cell: string): string[] {
+  return Array.from(cell.matchAll(/\d+/g), ([digits]) => `${digits}*`);
+}
+
+/** A national pattern with its country code, and without a trunk prefix such as 0, or the 1 of North America. */
+function inCountry(pattern: string, code: string): string {
+  if (/^(?:\+|00|[*#].)/.test(pattern)) return pattern;
+  const trunk = /^[01]/.test(pattern) ? (planOfCode(code)?.trunk ?? '') : '';
+  return `+${code}${pattern.startsWith(trunk) ? pattern.slice(trunk.length) : pattern}`;
 }

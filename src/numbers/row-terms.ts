@@ -14,6 +14,10 @@ export interface RowTerms {
   readonly state: (typeof STATES)[number];
   /** The status with which it refuses calls; 0 for none. */
   readonly reject: number;
+  /** Before its first day, a shorter prefix has the right rate. */
+  readonly isNew: boolean;
+  /** The callers that it is for, as `readCallers` gives them. */
+  readonly callers: string;
 }
 
 export const LAST_MINUTE = 0xffff_ffff;
@@ -27,10 +31,14 @@ export const PLAIN_TERMS: RowTerms = {
   weight: 1,
   state: 'open',
   reject: 0,
+  isNew: false,
+  callers: '',
 };
 
 /** The size of the terms of a row in a table. */
 export const TERMS_BYTES = 20;
+/** The size of the position of its callers in the summary. */
+export const CALLERS_BYTES = 2;
 
 export function minuteOf(ms: number): number {
   return Math.min(LAST_MINUTE, Math.max(0, Math.ceil(ms / MINUTE_MS)));
@@ -48,7 +56,8 @@ export function writeTerms(
   bytes.writeUInt16LE(reject * STATES.length + STATES.indexOf(state), at + 18);
 }
 
-export function termsAt(bytes: Buffer, at: number): RowTerms {
+/** A table keeps `isNew` and `callers` apart from the other terms. */
+export function termsAt(bytes: Buffer, at: number, isNew: boolean, callers: string): RowTerms {
   const outcome = bytes.readUInt16LE(at + 18);
   return {
     rate: bytes.readDoubleLE(at),
@@ -57,5 +66,7 @@ export function termsAt(bytes: Buffer, at: number): RowTerms {
     weight: bytes.readUInt16LE(at + 16),
     state: STATES[outcome % STATES.length] ?? 'open',
     reject: Math.floor(outcome / STATES.length),
+    isNew,
+    callers,
   };
 }

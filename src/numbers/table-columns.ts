@@ -1,3 +1,4 @@
+import type { ColumnRole } from '../schema/routing/column-settings.ts';
 import { plainName } from './csv-file.ts';
 
 // The names of columns are compared without their separators. Of several that a list has, the earlier one counts.
@@ -20,12 +21,15 @@ const FIRST = ['first', 'firstnumber', 'rangestart', 'numberfrom', 'start', 'fro
 const LAST = ['last', 'lastnumber', 'rangeend', 'numberto', 'end', 'to'];
 const TARGET = ['target', 'gateway', 'trunk', 'carrier', 'provider', 'vendor', 'route'];
 const PRIORITY = ['priority', 'prio', 'rank'];
-/** Beside a prefix, it has the name of a country. */
-const DESTINATION = 'destination';
+/** Prefixes, unless another column has the numbers: beside a prefix, a destination is the name of a country. */
+const DESTINATION = ['destinationprefixes', 'destinationprefix', 'destination'];
 
 /** Further columns that someone may expect to change where a call goes. */
 const MEANT =
-  /^(?:overflow|fallback|failover|backup|alternat|second|target|(?:gateway|trunk|carrier|route)\d|prio|pri\w*ty|pref|order$|groupid|weight|strip|(?:country|area|city)code|enabled|disabled|active$|blocked)/;
+  /^(?:overflow|fallback|failover|backup|alternat|second|target|(?:gateway|trunk|carrier|route)\d|prio|pri\w*ty|pref|order$|groupid|origination|weight|strip|(?:country|area|city)code|enabled|disabled|active$|blocked)/;
+
+/** The positions of the columns that the config names. */
+export type NamedColumns = Readonly<Partial<Record<ColumnRole, number>>>;
 
 /** The positions of the columns of a table; -1 for one that it lacks. */
 export interface Columns {
@@ -39,8 +43,8 @@ export interface Columns {
   readonly isExact: boolean;
   /** Whether it has them without any separators, as 0.3 needs them. */
   readonly isFormer: boolean;
-  /** The cells that look meant, but are not read. */
-  readonly ignored: readonly string[];
+  /** The positions of the columns that look as if they changed where a call goes. */
+  readonly meant: readonly number[];
 }
 
 /** What the column of the numbers may be called, the best name first. */
@@ -48,36 +52,61 @@ function numberNames(isOfOneTarget: boolean, hasLast: boolean): string[] {
   return [
     ...(isOfOneTarget ? [...PREFIX, ...DECK_PREFIX, ...NUMBER] : [...NUMBER, ...PREFIX]),
     ...(hasLast ? FIRST : []),
-    DESTINATION,
+    ...DESTINATION,
   ];
 }
 
 /** The columns that the plain cells of a row name, in lower case; undefined unless it is a header. The deck of one target needs none for it. */
-export function columnsIn(cells: readonly string[], isOfOneTarget = false): Columns | undefined {
+export function columnsIn(
+  cells: readonly string[],
+  isOfOneTarget: boolean,
+  named: NamedColumns,
+): Columns | undefined {
   const names = cells.map((cell) => plainName(cell));
-  const find = (wanted: readonly string[]): number =>
-    names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
-  const number = find(numberNames(isOfOneTarget, find(LAST) >= 0));
-  const [target, priority] = [isOfOneTarget ? -1 : find(TARGET), find(PRIORITY)];
-  if (number < 0 || (target < 0 && !isOfOneTarget && !names.includes('reject'))) return undefined;
-  const name = names[number] ?? '';
-  const last = FIRST.includes(name) ? find(LAST) : -1;
-  const isIgnored = (each: string, at: number): boolean =>
-    ![number, last, target, priority].includes(at) &&
-    (MEANT.test(each) || [...NUMBER, ...PREFIX, ...LAST].includes(each));
+  const { hasPrefixes, last, number } = numbersIn(names, isOfOneTarget, named);
+  const target = isOfOneTarget ? -1 : (named.target ?? find(names, TARGET));
+  const needsTarget = !isOfOneTarget && !names.includes('reject') && named.reject === undefined;
+  if (number < 0 || (target < 0 && needsTarget)) return undefined;
   return {
     number,
     last,
     target,
-    priority,
-    hasPrefixes: isOfOneTarget || [...PREFIX, DESTINATION].includes(name),
-    isExact: name === 'number' && names[target] === 'target',
+    priority: named.priority ?? find(names, PRIORITY),
+    hasPrefixes,
+    isExact: names[number] === 'number' && names[target] === 'target',
     isFormer: cells[number] === 'number' && cells[target] === 'target',
-    ignored: cells.filter((_, at) => isIgnored(names[at] ?? '', at)),
+    meant: names.flatMap((name, at) =>
+      MEANT.test(name) || [...NUMBER, ...PREFIX, ...LAST].includes(name) ? at : [],
+    ),
   };
+}
+
+function numbersIn(
+  names: readonly string[],
+  isOfOneTarget: boolean,
+  named: NamedColumns,
+): Pick<Columns, 'hasPrefixes' | 'last' | 'number'> {
+  const given = named.prefix ?? named.number;
+  if (given !== undefined) return { number: given, last: -1, hasPrefixes: named.prefix !== undefined };
+  const last = find(names, LAST);
+  const number = find(names, numberNames(isOfOneTarget, last >= 0));
+  const name = names[number] ?? '';
+  return {
+    number,
+    last: FIRST.includes(name) ? last : -1,
+    hasPrefixes: isOfOneTarget || [...PREFIX, ...DESTINATION].includes(name),
+  };
+}
+
+function find(names: readonly string[], wanted: readonly string[]): number {
+  return names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
 }
 
 /** The same for the only columns that 0.3 knew. */
 export function formerColumnsIn(cells: readonly string[]): Columns | undefined {
-  return columnsIn(cells.map((cell) => (cell === 'number' || cell === 'target' ? cell : '')));
+  return columnsIn(
+    cells.map((cell) => (cell === 'number' || cell === 'target' ? cell : '')),
+    false,
+    {},
+  );
 }

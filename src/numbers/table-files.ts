@@ -40,23 +40,24 @@ export async function filesOf(
 ): Promise<TableFile[]> {
   const files: TableFile[] = [];
   let leftBytes = spareBytes;
-  for (const { name, target } of tableParts(numbers)) {
-    const file = await fileAt(resolve(directory, name), name, leftBytes);
+  for (const part of tableParts(numbers)) {
+    const file = await fileAt(resolve(directory, part.name), part.name, leftBytes);
     if ('bytes' in file) leftBytes -= file.bytes.length;
-    files.push({ ...file, target });
+    files.push({ ...part, ...file });
   }
   return files;
 }
 
 /** The files in a ConfigMap, each named `ConfigMap/key`. A text in its place says why it cannot be read. */
-export function filesIn({ name, target }: TablePart, configMap: FileMap | string): TableFile[] {
+export function filesIn(part: TablePart, configMap: FileMap | string): TableFile[] {
+  const { name } = part;
   if (typeof configMap === 'string') return [{ name: `ConfigMap ${name}`, problem: configMap }];
   const { binaryData = {}, data = {} } = configMap;
   const files = Object.keys({ ...data, ...binaryData })
     .sort()
     .map((key) => ({
+      ...part,
       name: `${name}/${key}`,
-      target,
       bytes: key in data ? Buffer.from(String(data[key])) : Buffer.from(String(binaryData[key]), 'base64'),
     }));
   return files.length > 0 ? files : [{ name: `ConfigMap ${name}`, problem: 'has no keys' }];

@@ -2,15 +2,25 @@ import { unlessEmpty } from '../common/defined.ts';
 import { FIRST_ODDITIES, type Oddity, type TableSummary } from './number-table.ts';
 import { quoted, type Place } from './table-problems.ts';
 
-const MAX_COLUMNS = 8;
+const MAX_COLUMNS = 32;
+const MAX_ODDITIES = 256;
 
-/** Collects the oddities of a table: one for each kind of row, and for each ignored column. */
+/** Whether an oddity is about a column that is not read. */
+function isOfColumn(kind: Oddity['kind']): boolean {
+  return kind === 'column' || kind === 'dates' || kind === 'unread';
+}
+
+/** Collects the oddities of a table: in each file, one for each kind of row, and for each ignored column. */
 export class Oddities {
   readonly #found = new Map<string, Oddity>();
   #columns = 0;
 
+  get all(): Oddity[] {
+    return [...this.#found.values()];
+  }
+
   get summary(): Pick<TableSummary, 'laterOddities' | 'oddities'> {
-    const all = [...this.#found.values()];
+    const { all } = this;
     const isLater = ({ kind }: Oddity): boolean => !FIRST_ODDITIES.some((first) => first === kind);
     return {
       oddities: unlessEmpty(all.filter((each) => !isLater(each))),
@@ -19,11 +29,11 @@ export class Oddities {
   }
 
   note(kind: Oddity['kind'], place: Place, cell: string): void {
-    const isColumn = kind === 'column' || kind === 'dates';
-    const key = isColumn ? kind + quoted(cell) : kind;
+    const isColumn = isOfColumn(kind);
+    const key = [kind, place.file, isColumn ? quoted(cell) : ''].join();
     const known = this.#found.get(key);
     if (known) known.rows++;
-    else if (!isColumn || this.#columns++ < MAX_COLUMNS)
+    else if (isColumn ? this.#columns++ < MAX_COLUMNS : this.#found.size < MAX_ODDITIES)
       this.#found.set(key, { ...place, kind, text: kind === 'formerTable' ? '' : quoted(cell), rows: 1 });
   }
 }

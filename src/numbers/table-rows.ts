@@ -1,9 +1,10 @@
-import type { RowOrder } from '../schema/routing/number-settings.ts';
+import type { RowOrder, TablePart } from '../schema/routing/number-settings.ts';
+import { CollectedTerms } from './collected-terms.ts';
 import type { Row } from './csv-rows.ts';
 import { prefixLength } from './number-keys.ts';
-import { NO_PRIORITY, NumberTable, type TableTarget } from './number-table.ts';
-import type { RowReader } from './row-reader.ts';
-import { writeTerms, TERMS_BYTES, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
+import { NO_PRIORITY, NumberTable, type TableSummary, type TableTarget } from './number-table.ts';
+import type { RowPatterns } from './row-reader.ts';
+import { PLAIN_TERMS, type RowTerms } from './row-terms.ts';
 import { Oddities } from './table-oddities.ts';
 import { quoted, type Place } from './table-problems.ts';
 import { oddityOf } from './table-warnings.ts';
@@ -18,6 +19,10 @@ const MIN_ROW_BYTES = 4;
 /** Longer than the name of any target. */
 const MAX_NAME_LENGTH = 64;
 
+/** Such a row takes no calls, but keeps a shorter prefix from pricing them. */
+const NEVER_IN_FORCE: RowTerms = { ...PLAIN_TERMS, until: 0 };
+const MAX_DOUBTS = 50_000;
+
 /** Collects rows in the layout of a `NumberTable`. */
 export class Rows {
   readonly oddities: Oddities = new Oddities();
@@ -25,16 +30,17 @@ export class Rows {
   readonly #priorities = new Words();
   #isRanked = false;
   /** Set by the first row with terms. */
-  #choosing: { order: RowOrder; isWeighted: boolean; rejects: boolean } | undefined;
-  #terms = Buffer.alloc(0);
+  #terms: CollectedTerms | undefined;
   readonly #order: RowOrder | undefined;
   readonly #maxRows: number;
   #patterns = Buffer.alloc(4096);
   #patternBytes = 0;
   #count = 0;
   #countInFile = 0;
-  readonly #files: { name: string; rows: number }[] = [];
+  readonly #files: TableSummary['files'][number][] = [];
   readonly #targets = new Map<string, TableTarget & { position: number }>();
+  /** The patterns that ambiguous lists may mean, with their targets. */
+  readonly #doubts = new Set<string>();
   readonly #prefixLengths = new Set<number>();
 
   /** With an `order`, all rows have terms. */
@@ -44,20 +50,35 @@ export class Rows {
   }
 
   /** Returns why the row cannot be used. */
-  add(row: Row, reader: RowReader, file: string): string | undefined {
+  add(row: Row, read: RowPatterns, file: string): string | undefined {
     const { line, numbers, terms } = row;
     const [number = ''] = numbers;
-    const rejects = Boolean(terms?.reject);
-    const target = rejects ? '' : row.target;
+    const target = terms?.reject ? '' : row.target;
     if (number === '') return `the row has target ${quoted(target)}, but no number`;
-    const read = reader.read(row);
     if ('problem' in read) return `${numbers.map(quoted).join(' to ')} ${read.problem}`;
     if (read.oddity) this.oddities.note(read.oddity, { file, line }, number);
-    const [first] = read.patterns;
+    if (read.oddity !== 'list') return this.#addRow(read.patterns, { ...row, target }, file);
+    if (target !== '') this.#addDoubts(read.patterns, row, file);
+    return undefined;
+  }
+
+  /** These rows take no calls, so a table loads even if there is no room for them. */
+  #addDoubts(patterns: readonly string[], row: Row, file: string): void {
+    for (const pattern of patterns) {
+      const key = `${pattern} ${row.target.slice(0, MAX_NAME_LENGTH)}`;
+      if (this.#doubts.has(key) || this.#doubts.size >= MAX_DOUBTS) continue;
+      this.#doubts.add(key);
+      this.#addPatterns([pattern], { ...row, terms: NEVER_IN_FORCE }, file);
+    }
+  }
+
+  #addRow(patterns: readonly string[], row: Row, file: string): string | undefined {
+    const { line, target, terms } = row;
+    const [first] = patterns;
     if (first === undefined) return undefined;
-    if (target === '' && !rejects) return `${first} has no target`;
+    if (target === '' && !terms?.reject) return `${first} has no target`;
     const kind = oddityOf(first);
-    const problem = this.#addPatterns(read.patterns, { ...row, target }, file);
+    const problem = this.#addPatterns(patterns, row, file);
     if (kind && problem === undefined) this.oddities.note(kind, { file, line }, first);
     return problem;
   }
@@ -72,22 +93,13 @@ export class Rows {
     const position = this.#countTarget(target.slice(0, MAX_NAME_LENGTH));
     if (position === undefined) return `a table names at most ${MAX_TARGETS} targets`;
     const rank = this.#rankOf(priority, { file, line });
+    if (terms) this.#terms ??= new CollectedTerms(this.#order ?? 'Longest', this.#count);
     for (const pattern of patterns) {
-      if (terms ?? this.#choosing) this.#appendTerms(terms ?? PLAIN_TERMS);
+      const problem = this.#terms?.add(terms ?? PLAIN_TERMS);
+      if (problem !== undefined) return problem;
       this.#append(pattern, line, position, rank);
     }
     return undefined;
-  }
-
-  #appendTerms(terms: RowTerms): void {
-    const end = (this.#count + 1) * TERMS_BYTES;
-    if (end > this.#terms.length) this.#terms = Buffer.concat([this.#terms], 2 * end);
-    if (!this.#choosing)
-      for (let row = 0; row < this.#count; row++) writeTerms(this.#terms, row * TERMS_BYTES, PLAIN_TERMS);
-    this.#choosing ??= { order: this.#order ?? 'Longest', isWeighted: false, rejects: false };
-    this.#choosing.isWeighted ||= terms.weight !== 1;
-    this.#choosing.rejects ||= terms.reject !== 0;
-    writeTerms(this.#terms, end - TERMS_BYTES, terms);
   }
 
   #rankOf(priority: string, place: Place): number {
@@ -96,8 +108,8 @@ export class Rows {
     return NO_PRIORITY;
   }
 
-  endFile(name: string): void {
-    this.#files.push({ name, rows: this.#countInFile });
+  endFile({ name, target }: TablePart): void {
+    this.#files.push({ name, rows: this.#countInFile, target });
     this.#countInFile = 0;
   }
 
@@ -107,12 +119,12 @@ export class Rows {
       targets: [...this.#targets.values()].map(({ name, firstRow, rows }) => ({ name, firstRow, rows })),
       prefixLengths: [...this.#prefixLengths].sort((left, right) => right - left),
       ...this.oddities.summary,
-      choosing: this.#choosing,
+      ...this.#terms?.summary,
     };
     const patterns = this.#patterns.subarray(0, this.#patternBytes);
     return NumberTable.of(summary, this.#words.all, patterns, {
-      ...((this.#isRanked || this.#choosing) && { priorities: this.#priorities.all }),
-      terms: this.#terms.subarray(0, this.#count * TERMS_BYTES),
+      ...((this.#isRanked || this.#terms) && { priorities: this.#priorities.all }),
+      terms: this.#terms?.sections ?? [],
     });
   }
 

@@ -1,7 +1,9 @@
+import { sortedBy } from '../common/order.ts';
 import { isInternational, sourceOf } from '../schema/routing/number-settings.ts';
 import type { NumberTable, Oddity } from './number-table.ts';
 import type { TableRouting } from './table-check.ts';
 import { TableProblems } from './table-problems.ts';
+import type { TableSurvey } from './table-survey.ts';
 
 /** How a route reads its table. */
 interface Use {
@@ -12,12 +14,49 @@ interface Use {
 
 /** What follows the cell in a warning, and for which routes it holds. */
 const WARNINGS: Readonly<Record<Oddity['kind'], readonly [string, (use: Use) => boolean]>> = {
+  american: [
+    'and all other rows look like area codes and exchanges of North America, but are read as beginning with a country code: set countryCode of the deck to 1, or begin them with +',
+    () => true,
+  ],
+  callers: [
+    'is no list of prefixes of callers, so the row counts for every caller, but without a rate',
+    () => true,
+  ],
+  duplicate: [
+    'has another row for the same time with a higher rate, no rate or a block, which counts instead',
+    () => true,
+  ],
+  lapsed: [
+    'has no row in force, so its calls have no rate at this target: add the current rate, or mark the row as new or deleted',
+    () => true,
+  ],
+  noRate: ['is no rate, such as 0.0125, so the row counts as the most expensive', () => true],
+  state: [
+    'is not understood as a state, so the row has no rate and counts as the most expensive: write active or blocked, or list the column in columns.ignore',
+    () => true,
+  ],
+  stillRejects: [
+    'does not switch off or limit a row that rejects: to lift the block, write no in the column reject',
+    () => true,
+  ],
+  unit: [
+    'has an unknown unit, so the row has no rate and counts as the most expensive: write the price of a minute, such as 0.012',
+    () => true,
+  ],
+  unitColumn: [
+    'may not be the current price of a minute in a whole currency: its rates count only if columns.rate names it, and are never converted',
+    () => true,
+  ],
+  unread: [
+    'is a column that is not read, so it changes neither the choice of a carrier nor the rate in a CDR: name it in columns, or list it in columns.ignore',
+    () => true,
+  ],
   column: [
     'is a column that is ignored: a row has one number and one target, and further targets need rows with a priority',
     () => true,
   ],
   dates: [
-    'is a column of dates or states, which is ignored: every row takes calls now, unless numbers.order is set and the column has a name such as effective date, end date or status',
+    'is a column of dates or states, which is ignored: every row takes calls now, unless numbers.order is set and the column has a name such as effective date, end date or status, or the setting columns names it',
     () => true,
   ],
   formerNumber: [
@@ -67,6 +106,7 @@ export function tableWarnings(
   source: string,
   { oddities }: NumberTable,
   { listeners, routes }: TableRouting,
+  survey?: TableSurvey,
 ): TableProblems {
   const uses = routes
     .filter(({ numbers }) => numbers && sourceOf(numbers) === source)
@@ -75,7 +115,10 @@ export function tableWarnings(
       hasDialing: listeners?.find((each) => each?.name === from)?.dialing !== undefined,
     }));
   const warnings = new TableProblems();
-  for (const oddity of oddities) {
+  // Only the first warnings are named, and many unread columns must not hide a doubtful row.
+  for (const oddity of sortedBy([...oddities, ...(survey?.oddities ?? [])], ({ kind }) => [
+    kind === 'unread',
+  ])) {
     const { kind, rows, text } = oddity;
     // The table may come from a later release.
     if (!(kind in WARNINGS)) continue;

@@ -1,139 +1,175 @@
 import { BoundedMap } from '../common/bounded-map.ts';
 import type { RowOrder } from '../schema/routing/number-settings.ts';
-import { endOfDay, readDay, type ReadDay } from './day-cell.ts';
+import { endOfDay, type ReadDay } from './day-cell.ts';
+import type { FileHabits } from './file-habits.ts';
 import { plainCell } from './number-cell.ts';
-import { LAST_MINUTE, MAX_WEIGHT, minuteOf, type RowTerms } from './row-terms.ts';
+import type { Oddity } from './number-table.ts';
+import { namesOtherUnit, readRate } from './rate-cell.ts';
+import { readCallers } from './row-callers.ts';
+import { LAST_MINUTE, MAX_WEIGHT, minuteOf, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
+import { readComment, readFlag, readState, readStatus, readSwitch, type CellState } from './state-cell.ts';
 import { quoted } from './table-problems.ts';
-
-/** The names of the columns, without separators and without what stands in brackets. */
-const NAMES = {
-  from: /^(?:date)?(?:effective(?:from|start)?|eff|valid(?:ity)?(?:from|since|start)|start|begin|from|first(?=da)|activation|since|g[uü]e?ltigab)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
-  until:
-    /^(?:date)?(?:expir(?:y|es?|ation)|exp|(?:valid(?:ity)?|effective)(?:to|until|till|thru|through|end)|end|stop|to|until|last(?=da)|g[uü]e?ltigbis)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
-  weight: /^(?:weight|share|gewicht)$/,
-  reject: /^reject$/,
-  state:
-    /^(?:(?:rate|code|prefix|route)?(?:status|state|change|indicator)\p{L}*|action|comments?|remarks?|notes?)$/u,
-  blocked: /^(?:blocked|barred|disabled)$/,
-  enabled: /^(?:enabled|active)$/,
-  rate: /^(?:new|current|old|previous|peak|offpeak)?(?:rate|price|cost|tariff?|preis)(?!stat|chan|date|id$|cent|type|name|plan|code|indic)|^(?:usd|eur|gbp)(?:per)?min/,
-} as const;
-
-const BLOCKED = /^(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt)$/i;
-const REMOVED = /^(?:deleted?|removed?|expired)$/i;
-const YES = /^(?:yes|y|true|1|x|ja|wahr)$/i;
-const NO = /^(?:no|n|false|0|nein|falsch)$/i;
-
-/** An amount, with a currency or a unit on either side. */
-const AMOUNT = /^[^\d.,-]{0,4} ?((?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[+-]?\d\d?)?) ?[^\d.,%¢]{0,12}$/i;
+import type { Term, TermPositions } from './term-positions.ts';
 
 /** The status of a row whose `reject` names none. */
 const FORBIDDEN = 403;
 
 /** Longer cells have no date or amount. */
 const MAX_CELL_LENGTH = 64;
+const MAX_KNOWN_CALLERS = 64;
 
-type Column = keyof typeof NAMES;
+/** Is told of a cell that is not understood. */
+export type NoteCell = (kind: Oddity['kind'], cell: string) => void;
+
+/** The header of a file, and how its table is read. */
+interface TermFile {
+  readonly names: readonly string[];
+  readonly order: RowOrder;
+  readonly habits: FileHabits;
+  /** The config names the column of the rates, which then count whatever the unit in its header. */
+  readonly isRateNamed: boolean;
+}
 
 /** A cell cannot be read. */
 class CellError extends Error {}
 
-/** The columns of a file that say when and how its rows apply. */
+/** Reads the cells that say when and how a row applies. A row with a doubtful cell has no rate, so it is never the cheapest. */
 export class TermColumns {
-  readonly #positions: Readonly<Record<Column, readonly number[]>>;
-  readonly #names: readonly string[];
-  readonly #order: RowOrder;
-  /** A deck has few different dates. */
-  readonly #days = new BoundedMap<string, ReadDay | undefined>({ count: 1_000 });
+  readonly positions: TermPositions;
+  /** The header of the rates, if it has a unit such as cents. */
+  readonly otherUnit: string | undefined;
+  /** Whether some row has had an amount as its rate. */
+  hasAmounts = false;
+  readonly #file: TermFile;
+  /** A deck repeats a few long lists. */
+  readonly #callers = new BoundedMap<string, string | undefined>({ count: MAX_KNOWN_CALLERS });
 
-  /** `taken`: the positions of the columns that mean something else. */
-  constructor(names: readonly string[], taken: readonly number[], order: RowOrder) {
-    const bare = names.map((name, at) => (taken.includes(at) ? '' : name.replace(/[([].*|[^\p{L}\d]/gu, '')));
-    const find = (column: Column): number[] =>
-      bare.flatMap((name, at) => (NAMES[column].test(name) ? at : []));
-    const rates = find('rate');
-    const plain = rates.filter((at) => /^(?:new)?(?:rate|price)$/.test(bare[at] ?? ''));
-    this.#names = names;
-    this.#order = order;
-    this.#positions = {
-      from: find('from'),
-      until: find('until'),
-      weight: find('weight'),
-      reject: names.includes('reject') ? [names.indexOf('reject')] : find('reject').slice(0, 1),
-      state: find('state'),
-      blocked: find('blocked'),
-      enabled: find('enabled'),
-      rate: plain.length > 0 ? plain : rates,
-    };
-  }
-
-  get hasRates(): boolean {
-    return this.#positions.rate.length > 0;
-  }
-
-  /** The positions of all that are obeyed. */
-  get positions(): number[] {
-    return Object.values(this.#positions).flat();
+  constructor(positions: TermPositions, file: TermFile) {
+    // Several rates are a problem where they would decide. Elsewhere none of them is read.
+    const decides = file.order === 'Rate' && positions.reject.length === 0;
+    this.positions = positions.rate.length > 1 && !decides ? { ...positions, rate: [] } : positions;
+    this.#file = file;
+    this.otherUnit = this.positions.rate.map((at) => file.names[at] ?? '').find(namesOtherUnit);
   }
 
   /** Why the rows cannot be read, in words that follow the name of the file. */
   get problem(): string | undefined {
-    const { rate, reject } = this.#positions;
-    const needsRate = this.#order === 'Rate' && reject.length === 0;
-    if (needsRate && rate.length === 0) return 'has no column with rates: name it rate';
-    const single = ['from', 'until', 'weight', ...(needsRate ? ['rate' as const] : [])] as const;
-    const twice = single.map((column) => this.#positions[column]).find(({ length }) => length > 1);
-    const names = twice?.map((at) => quoted(this.#names[at] ?? '')).join(' and ');
-    return names && `has the columns ${names}, of which only one can count: rename or remove the others`;
+    const { rate, reject } = this.positions;
+    if (this.#file.order === 'Rate' && rate.length + reject.length === 0)
+      return 'has no column with rates: name it in columns.rate';
+    const twice = (['firstDay', 'lastDay', 'weight', 'rate'] as const).find(
+      (term) => this.positions[term].length > 1,
+    );
+    if (twice === undefined) return undefined;
+    const names = this.positions[twice].map((at) => quoted(this.#file.names[at] ?? '')).join(' and ');
+    return `has the columns ${names}, of which only one can count: name it in columns.${twice}`;
+  }
+
+  /** Whether a row is for one number, although its column has prefixes. */
+  isExact(cells: readonly string[]): boolean {
+    return readFlag(this.#cell(cells, 'exact')) === true;
   }
 
   /** The terms of a row, or why it has none. */
-  read(cells: readonly string[]): RowTerms | string {
-    if (cells.slice(this.#names.length).some((cell) => cell.trim() !== ''))
+  read(cells: readonly string[], note: NoteCell): RowTerms | string {
+    if (cells.slice(this.#file.names.length).some((cell) => cell.trim() !== ''))
       return 'the row has more cells than the header: a decimal comma needs quotation marks or another delimiter';
-    const all = (column: Column): string[] =>
-      this.#positions[column].map((at) => plainCell(cells[at] ?? '').slice(0, MAX_CELL_LENGTH));
-    const one = (column: Column): string =>
-      (this.#positions[column].length === 1 ? all(column)[0] : undefined) ?? '';
     try {
-      const reject = statusIn(one('reject'));
-      const state = reject === 0 ? stateOf(all) : 'open';
-      const [first, last] = [this.#dayIn(one('from')), this.#dayIn(one('until'))];
-      return {
-        rate: rateIn(one('rate'), this.#order === 'Rate' && state === 'open' && reject === 0),
-        from: minuteOf(first?.atMs ?? 0),
-        until: last ? minuteOf(endOfDay(last)) : LAST_MINUTE,
-        weight: weightIn(one('weight')),
-        state,
-        reject,
-      };
+      const first = this.#dayIn(this.#cell(cells, 'firstDay'));
+      const last = this.#dayIn(this.#cell(cells, 'lastDay'));
+      const [from, until] = [minuteOf(first?.atMs ?? 0), last ? minuteOf(endOfDay(last)) : LAST_MINUTE];
+      const reject = statusIn(this.#cell(cells, 'reject'));
+      if (reject === 0) return this.#offerIn(cells, { from, until }, note);
+      this.#noteContradiction(cells, note);
+      return { ...PLAIN_TERMS, from, until, reject };
     } catch (error) {
       if (error instanceof CellError) return error.message;
       throw error;
     }
   }
 
+  /** The terms of a row that does not reject. */
+  #offerIn(
+    cells: readonly string[],
+    { from, until }: Pick<RowTerms, 'from' | 'until'>,
+    note: NoteCell,
+  ): RowTerms {
+    const states = this.#statesIn(cells);
+    const state = (['blocked', 'removed'] as const).find((each) => states.has(each)) ?? 'open';
+    const unknown = state === 'open' ? states.get('unknown') : undefined;
+    if (unknown !== undefined) note('state', unknown);
+    const callers = this.#callersIn(cells, note);
+    const rate = this.#rateIn(cells, state === 'open' ? note : undefined);
+    return {
+      rate: unknown === undefined && callers !== undefined ? rate : Infinity,
+      from,
+      until,
+      weight: weightIn(this.#cell(cells, 'weight')),
+      state,
+      reject: 0,
+      isNew: states.has('new'),
+      callers: callers ?? '',
+    };
+  }
+
+  /** Reports a cell whose author may expect it to switch off a row that rejects. */
+  #noteContradiction(cells: readonly string[], note: NoteCell): void {
+    const enabled = this.#cell(cells, 'enabled');
+    const states = this.#statesIn(cells);
+    const off = /^(?:inactive|disabled)$/i.exec(states.get('blocked') ?? '')?.[0] ?? states.get('removed');
+    const cell = readFlag(enabled) === false ? enabled : (off ?? this.#cell(cells, 'callers'));
+    if (cell !== '') note('stillRejects', cell);
+  }
+
+  /** What the cells of a row say, each with a cell that says it. */
+  #statesIn(cells: readonly string[]): Map<CellState, string> {
+    const states = new Map<CellState, string>();
+    const take = (term: Term, read: (cell: string, name: string) => CellState): void => {
+      for (const at of this.positions[term]) {
+        const cell = plainCell(cells[at] ?? '');
+        if (cell !== '') states.set(read(cell, this.#file.names[at] ?? ''), cell);
+      }
+    };
+    take('state', readStatus);
+    take('comment', readComment);
+    take('blocked', (cell) => readSwitch(cell, true));
+    take('enabled', (cell) => readSwitch(cell, false));
+    take('exact', (cell) => (readFlag(cell) === undefined ? 'unknown' : 'open'));
+    take('rate', (cell) => (/\d/.test(cell) || readState(cell) === 'unknown' ? 'open' : readState(cell)));
+    return states;
+  }
+
+  #rateIn(cells: readonly string[], note: NoteCell | undefined): number {
+    if (this.positions.rate.length === 0) return Infinity;
+    const cell = this.#cell(cells, 'rate');
+    const rate = readRate(cell);
+    this.hasAmounts ||= rate !== 'noRate';
+    if (typeof rate === 'number')
+      return this.otherUnit === undefined || this.#file.isRateNamed ? rate : Infinity;
+    if (cell !== '' || this.#file.order === 'Rate') note?.(rate, cell);
+    return Infinity;
+  }
+
+  #callersIn(cells: readonly string[], note: NoteCell): string | undefined {
+    const [at] = this.positions.callers;
+    if (at === undefined) return '';
+    const cell = cells[at] ?? '';
+    if (!this.#callers.has(cell)) this.#callers.set(cell, readCallers(plainCell(cell)));
+    const callers = this.#callers.get(cell);
+    if (callers === undefined) note('callers', cell);
+    return callers;
+  }
+
+  #cell(cells: readonly string[], term: Term): string {
+    const [at] = this.positions[term];
+    return at === undefined ? '' : plainCell(cells[at] ?? '').slice(0, MAX_CELL_LENGTH);
+  }
+
   #dayIn(cell: string): Exclude<ReadDay, { problem: string }> | undefined {
-    if (!this.#days.has(cell)) this.#days.set(cell, readDay(cell));
-    const day = this.#days.get(cell);
+    const day = this.#file.habits.dayIn(cell);
     if (day && 'problem' in day) throw new CellError(`${quoted(cell)} ${day.problem}`);
     return day;
   }
-}
-
-function stateOf(all: (column: Column) => string[]): RowTerms['state'] {
-  const words = [...all('state'), ...all('rate'), ...all('blocked')];
-  const isBlocked = words.some((cell) => BLOCKED.test(cell)) || all('blocked').some((cell) => YES.test(cell));
-  if (isBlocked || all('enabled').some((cell) => NO.test(cell))) return 'blocked';
-  return words.some((cell) => REMOVED.test(cell)) ? 'removed' : 'open';
-}
-
-/** A rate has no thousands, so a comma is a decimal one. */
-function rateIn(cell: string, isNeeded: boolean): number {
-  const amount = AMOUNT.exec(cell)?.[1];
-  if (amount === undefined && cell !== '' && isNeeded)
-    throw new CellError(`${quoted(cell)} is no rate, such as 0.0125`);
-  return amount === undefined ? Infinity : Number(amount.replace(',', '.'));
 }
 
 function weightIn(cell: string): number {
@@ -142,10 +178,15 @@ function weightIn(cell: string): number {
   throw new CellError(`${quoted(cell)} is no weight: write a whole number up to ${MAX_WEIGHT}`);
 }
 
+/** The status with which a plain cell in the column `reject` refuses calls; undefined if it names none. */
+export function rejectionIn(cell: string): number | undefined {
+  if (readFlag(cell) === true) return FORBIDDEN;
+  return /^(?!40[17])[4-6]\d\d(?:[.,]0+)?$/.test(cell) ? parseInt(cell, 10) : undefined;
+}
+
 function statusIn(cell: string): number {
-  if (cell === '' || NO.test(cell)) return 0;
-  if (YES.test(cell)) return FORBIDDEN;
-  if (/^(?!40[17])[4-6]\d\d(?:[.,]0+)?$/.test(cell)) return parseInt(cell, 10);
+  const status = cell === '' || readFlag(cell) === false ? 0 : rejectionIn(cell);
+  if (status !== undefined) return status;
   throw new CellError(
     `${quoted(cell)} in reject must be yes, no, or a status from 400 to 699 other than 401 and 407`,
   );

@@ -16,6 +16,20 @@ function rewriteOf(rules: object): object {
   };
 }
 
+const TERM_COLUMNS = {
+  rate: 'Price',
+  priority: 3,
+  callers: 4,
+  firstDay: 5,
+  lastDay: 6,
+  state: 7,
+  blocked: 8,
+  enabled: 9,
+  weight: 10,
+  reject: 11,
+  ignore: [2, 'Fee'],
+};
+
 /** A valid `spec` of a SipCluster that sets every field. */
 export function fullSpec(cluster = 'c'): Record<string, unknown> {
   return {
@@ -135,12 +149,29 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       },
       {
         from: 'public',
-        numbers: { configMaps: ['numbers'], international: true, lookUp: 'To' },
+        numbers: {
+          configMaps: ['numbers'],
+          international: true,
+          lookUp: 'To',
+          columns: { number: 1, target: 'Trunk', ...TERM_COLUMNS },
+        },
         via: 'internal',
       },
       {
         from: 'public',
-        numbers: { decks: [{ target: 'pbx', configMap: 'deck' }], order: 'Rate' },
+        numbers: {
+          decks: [
+            {
+              target: 'pbx',
+              configMap: 'deck',
+              columns: { prefix: 1, ...TERM_COLUMNS },
+              countryCode: 1,
+            },
+            { target: 'media', configMap: 'deck', columns: { number: 1 } },
+          ],
+          columns: { prefix: 'Code' },
+          order: 'Rate',
+        },
         via: 'internal',
         maxDuration: '1h',
       },

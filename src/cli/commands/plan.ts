@@ -30,7 +30,7 @@ import { showMessage } from './plan-message.ts';
 type Result = Pick<ClusterPlan, 'cluster' | 'problems'> & Partial<ClusterPlan & ClusterChange>;
 
 /** A SipCluster of the files, with the number tables in its routes. */
-type Desired = Observed & Pick<OfflineTables, 'routes'>;
+type Desired = Observed & Pick<OfflineTables, 'readings' | 'routes'>;
 
 /** `rehome plan` at a time in milliseconds since 1970. Rejects with ManifestError, and for `--live` with KubeError. */
 export async function runPlan(line: CommandLine, context: ConsoleContext, nowMs: number): Promise<number> {
@@ -92,7 +92,8 @@ function plansText(line: CommandLine, desired: readonly Desired[], nowMs: number
   if (line.text('output') === 'json') return `${JSON.stringify(plans, undefined, 2)}\n`;
   const isValid = plans.every(({ problems }) => problems.length === 0);
   const verdict = isValid ? `${line.texts('filename').join(', ')}: no problems\n` : '';
-  return plans.map((each) => text(each, nowMs)).join('\n') + verdict;
+  const readings = desired.map((each) => each.readings).join('');
+  return readings + plans.map((each) => text(each, nowMs)).join('\n') + verdict;
 }
 
 /** Adds the problems of the number tables to those of the spec, and the routes with their tables. */
@@ -102,9 +103,14 @@ async function withTables(
   stderr: ConsoleOutput['stderr'],
 ): Promise<Desired> {
   const { cluster } = observed;
-  const { problems, routes, warnings } = await tablesOfCluster(cluster, sources);
+  const { problems, readings, routes, warnings } = await tablesOfCluster(cluster, sources);
   for (const warning of warnings) stderr.write(`warning: ${warning}\n`);
-  return { ...observed, cluster: { ...cluster, problems: [...cluster.problems, ...problems] }, routes };
+  return {
+    ...observed,
+    cluster: { ...cluster, problems: [...cluster.problems, ...problems] },
+    readings,
+    routes,
+  };
 }
 
 /** What `--from` or `--observed` say is there. */

@@ -20,7 +20,7 @@ export async function tablesOfCluster(
   { metadata: { namespace = 'default' }, spec }: ObservedCluster,
   sources: TableSources,
 ): Promise<OfflineTables> {
-  if (spec === undefined) return { routes: [], problems: [], warnings: [] };
+  if (spec === undefined) return { routes: [], problems: [], warnings: [], readings: '' };
   const parts = new Map<string, ConfigMap | undefined>();
   for (const { name } of [...tablesIn(spec).values()].flatMap(tableParts))
     parts.set(name, await find(namespace, name, sources));

@@ -41,14 +41,14 @@ export async function planConfigChange(
   const after = configIn(file);
   const before = line.has('from') ? configIn(line.text('from')) : after;
   if (before === undefined || after === undefined) return EXIT_USAGE;
-  const { problems, routes, warnings } = await tablesOfConfig(after, file);
+  const { problems, readings, routes, warnings } = await tablesOfConfig(after, file);
   for (const warning of [...routingWarnings(after), ...warnings]) stderr.write(`warning: ${warning}\n`);
   if (problems.length > 0) {
     stderr.write(problemsText(file, problems));
     return EXIT_USAGE;
   }
   if (line.has('message')) stdout.write(showMessage(line, file, { ...after, routes }));
-  else stdout.write(showChange(line, file, before, after));
+  else stdout.write((line.text('output') === 'json' ? '' : readings) + showChange(line, file, before, after));
   return 0;
 }
 

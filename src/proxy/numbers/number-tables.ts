@@ -51,6 +51,17 @@ export class NumberTables {
     return this.statuses.filter(({ digest, source }) => digest === '' && named.has(source));
   }
 
+  /** The decks that give their carriers no calls, by the sources of their tables. */
+  get idleDecks(): Map<string, readonly string[]> {
+    return new Map([...this.#tables].map(([source, { idleDecks }]) => [source, idleDecks]));
+  }
+
+  /** Brings up to date what is reported about rows that begin and end. It costs nothing while no row does. */
+  async survey(nowMs: number): Promise<void> {
+    for (const table of this.#tables.values())
+      if (await table.survey(nowMs, () => this.#wanted)) this.#parts.touchReport();
+  }
+
   /** Undefined if no route names it. Call `settle` after a change. */
   named(source: string): PodTable | undefined {
     return this.#tables.get(source);

@@ -1,6 +1,7 @@
 import { defined } from '../../common/defined.ts';
 import type { ReadTable } from '../../numbers/read-table.ts';
 import { checkTable, type TableRouting } from '../../numbers/table-check.ts';
+import { surveyOf, type TableSurvey } from '../../numbers/table-survey.ts';
 import type { TableVersion } from '../../numbers/table-version.ts';
 import { tableWarnings } from '../../numbers/table-warnings.ts';
 import type { TableStatus } from '../../schema/routing/number-settings.ts';
@@ -23,6 +24,9 @@ export class PodTable {
   #warning: string | undefined;
   /** The last check. A change of one table must not repeat it for all others. */
   #checked: { readonly inputs: readonly unknown[]; readonly problem: string | undefined } | undefined;
+  /** The last survey of the content in force. */
+  #survey: TableSurvey | undefined;
+  #isSurveying = false;
   /** Why the operator refuses the newest content, which the pod then never sees. */
   operatorsProblem: string | undefined;
 
@@ -82,8 +86,28 @@ export class PodTable {
     this.#warn(routing);
   }
 
+  /** The decks that gave their carriers no calls at the last survey. */
+  get idleDecks(): readonly string[] {
+    return this.#survey?.idleDecks ?? [];
+  }
+
+  /** Surveys the content in force if it is new, or if a row has begun or ended since. Resolves with whether it has done so. */
+  async survey(nowMs: number, routing: () => TableRouting): Promise<boolean> {
+    const content = this.#inForce;
+    if (content?.table.order === undefined || this.#isSurveying || nowMs < (this.#survey?.untilMs ?? 0))
+      return false;
+    this.#isSurveying = true;
+    const survey = await surveyOf(content.table, nowMs);
+    this.#isSurveying = false;
+    if (content.digest !== this.#inForce?.digest) return false;
+    this.#survey = survey;
+    this.#warn(routing());
+    return true;
+  }
+
   #warn(routing: TableRouting): void {
-    const warning = this.#inForce && tableWarnings(this.#source, this.#inForce.table, routing).text;
+    const warning =
+      this.#inForce && tableWarnings(this.#source, this.#inForce.table, routing, this.#survey).text;
     if (warning !== undefined && warning !== this.#warning)
       this.#runtime.log.warn('number table may not work as meant', {
         code: 'NUMBERS_WARNING',
@@ -131,6 +155,7 @@ export class PodTable {
     this.#inForce = offered;
     this.#offered = undefined;
     if (!isNew) return;
+    this.#survey = undefined;
     this.#runtime.log.info('number table in force', { table: this.#source, numbers: table.size, digest });
     this.#runtime.metrics.numberTableChanges.inc({ outcome: 'taken' });
   }

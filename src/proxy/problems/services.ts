@@ -13,7 +13,7 @@ import { cdrProblems } from './cdr-problems.ts';
 import { FileProblems } from './file-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
-import { listenerProblems, tableProblems } from './setting-problems.ts';
+import { deckProblems, listenerProblems, tableProblems } from './setting-problems.ts';
 import { targetProblems } from './target-problems.ts';
 import { ProblemList, type Finding } from './problem-list.ts';
 
@@ -60,6 +60,7 @@ export function buildProblems(
     () => ofListeners,
     () => tableProblems(numbers.tables.statuses),
     () => loginProblems(given),
+    () => deckProblems(numbers.tables, runtime.wallMs()),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
   );

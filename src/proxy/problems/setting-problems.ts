@@ -1,7 +1,10 @@
 import { openListeners, type ListenerAccess } from '../../schema/config/open-listeners.ts';
 import type { ConfigFileStatus } from '../../schema/reports/pod-report.ts';
 import type { TableStatus } from '../../schema/routing/number-settings.ts';
+import type { NumberTables } from '../numbers/number-tables.ts';
 import type { Finding } from './problem-list.ts';
+
+const MAX_NAMED_DECKS = 16;
 
 /** The tables whose newest content is not in force. */
 export function tableProblems(statuses: readonly TableStatus[]): Finding[] {
@@ -17,6 +20,18 @@ export function tableProblems(statuses: readonly TableStatus[]): Finding[] {
 /** The listeners with accounts at which strangers can call. */
 export function listenerProblems(listeners: readonly ListenerAccess[]): Finding[] {
   return openListeners(listeners).map(({ name, what }) => ({ kind: 'OpenToStrangers', subject: name, what }));
+}
+
+/** The decks that are empty or expired, as of the last survey. Begins the next survey if it is due. */
+export function deckProblems(tables: Pick<NumberTables, 'idleDecks' | 'survey'>, nowMs: number): Finding[] {
+  void tables.survey(nowMs);
+  return [...tables.idleDecks]
+    .filter(([, decks]) => decks.length > 0)
+    .map(([subject, decks]) => ({
+      kind: 'DeckNotInForce',
+      subject,
+      what: decks.slice(0, MAX_NAMED_DECKS).join('; '),
+    }));
 }
 
 /** What the last reload of the config file has not put in force. */

@@ -26,6 +26,7 @@ import { AccountRoutes } from './matching/account-routes.ts';
 import { uriIn } from './matching/request-numbers.ts';
 import { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
+import { presentedCaller } from './presented-caller.ts';
 import {
   chosenBy,
   redirection,
@@ -324,16 +325,22 @@ export class RouteTable {
     if (redirect)
       return ({ message }) => redirection(message, redirect.contacts, this.#rulesOf(origin, ''), chooser);
     const lead = (from: RouteOrigin, targets: readonly string[], note = ''): Route => {
-      const [first = '', ...further] = new Set([...targets, ...overflow]);
+      const open = overflow.filter((name) => !from.rows?.[0]?.blocked?.includes(name));
+      const [first = '', ...further] = new Set([...targets, ...open]);
       return this.#lead(from, first, further, chosenBy(origin, note));
     };
     if (numbers)
-      return tableOutcome(numbers, chosenBy.bind(undefined, origin), (rows, note) =>
-        lead(
-          { ...origin, rows },
-          rows.map(({ target }) => target),
-          note,
-        ),
+      return tableOutcome(
+        numbers,
+        chosenBy.bind(undefined, origin),
+        (rows, note) =>
+          lead(
+            { ...origin, rows },
+            rows.map(({ target }) => target),
+            note,
+          ),
+        (request, target) =>
+          presentedCaller(request, this.#rulesOf(origin, target), this.dialingAt(target, config.via)),
       );
     const found = reject ? { ...rejection(reject, chooser), isForAll: takesAll(config) } : lead(origin, [to]);
     return () => found;

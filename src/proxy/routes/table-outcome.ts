@@ -21,12 +21,14 @@ export function tableOutcome<Route>(
   numbers: NumbersConfig,
   chosenBy: (note: string) => string,
   lead: (rows: readonly NumberRow[], note: string) => Route,
+  callerOf: (request: RoutedRequest, target: string) => string,
 ): (request: RoutedRequest) => Route | RouteAnswer | undefined {
   const { table } = numbers;
   if (table === undefined) return () => ({ status: 503, rule: 'no_number_table', chosenBy: chosenBy('') });
-  return ({ dialing, message }) => {
+  return (request) => {
+    const { dialing, message } = request;
     const row = rowFor(
-      { ...numbers, callId: message.callId },
+      { ...numbers, callId: message.callId, callerAt: (target) => callerOf(request, target) },
       uriIn(message, numbers.lookUp ?? 'RequestUri'),
       dialing,
     );
@@ -51,11 +53,11 @@ export function routedBy({ file, line, pattern, rate }: NumberRow): RoutedRow {
 
 /** The row for the number in a URI. With `dialing`, what was written counts only if no row but `*` has the number in E.164. */
 function rowFor(
-  numbers: NumbersConfig & Pick<NumberReading, 'callId'>,
+  numbers: NumbersConfig & Pick<NumberReading, 'callId' | 'callerAt'>,
   uri: SipUri | undefined,
   dialing: Dialing | undefined,
 ): NumberRow | undefined {
-  const { callId, international, table } = numbers;
+  const { callId, callerAt, international, table } = numbers;
   // A URN or a missing header has no number, but the row `*` takes it.
   if (!uri) return table?.find('');
   if (uri.user === '') return undefined;
@@ -65,6 +67,7 @@ function rowFor(
   const user = writtenIn(uri);
   return table?.find(user, {
     callId,
+    callerAt,
     international,
     isLocal: dialing !== undefined && !user.startsWith('+'),
   });

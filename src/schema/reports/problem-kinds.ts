@@ -155,6 +155,11 @@ export const PROBLEM_KINDS = {
     cost: 'Its last good content stays in force.',
     action: 'Correct the rows that are named.',
   },
+  DeckNotInForce: {
+    severity: 'warning',
+    cost: 'Its calls go to more expensive carriers, or find no route.',
+    action: "Replace the empty or expired deck with the carrier's current deck.",
+  },
   ConfigRefused: {
     severity: 'warning',
     cost: 'The previous config stays in force, and the pod cannot start with this one.',

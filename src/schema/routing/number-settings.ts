@@ -1,8 +1,25 @@
+import { fnv1a } from '../../common/fnv.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
 import { list, object } from '../base/schema.ts';
 import type { Draft, Schema, ValueOf } from '../base/schema.ts';
-import { targetName, choice, anyText, flag, line, objectName, withoutRule } from '../base/schema-value.ts';
+import {
+  targetName,
+  choice,
+  anyText,
+  flag,
+  integer,
+  line,
+  objectName,
+  withoutRule,
+} from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
+import {
+  checkColumns,
+  columnsSchema,
+  deckColumnsSchema,
+  rolesIn,
+  type ColumnSettings,
+} from './column-settings.ts';
 import { userField } from './rewrite-settings.ts';
 
 /** Each holds 1 MiB. */
@@ -21,6 +38,8 @@ export interface NumberRow {
   readonly reject?: number | undefined;
   /** The rows whose targets are tried next, in order. */
   readonly further?: readonly NumberRow[];
+  /** The targets whose rows block the number. They do not get the call even as `overflow`. */
+  readonly blocked?: readonly string[];
 }
 
 /** What is known about the rows of a table, and about the number that is looked up. */
@@ -31,6 +50,8 @@ export interface NumberReading {
   readonly isLocal?: boolean;
   /** Shares the calls among rows that are otherwise equal. */
   readonly callId?: string | undefined;
+  /** The digits of the calling number that a target would get, from its country code on. It is asked only for rows that name callers. */
+  readonly callerAt?: ((target: string) => string) | undefined;
 }
 
 /** A number table as routes use it. */
@@ -60,6 +81,16 @@ const deck = object({
     doc: 'In a SipCluster: name of the ConfigMap with its files.',
     optional: true,
   },
+  columns: {
+    schema: deckColumnsSchema,
+    doc: 'The columns of this deck, in place of `numbers.columns`.',
+    optional: true,
+  },
+  countryCode: {
+    schema: integer(1, 999),
+    doc: 'The country code that its prefixes lack. Default: 1 for a column `NPANXX`, and otherwise none.',
+    optional: true,
+  },
 });
 
 const numbersSchema = object({
@@ -76,6 +107,11 @@ const numbersSchema = object({
   decks: {
     schema: list(deck, { minItems: 1, maxItems: MAX_CONFIG_MAPS }),
     doc: 'Instead of `file` or `configMaps`: the rate deck of each carrier, which needs no column for the target. `order` is then Rate by default.',
+    optional: true,
+  },
+  columns: {
+    schema: columnsSchema,
+    doc: 'What the columns mean, each named by its header or by its position from 1 on. A file without a header needs positions. Other columns are recognised by their usual headers.',
     optional: true,
   },
   order: {
@@ -132,13 +168,28 @@ export type TableStatus = ValueOf<typeof tableStatusSchema>;
 export interface TablePart {
   readonly name: string;
   readonly target?: string | undefined;
+  readonly columns?: ColumnSettings | undefined;
+  /** The code that its numbers lack. If it is empty, they stay as they are written, whatever their column is called. */
+  readonly countryCode?: string | undefined;
 }
 
-export function tableParts({ configMaps = [], decks = [], file }: NumbersConfig): TablePart[] {
+export function tableParts({
+  columns,
+  configMaps = [],
+  decks = [],
+  file,
+  international,
+}: NumbersConfig): TablePart[] {
   const named = file === undefined ? configMaps : [file];
+  const countryCode = international === false ? '' : undefined;
   return [
-    ...named.map((name) => ({ name })),
-    ...decks.map(({ configMap = '', file = configMap, target }) => ({ name: file, target })),
+    ...named.map((name) => ({ name, columns, countryCode })),
+    ...decks.map((deck) => ({
+      name: deck.file ?? deck.configMap ?? '',
+      target: deck.target,
+      columns: deck.columns ?? columns,
+      countryCode: deck.countryCode?.toString() ?? countryCode,
+    })),
   ];
 }
 
@@ -158,7 +209,15 @@ export function sourceOf(numbers: NumbersConfig): string {
     target === undefined ? name : `${name} of ${target}`,
   );
   const kind = (configMaps ?? decks?.[0]?.configMap) ? 'ConfigMap ' : '';
-  return `${kind}${names.join(', ')}${order === undefined ? '' : ` by ${order}`}`;
+  return `${kind}${names.join(', ')}${order === undefined ? '' : ` by ${order}`}${layoutOf(numbers)}`;
+}
+
+/** The same files make another table with other columns. It is empty without such settings, so that saved copies keep their names. */
+function layoutOf(numbers: NumbersConfig): string {
+  const layouts = tableParts(numbers).map(({ columns = {}, countryCode = '' }) =>
+    [...rolesIn(columns), ...(columns.ignore ?? []), countryCode].join(),
+  );
+  return layouts.join('') === '' ? '' : ` (layout ${fnv1a(JSON.stringify(layouts)).toString(36)})`;
 }
 
 /** Reports tables that are not named by `setting`, which is the one that works in the document. */
@@ -173,8 +232,11 @@ export function checkNumbers(
     if (numbers.decks === undefined) checkSource(numbers, setting, at);
     else if ((numbers.file ?? numbers.configMaps) !== undefined)
       at.key('decks').conflict(`cannot be combined with ${setting}: remove one of them`);
-    for (const [each, entry] of at.key('decks').each(numbers.decks))
+    checkColumns(numbers.columns, numbers.decks !== undefined, at.key('columns'));
+    for (const [each, entry] of at.key('decks').each(numbers.decks)) {
       checkSource(each, setting === 'file' ? setting : 'configMap', entry);
+      checkColumns(each.columns, true, entry.key('columns'));
+    }
   }
 }
 

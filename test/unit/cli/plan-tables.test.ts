@@ -52,6 +52,10 @@ describe('rehome plan for a SipCluster with a number table', () => {
     expect(stdout).toContain('+4930* in line 3 of dids/n.csv');
   });
 
+  test('shows how the table is read', async () => {
+    expect((await runWith('1,pbx')).stdout).toContain('dids/n.csv: 1 of 1 row in force');
+  });
+
   test('lists the problems of the table', async () => {
     const { code, stderr } = await runWith('4.93E+11,pbx\n1,pxb2');
     expect(code).toBe(2);
@@ -70,7 +74,7 @@ describe('rehome plan for a SipCluster with a number table', () => {
 });
 
 describe('rehome plan for a config file with a number table', () => {
-  const configWith = (table: string): string =>
+  const configWith = (table: string, route: object = {}): string =>
     file('edge.yaml', {
       cluster: 'edge',
       pod: 'a',
@@ -78,7 +82,7 @@ describe('rehome plan for a config file with a number table', () => {
       roster: { number: 1, members: [{ pod: 'a', mesh: '127.0.0.1:7400' }] },
       mesh: { keys: [{ id: 'k', secret: 'x'.repeat(32) }] },
       listeners: [{ name: 'public', bind: '127.0.0.1' }],
-      routes: [{ from: 'public', numbers: { file: table }, via: 'public' }],
+      routes: [{ from: 'public', numbers: { file: table }, via: 'public', ...route }],
       targets: TARGETS,
     });
 
@@ -86,6 +90,61 @@ describe('rehome plan for a config file with a number table', () => {
     copyFileSync('examples/numbers.csv', join(folder, 'numbers.csv'));
     const { stderr, stdout } = await run('-f', configWith('numbers.csv'), '--message', INVITE);
     expect([stderr, stdout]).toEqual(['', expect.stringContaining('+4930123456* in line 3 of numbers.csv')]);
+  });
+
+  const withDeck = (text: string, route: object, columns?: object): string => {
+    file('deck.csv', text);
+    file('flat.csv', 'prefix,rate\n49,0.1');
+    const decks = [
+      { target: 'carrier', file: 'deck.csv', columns },
+      { target: 'agents', file: 'flat.csv' },
+    ];
+    return configWith('', { numbers: { decks }, ...route });
+  };
+
+  test('shows the meaning of each column, the rows in force and an example, but not within JSON', async () => {
+    const config = withDeck(
+      'Country,Dial,Rate,Valid from,Fee\nDE,49,0.3,2099-01-01,1\nDE,49,0.2,2020-01-01,1',
+      {},
+      { prefix: 'Dial', ignore: [5] },
+    );
+    expect((await run('-f', config)).stdout.split('\n').slice(0, 7)).toEqual([
+      'deck.csv: 1 of 2 rows in force',
+      '  column 1 "country": not read',
+      '  column 2 "dial": prefix',
+      '  column 3 "rate": rate',
+      '  column 4 "valid from": first day',
+      '  column 5 "fee": ignored, as the config says',
+      '  for example, line 3: 49* goes to carrier, rate 0.2, since 2020-01-01T00:00Z',
+    ]);
+    expect(JSON.parse((await run('-f', config, '-o', 'json')).stdout)).toHaveLength(1);
+  });
+
+  test.each([
+    [{ prefix: 0 }, 'its position from 1'],
+    [{ prefix: 1, rate: 1 }, 'names the same column as prefix'],
+    [{ prefix: 1, number: 2 }, 'cannot be combined with prefix'],
+    [{ target: 1 }, 'columns.target'],
+  ])('refuses the columns %j', async (columns, why) => {
+    expect((await run('-f', withDeck('', {}, columns))).stderr).toContain(why);
+  });
+
+  test.each([
+    ['+33123456789', 'carrier'],
+    ['33123456789', 'carrier'],
+    ['3312345678', 'agents'],
+    ['+81312345678', 'agents'],
+  ])('prices a call whose caller is rewritten to %s by that number', async (user, target) => {
+    const config = withDeck('prefix,rate,origination prefixes\n49,0.2,\n49,0.01,33', {
+      rewrite: { from: { user } },
+    });
+    expect((await run('-f', config, '--message', INVITE)).stdout).toContain(`target ${target} gets`);
+  });
+
+  test('leaves out a target in overflow whose deck blocks the number', async () => {
+    const config = withDeck('prefix,rate,status\n49,0.01,\n4930,0,blocked', { overflow: ['carrier', 'pbx'] });
+    const { stdout } = await run('-f', config, '--message', INVITE);
+    expect(stdout.match(/target \w+ is tried/g)).toEqual(['target pbx is tried']);
   });
 
   test('says where it has looked for a missing file', async () => {

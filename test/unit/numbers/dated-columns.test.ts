@@ -30,7 +30,7 @@ test.each([
 ])('a deck with the column %s and the cell %j loads with one warning', async (name, cell) => {
   expect(await linesOf(deck(name, cell))).toEqual(['2 44* a', '3 447* b', '4 448* b']);
   expect(await warningsOf(deck(name, cell))).toEqual([
-    `n.csv:1: "${name.toLowerCase()}" is a column of dates or states, which is ignored: every row takes calls now, unless numbers.order is set and the column has a name such as effective date, end date or status`,
+    `n.csv:1: "${name.toLowerCase()}" is a column of dates or states, which is ignored: every row takes calls now, unless numbers.order is set and the column has a name such as effective date, end date or status, or the setting columns names it`,
   ]);
 });
 

@@ -76,7 +76,7 @@ test('rows begin and end without another reading', async () => {
     setNow(time);
     return find('+4915123456');
   };
-  expect(times.map(at)).toEqual(['a 0.5', 'a 0.1', 'a 0.2', 'a 0.2', 'a 0.5']);
+  expect(times.map(at)).toEqual(['a', 'a 0.1', 'a 0.2', 'a 0.2', 'a']);
 });
 
 test('a blocked row keeps its target from the call, and a deleted one leaves it to a shorter prefix', async () => {
@@ -127,7 +127,7 @@ test.each(['blocked', 'removed'] as const)('a rejecting row that 0.5 has saved a
     reject: 403,
     terms: { ...PLAIN_TERMS, reject: 403, state },
   };
-  expect(chooseRows([[row]], { order: 'Longest', isWeighted: false }, '', Date.now())).toBe(row);
+  expect(chooseRows([[row]], { order: 'Longest', isWeighted: false }, {}, Date.now())).toBe(row);
 });
 
 test('equal rows share the calls by weight', async () => {
@@ -149,7 +149,7 @@ test.each([
   ['prefix,rate,valid from\n49,0.1,46388', 'a:2: "46388" is no date'],
   ['prefix,rate\n49,0,019', 'a:2: the row has more cells'],
   ['prefix,rate\n49,cheap', 'a:2: "cheap" is no rate'],
-  ['prefix,rate\n49,0.1\n49,0.2', 'a:3: 49* is a duplicate of line 2'],
+  ['prefix,rate,weight\n49,0.1,1\n49,0.1,2', 'a:3: 49* is a duplicate of line 2'],
   ['prefix,peak rate,offpeak rate\n49,0.1,0.2', 'of which only one can count'],
   ['prefix,name\n49,Germany', 'must name the columns prefix and rate'],
 ])('%j is refused', async (a, problem) => {

@@ -1,5 +1,7 @@
 import { OperatorTables } from '../../../../src/proxy/control/operator-tables.ts';
 import { describe, expect, test } from '@jest/globals';
+import { readTable } from '../../../../src/numbers/read-table.ts';
+import { deckProblems } from '../../../../src/proxy/problems/setting-problems.ts';
 import { NumberTables } from '../../../../src/proxy/numbers/number-tables.ts';
 import type { RouteConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { HEADER, tableOf } from '../../numbers/tables.ts';
@@ -193,4 +195,23 @@ describe('a call at a pod that waits for its first table', () => {
     expect(pod.call('sip:1@x')).toBeUndefined();
     expect(pod.tables.missing).toHaveLength(1);
   });
+});
+
+test('a deck that expires while a pod runs is a problem until it is replaced', async () => {
+  const { tables } = new TablePod();
+  const write = async (lastDay: string): Promise<void> => {
+    const bytes = Buffer.from(`prefix,rate,end date\n49,0.1,${lastDay}`);
+    tables.named('n.csv').offer(await readTable([{ name: 'n.csv', target: 'a', bytes }], 'Rate'));
+    tables.settle();
+  };
+  const kindsAt = async (time: string): Promise<string[]> => {
+    await tables.survey(Date.parse(time));
+    return deckProblems(tables, Date.parse(time)).map(({ kind }) => kind);
+  };
+  await write('2027-01-31');
+  expect(await kindsAt('2027-01-31T23:59Z')).toEqual([]);
+  expect(await kindsAt('2027-02-01T00:00Z')).toEqual(['DeckNotInForce']);
+  expect(tables.statuses[0].warning).toContain('"49*" has no row in force');
+  await write('2027-02-28');
+  expect(await kindsAt('2027-02-01T00:01Z')).toEqual([]);
 });

@@ -1,0 +1,101 @@
+import { plainName, type CsvHeader } from './csv-file.ts';
+import { DatedColumns } from './dated-columns.ts';
+import type { FileHabits } from './file-habits.ts';
+import { mayBlock } from './state-cell.ts';
+import type { FileSettings, Header } from './table-header.ts';
+import { TermColumns, type NoteCell } from './term-columns.ts';
+import { termPositions, type Term } from './term-positions.ts';
+
+/** Columns of a deck that only describe a row. */
+const DESCRIPTIVE =
+  /^(?:iso\d?|(?:country|destination|region|city|network|operator|carrier)(?:name)?|description|name|land|ziel)$/;
+/** Further columns are neither shown nor watched. */
+const MAX_COLUMNS = 256;
+
+/** How a column is read. The config asks for `ignored`, whereas `unread` has no known meaning. */
+export type Meaning = Term | 'prefix' | 'number' | 'last' | 'target' | 'priority' | 'ignored' | 'unread';
+
+/** A column of a file. Its name is empty if the file has no header. */
+export interface ReadColumn {
+  readonly name: string;
+  readonly meaning: Meaning;
+}
+
+/** The meaning of each column of a file. Reports those that are not read, but may matter. */
+export class FileColumns {
+  readonly all: readonly ReadColumn[];
+  /** Set if the table obeys terms. */
+  readonly terms: TermColumns | undefined;
+  readonly #dated: DatedColumns;
+  readonly #note: NoteCell;
+  /** The positions of the columns of a deck whose meaning is unknown, and of those among them that have not been reported. */
+  readonly #unknown: readonly number[];
+  readonly #unreported: Set<number>;
+
+  /** `note` is told the names of columns. */
+  constructor(file: CsvHeader<Header>, settings: FileSettings, habits: FileHabits, note: NoteCell) {
+    const header = file.columns;
+    const names = header.isMissing ? header.freeNames : file.names;
+    this.#note = note;
+    this.terms = termsOf(header, names, settings, habits);
+    this.all = names
+      .slice(0, MAX_COLUMNS)
+      .map((name, at) => ({ name, meaning: meaningOf(at, header, this.terms) }));
+    const unread = this.all.flatMap(({ meaning }, at) => (meaning === 'unread' ? at : []));
+    const isDeck = settings.target !== undefined || Boolean(this.terms?.positions.rate.length);
+    this.#dated = new DatedColumns(names, header.hasPrefixes, isDeck ? [] : unread);
+    this.#unknown = isDeck ? unread.filter((at) => !DESCRIPTIVE.test(plainName(names[at] ?? ''))) : [];
+    this.#unreported = new Set(this.#unknown);
+    for (const at of unread)
+      if (this.#dated.named.includes(at)) this.#report('dates', at);
+      else if (!isDeck && header.meant.includes(at)) this.#report('column', at);
+    if (this.terms?.otherUnit !== undefined) note('unitColumn', this.terms.otherUnit);
+  }
+
+  /** Looks at the cells of a row that are not read. Returns a cell that may say that the row is blocked. */
+  watch(cells: readonly string[]): string | undefined {
+    for (const at of this.#dated.shownBy(cells)) this.#report('dates', at);
+    for (const at of this.#unreported) if ((cells[at] ?? '').trim() !== '') this.#report('unread', at);
+    return this.#unknown.map((at) => cells[at] ?? '').find(mayBlock);
+  }
+
+  #report(kind: 'column' | 'dates' | 'unread', at: number): void {
+    const name = this.all[at]?.name ?? '';
+    this.#unreported.delete(at);
+    this.#note(kind, name === '' ? String(at + 1) : name);
+  }
+}
+
+/** A table of 0.4 keeps its meaning: only `order`, a column `reject`, or a term in `columns` makes its further columns count. */
+function termsOf(
+  header: Header,
+  names: readonly string[],
+  { needsFormerHeader, order }: FileSettings,
+  habits: FileHabits,
+): TermColumns | undefined {
+  const { freeNames, last, named, number, priority, target } = header;
+  const positions = termPositions(
+    freeNames.map((name, at) => ([number, last, target, priority].includes(at) ? '' : name)),
+    named,
+  );
+  const isAsked =
+    order !== undefined ||
+    freeNames.includes('reject') ||
+    Object.keys(named).some((role) => role in positions);
+  if (!isAsked || needsFormerHeader) return undefined;
+  return new TermColumns(positions, {
+    names,
+    order: order ?? 'Longest',
+    habits,
+    isRateNamed: named.rate !== undefined,
+  });
+}
+
+function meaningOf(at: number, header: Header, terms: TermColumns | undefined): Meaning {
+  if (at === header.number) return header.hasPrefixes ? 'prefix' : 'number';
+  const term = (Object.keys(terms?.positions ?? {}) as Term[]).find((each) =>
+    terms?.positions[each].includes(at),
+  );
+  const known = (['last', 'target', 'priority'] as const).find((role) => header[role] === at) ?? term;
+  return known ?? (header.skipped.includes(at) ? 'ignored' : 'unread');
+}

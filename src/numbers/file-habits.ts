@@ -1,0 +1,55 @@
+import { BoundedMap } from '../common/bounded-map.ts';
+import { readDay, type DayOrder, type ReadDay } from './day-cell.ts';
+
+/**
+ * How one file writes dates and prefixes. A late row may show how the early rows are meant, so the first reading collects evidence. If
+ * that changes anything, the file is read again after `settle`.
+ */
+export class FileHabits {
+  /** Whether commas in prefixes stand between thousands. */
+  hasGroupedDigits = false;
+  #isSettled = false;
+  readonly #seen = new Set<'grouped' | 'ungrouped' | 'ambiguousDay'>();
+  readonly #dayOrders = new Set<DayOrder>();
+  #dayOrder: DayOrder | undefined;
+  /** A deck has few different dates. */
+  #days = new BoundedMap<string, ReadDay | undefined>({ count: 1_000 });
+
+  /** Ends the first reading of the files of a table. Returns whether they have to be read again. */
+  static settle(files: readonly FileHabits[]): boolean {
+    // A spreadsheet groups all long numbers of a column, and then some begin with one digit, as hardly any list does.
+    const areGrouped = (some: readonly FileHabits[]): boolean =>
+      some.some((file) => file.#seen.has('grouped')) && !some.some((file) => file.#seen.has('ungrouped'));
+    const areAllGrouped = areGrouped(files);
+    for (const file of files) {
+      file.#isSettled = true;
+      file.hasGroupedDigits = areAllGrouped || (file.#isIndependent && areGrouped([file]));
+      if (file.#dayOrders.size === 1) [file.#dayOrder] = file.#dayOrders;
+      file.#days = new BoundedMap({ count: 1_000 });
+    }
+    return files.some((file) => file.hasGroupedDigits || file.#seen.has('ambiguousDay'));
+  }
+
+  readonly #isIndependent: boolean;
+
+  /** `isIndependent`: the other files of the table may have other authors, as decks have. */
+  constructor(isIndependent: boolean) {
+    this.#isIndependent = isIndependent;
+  }
+
+  notePrefix(cell: string): void {
+    if (/^[1-9],\d{3}(?:,|$)|^[1-9],\d\d,/.test(cell)) this.#seen.add('grouped');
+    else if (/^[1-9]\d{3,}$/.test(cell)) this.#seen.add('ungrouped');
+  }
+
+  /** In the first reading, an ambiguous date counts as none. */
+  dayIn(cell: string): ReadDay | undefined {
+    if (!this.#days.has(cell)) this.#days.set(cell, readDay(cell, this.#dayOrder));
+    const day = this.#days.get(cell);
+    if (day === undefined || this.#isSettled) return day;
+    if ('shows' in day && day.shows) this.#dayOrders.add(day.shows);
+    if (!('isAmbiguous' in day)) return day;
+    this.#seen.add('ambiguousDay');
+    return undefined;
+  }
+}

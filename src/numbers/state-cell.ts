@@ -1,0 +1,62 @@
+import type { RowTerms } from './row-terms.ts';
+
+/** What a cell says about its row. A `new` prefix belongs to a shorter prefix until its first day. */
+export type CellState = RowTerms['state'] | 'new' | 'unknown';
+
+const YES = /^(?:yes|y|true|t|on|1(?:[.,]0+)?|x|ja|wahr)$/i;
+const NO = /^(?:no|n|false|f|off|0(?:[.,]0+)?|nein|falsch)$/i;
+
+/** As in "Code blocked" and "Rate increase". */
+const SUBJECT = /\b(?:code|prefix|destination|route|rate|price)\b/g;
+const WORDS: readonly (readonly [CellState, RegExp])[] = [
+  ['blocked', /^(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt)$/],
+  ['removed', /^(?:deleted?|removed?|expired)$/],
+  ['new', /^(?:new|neu|add(?:ed)?)$/],
+  ['open', /^(?:open|active?|aktiv|enabled|available|valid|ok|current|existing|(?:un|not)blocked)?$/],
+  [
+    'open',
+    /^(?:(?:pending)?(?:in|de)c(?:reased?)?|up|down|(?:un|not?)?change[ds]?|nc|same|none|updated?|modified)$/,
+  ],
+];
+const MAY_BLOCK =
+  /\b(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt|deleted|removed|discontinued|(?:un|not )(?:available|supported|offered)|do not)\b/i;
+
+/** Undefined if a plain cell says neither yes nor no. */
+export function readFlag(cell: string): boolean | undefined {
+  if (YES.test(cell)) return true;
+  return NO.test(cell) ? false : undefined;
+}
+
+/** Reads a plain cell that is meant to have a state. */
+export function readState(cell: string): CellState {
+  const text = cell.toLowerCase().replaceAll('_', ' ');
+  // A new rate is for a prefix that has had another rate.
+  if (/^new (?:rate|price)$/.test(text)) return 'open';
+  const word = text.replace(SUBJECT, '').replace(/[\s.=-]/g, '');
+  return WORDS.find(([, words]) => words.test(word))?.[0] ?? 'unknown';
+}
+
+/** Reads free text, which raises a doubt only if it speaks of a block. */
+export function readComment(cell: string): CellState {
+  const state = readState(cell);
+  return state === 'unknown' && !mayBlock(cell) ? 'open' : state;
+}
+
+/** Whether a text may say that its row takes no calls. */
+export function mayBlock(cell: string): boolean {
+  return MAY_BLOCK.test(cell);
+}
+
+/** Reads a cell of yes or no, of which `blocking` blocks the row. */
+export function readSwitch(cell: string, blocking: boolean): CellState {
+  const flag = readFlag(cell);
+  if (flag === undefined) return readState(cell);
+  return flag === blocking ? 'blocked' : 'open';
+}
+
+/** Reads a cell of a column with this name. Some columns with such a name have a state of the US, or the amount of a change. */
+export function readStatus(cell: string, name: string): CellState {
+  if (name === 'state' && /^(?!NO)[A-Z]{2}$/.test(cell)) return 'open';
+  if (/change|date/.test(name) && (/^\P{L}*$/u.test(cell) || readFlag(cell) !== undefined)) return 'open';
+  return readState(cell);
+}
