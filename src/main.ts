@@ -108,11 +108,11 @@ async function runProxy(line: CommandLine): Promise<number> {
   }
   const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
   const { setupWarnings } = await import('./cli/named-files-check.ts');
-  const { problems, warnings } = await checkFiles(config.value, file);
+  const { problems, readings, warnings } = await checkFiles(config.value, file);
   for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...warnings])
     process.stderr.write(`${file}: warning: ${warning}\n`);
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
-  return print(tables.readings + verdictLine(file, config.value));
+  return print(readings + verdictLine(file, config.value));
 }
 
 async function runOperator(line: CommandLine): Promise<number> {

@@ -13,12 +13,13 @@ export async function checkFiles(
   config: ProxyConfig,
   file: string,
   spare: () => number = () => Infinity,
-): Promise<{ problems: Problem[]; warnings: string[] }> {
+): Promise<{ problems: Problem[]; warnings: string[]; readings: string }> {
   const tables = await readTables(config, '', (numbers) => filesOf(numbers, dirname(file), spare()));
   const accounts = await checkAccountFiles(config, file, spare());
   return {
     problems: [...(await checkNamedFiles(config, Date.now())), ...tables.problems, ...accounts.problems],
     warnings: [...tables.warnings, ...accounts.warnings],
+    readings: tables.readings,
   };
 }
 
