@@ -40,8 +40,11 @@ describe('the recorded harm of the simulation', () => {
     expect(readFile('docs/reference/promise-limits.md')).toContain(
       `| ${rateOf(one, dropped)} | ${rateOf(storm, dropped)} |`,
     );
+    const hungUp = 'the sender of such a request hung up';
+    const died = Object.keys(one.harmedCalls).filter((name) => name.startsWith('a call died'));
+    const all = [dropped, hungUp, ...died].reduce((sum, name) => sum + one.harmedCalls[name], 0);
     expect(readFile('README.md')).toContain(
-      `${one.harmedCalls[dropped]} of ${one.calls.toLocaleString('en')} calls dropped`,
+      `${all} of ${one.calls.toLocaleString('en')} calls dropped, ${one.harmedCalls[hungUp]} of them`,
     );
   });
 });
