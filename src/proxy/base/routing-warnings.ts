@@ -1,8 +1,8 @@
 import { printable } from '../../common/printable.ts';
 import { unknownPlaceholders } from '../../dialog/placeholders.ts';
-import { openListeners, type ListenerAccess } from '../../schema/config/open-listeners.ts';
+import { openListeners, type ListenerAccess } from './open-listeners.ts';
 import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
-import { blockedRewrites } from '../../schema/routing/blocked-rewrites.ts';
+import { blockedRewrites } from './blocked-rewrites.ts';
 
 /** What a config file and a SipCluster have in common. */
 interface Routing {

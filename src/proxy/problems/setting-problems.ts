@@ -1,4 +1,4 @@
-import { openListeners, type ListenerAccess } from '../../schema/config/open-listeners.ts';
+import { openListeners, type ListenerAccess } from '../base/open-listeners.ts';
 import type { ConfigFileStatus } from '../../schema/reports/pod-report.ts';
 import type { TableStatus } from '../../schema/routing/number-settings.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';

@@ -1,6 +1,6 @@
 import { EXTENSION, PUBLIC_NUMBER } from '../../common/phone-number.ts';
 import { contextsIn } from '../../dialog/uri-number.ts';
-import { patternsOf } from '../../schema/routing/blocked-rewrites.ts';
+import { patternsOf } from '../base/blocked-rewrites.ts';
 import { formOf, type NumberForm } from './number-forms.ts';
 import type { Route } from './routes.ts';
 

@@ -1,6 +1,6 @@
 import type { Dialing } from '../../common/phone-number.ts';
 import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
-import { patternsOf } from '../../schema/routing/blocked-rewrites.ts';
+import { patternsOf } from '../base/blocked-rewrites.ts';
 import type { NumberRow, NumbersConfig } from '../../schema/routing/number-settings.ts';
 import { calledBy, type Called } from './matching/called.ts';
 import { RequestUriMatch } from './matching/request-uri-match.ts';

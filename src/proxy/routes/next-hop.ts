@@ -109,7 +109,7 @@ export class NextHops {
     if (index === 1) leg.target ||= target;
     reconnections.follow(leg);
     const connection = flowTo(leg);
-    const { transport, via = mesh.pod } = connection;
+    const { via = mesh.pod } = connection;
     const isBound = keepsFlow(leg);
     if (isBound && via === mesh.pod && this.#isOpenHere(connection)) {
       use(connection);

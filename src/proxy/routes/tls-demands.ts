@@ -1,18 +1,17 @@
 import { isSecure } from '../../common/transport.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import type { TargetAddress } from '../../schema/config/proxy-config.ts';
-import { isSameHost, parseUri, uriTransport } from '../../sip/index.ts';
+import { isSameHost, parseUri, parseVia, uriTransport } from '../../sip/index.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 
 // What asks for TLS is reached by TLS or not at all (RFC 3263 §4.1), because its SDP may carry the keys of the audio (RFC 4568 §8.3).
 
-const SECURE_PARAMETER = /(?:^|;)transport=(?:tls|wss)(?:;|$)/i;
-const SECURE_VIA = /^SIP\s*\/\s*2\.0\s*\/\s*(?:TLS|WSS)\s/i;
+const SECURE: readonly (string | undefined)[] = ['TLS', 'WSS'];
+const SECURE_PARAMETERS: readonly string[] = ['transport=tls', 'transport=wss'];
 
 /** Whether a URI has the scheme `sips`, or the transport `tls` or `wss`. */
 export function asksForTls(uri: string): boolean {
-  const transport = uriTransport(uri);
-  return transport === 'TLS' || transport === 'WSS';
+  return SECURE.includes(uriTransport(uri));
 }
 
 /**
@@ -24,8 +23,8 @@ export function serversAllowedBy<Server extends TargetServer>(
   request: { readonly requestUri: string; readonly vias?: readonly string[] },
   servers: readonly Server[],
 ): readonly Server[] {
-  if (!SECURE_PARAMETER.test(request.requestUri) || !request.vias?.every((via) => !SECURE_VIA.test(via)))
-    return servers;
+  if (!SECURE.includes(uriTransport(request.requestUri, false))) return servers;
+  if (!request.vias || request.vias.some((via) => SECURE.includes(parseVia(via)?.transport))) return servers;
   const host = parseUri(request.requestUri)?.host ?? '';
   const isNamed = (name: string | undefined): boolean => name !== undefined && isSameHost(name, host);
   return servers.filter(
@@ -39,7 +38,7 @@ export function addressesAllowedBy(
   addresses: readonly TargetAddress[],
 ): readonly TargetAddress[] {
   const needsTls = answered?.rewrites.some(({ requestUri }) =>
-    requestUri?.setParameters?.some((each) => SECURE_PARAMETER.test(each)),
+    requestUri?.setParameters?.some((each) => SECURE_PARAMETERS.includes(each.toLowerCase())),
   );
   return needsTls ? addresses.filter(({ transport }) => isSecure(transport)) : addresses;
 }

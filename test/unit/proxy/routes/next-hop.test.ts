@@ -40,7 +40,7 @@ function callTo(leg: Leg): DialogRecord {
   return { id: 'call', legs: [leg, leg], formerPods: [] as string[] } as DialogRecord;
 }
 
-function newHops(live = false, reach: Reach = 'Auto', has = (_listener, _transport) => true): NextHops {
+function newHops(live = false, reach: Reach = 'Auto', has = () => true): NextHops {
   return new NextHops({
     gateways: withoutGateways(),
     addresses: PODS,

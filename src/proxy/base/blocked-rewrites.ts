@@ -1,10 +1,10 @@
 import { EXTENSION, PUBLIC_NUMBER } from '../../common/phone-number.ts';
 import { parseRequestUriPattern, withoutSeparators } from '../../common/request-uri-pattern.ts';
-import type { RouteConfig, TargetConfig } from '../config/proxy-config.ts';
-import type { AddressRewriteConfig } from './rewrite-settings.ts';
+import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
 
 type Target = Pick<TargetConfig, 'name' | 'rewrite'>;
-type Prefix = AddressRewriteConfig['prefixes'][number];
+type Rule = NonNullable<NonNullable<RouteConfig['rewrite']>['requestUri']>;
+type Prefix = Rule['prefixes'][number];
 
 /** A pattern of a route that rejects, and its text before any wildcard. */
 interface Block {
@@ -33,7 +33,7 @@ export function blockedRewrites(routes: readonly RouteConfig[], targets: readonl
 
 class BlockSearch {
   /** The rules of the targets that have one for the Request-URI, by their names. */
-  readonly #ofTargets: ReadonlyMap<string, AddressRewriteConfig>;
+  readonly #ofTargets: ReadonlyMap<string, Rule>;
   /** By listener. */
   readonly #blocks = new Map<string, Block[]>();
   #comparisons = 0;
@@ -69,7 +69,7 @@ class BlockSearch {
     return undefined;
   }
 
-  #rulesOf({ numbers, overflow = [], rewrite, to = '' }: RouteConfig): AddressRewriteConfig[] {
+  #rulesOf({ numbers, overflow = [], rewrite, to = '' }: RouteConfig): Rule[] {
     const names = numbers ? [...this.#ofTargets.keys()] : [to, ...overflow];
     return [rewrite?.requestUri, ...names.map((name) => this.#ofTargets.get(name))].filter(
       (rule) => rule !== undefined,
@@ -77,11 +77,7 @@ class BlockSearch {
   }
 }
 
-function leadsInto(
-  block: Block,
-  { prefixes, user }: AddressRewriteConfig,
-  patterns: readonly string[],
-): boolean {
+function leadsInto(block: Block, { prefixes, user }: Rule, patterns: readonly string[]): boolean {
   if (user === undefined)
     return prefixes.some((prefix) => patterns.some((pattern) => shortensInto(block, prefix, pattern)));
   const isForPublic = patterns.every((pattern) => OUTSIDE.test(pattern) || PUBLIC_NUMBER.test(pattern));
