@@ -56,10 +56,9 @@ async function untilRolledOut(
   let shown = '';
   let movingAtMs = Date.now();
   while (!interrupted.aborted) {
-    const status = sipClusterStatusSchema.sanitise((await read()).status);
-    const { conditions, observedGeneration = 0 } = status ?? {};
+    const conditions = conditionsSince(generation, await read());
     const [stalled, ready, upToDate] = (['Stalled', 'Ready', 'UpToDate'] as const).map((type) =>
-      conditionIn(observedGeneration >= generation ? conditions : undefined, type),
+      conditionIn(conditions, type),
     );
     if (upToDate?.reason !== 'RolloutHalted') movingAtMs = Date.now();
     throwIfStopped(stalled, Date.now() - movingAtMs > HALTED_MS ? upToDate : undefined);
@@ -70,6 +69,12 @@ async function untilRolledOut(
     await pause(WATCH_EVERY_MS);
   }
   throw new OrderError('interrupted; the rollout goes on');
+}
+
+/** Undefined until the operator has seen this generation. */
+function conditionsSince(generation: number, { status }: SipCluster): readonly Condition[] | undefined {
+  const { conditions, observedGeneration = 0 } = sipClusterStatusSchema.sanitise(status) ?? {};
+  return observedGeneration >= generation ? conditions : undefined;
 }
 
 function throwIfStopped(stalled: Condition | undefined, halted: Condition | undefined): void {

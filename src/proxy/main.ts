@@ -182,9 +182,8 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
 
 /** Builds the pod and what surrounds it, without opening a socket. */
 async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): Promise<ProxyProcess> {
-  const { log } = runtime;
-  const { addresses, config, saved } = await restore(written, log);
-  const keys = new PodKeys(config, log, runtime.metrics);
+  const { addresses, config, saved } = await restore(written, runtime.log);
+  const keys = new PodKeys(config, runtime.log, runtime.metrics);
   const voterFile = newVoterStore(join(config.dataDir, VOTER_FILE), runtime);
   // The mesh asks for no record and has no effect before it starts, and by then the pod is there.
   const node = await openMesh(config, runtime, { keys, voterFile }, () => ({ listed, pod }));
@@ -209,19 +208,12 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   });
   numbers.tables.follow(pod.live);
   const listed: ListedShards | undefined = newListedShards(pod, node);
-  const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, log);
+  const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, runtime.log);
   const network: PodNetwork = { assignment, targetTls, transports };
-  const problems = buildProblems(pod, { accountFiles, keys, network, node, numbers, voterFile });
+  const watched = { accountFiles, keys, network, node, numbers, voterFile };
+  const problems = buildProblems(pod, watched);
   const restart = new Restart(pod, () => file.check());
-  const admin = buildAdmin(pod, {
-    accountFiles,
-    network,
-    node,
-    numbers,
-    problems: problems.problems,
-    restart,
-    voterFile,
-  });
+  const admin = buildAdmin(pod, { ...watched, problems: problems.problems, restart });
   const hep = new HepExport(runtime, { config, events: pod.events });
   followSettings(pod, { accountFiles, hep, keys, node });
   followNetworkSettings(network, pod.live);

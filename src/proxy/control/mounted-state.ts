@@ -3,7 +3,6 @@ import { without } from '../../common/without.ts';
 import type { PodSettings } from '../../schema/config/pod-settings.ts';
 import type { ProxyConfig, RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { ControlState } from '../../schema/reports/control.ts';
-import { listenersByTarget, ownTargets } from '../../schema/routing/called-targets.ts';
 import type { Mounts } from './mounts.ts';
 
 // The operator sends the same settings to all pods, but only new pods have a new volume. An old pod keeps its former value of each setting
@@ -99,13 +98,11 @@ function mountedRouting(
   const unmounted = byName(desired.targets.filter((target) => !mounts.haveTarget(target)));
   const routes = withFormerHooks(desired.routes, former.routes, mounts);
   if (mounts.missing.length === 0) return desired;
-  const formerWays = listenersByTarget(former);
-  const isUsable = (route: RouteConfig): boolean => {
-    const { from, via = from } = route;
-    const isReachable = (name: string): boolean =>
-      !unmounted.has(name) || formerWays.get(name)?.has(via) === true;
-    return mounts.haveRoute(route) && !waiting.has(via) && ownTargets(route).every(isReachable);
-  };
+  const formerWays = new Set(former.routes.flatMap((route) => waysTo(unmounted, route)));
+  const isUsable = (route: RouteConfig): boolean =>
+    mounts.haveRoute(route) &&
+    !waiting.has(route.via ?? route.from) &&
+    waysTo(unmounted, route).every((way) => formerWays.has(way));
   const held = new Set([...waiting, ...routes.filter((route) => !isUsable(route)).map(({ from }) => from)]);
   const targets = desired.targets.flatMap((target) =>
     unmounted.has(target.name) ? (formerTarget(target, desired, former) ?? []) : target,
@@ -121,6 +118,14 @@ function mountedRouting(
     ],
     targets: [...targets, ...removed],
   };
+}
+
+/** Each of these targets that a route names, with the listener that sends to it. A former target may not be reachable through another. */
+function waysTo(targets: ReadonlyMap<unknown, TargetConfig>, route: RouteConfig): string[] {
+  const { ask, from, hook, numbers, overflow, to, via = from } = route;
+  const ofDecks = numbers?.decks?.map(({ target }) => target);
+  const named = [to, overflow, ofDecks, hook?.targets, ask?.target, ask?.targets].flat();
+  return named.flatMap((name) => (name !== undefined && targets.has(name) ? `${via} ${name}` : []));
 }
 
 /** A route that asks the same URL about the same requests goes on with its former token and CA. */

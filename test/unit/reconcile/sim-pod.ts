@@ -58,7 +58,7 @@ export interface SimPod {
   isLeaseless?: boolean;
   granted: Record<string, number>;
   takeovers: TakeoverReport[];
-  problems?: PodProblem[];
+  problems: PodProblem[];
   missingMounts?: string[];
   targetRegistrations?: TargetRegistrationStatus[];
   unavailableMediaRelays?: string[];
@@ -118,7 +118,7 @@ export function reportOf(
       boot: pod.boot ?? `boot-${member}`,
       ready: pod.ready,
       reason: pod.ready ? '' : (pod.sickness ?? 'not yet'),
-      ...(pod.isOfEarlierRelease !== true && { advertised: advertisedBy(pod), problems: pod.problems ?? [] }),
+      ...(pod.isOfEarlierRelease !== true && { advertised: advertisedBy(pod), problems: pod.problems }),
       draining: false,
       members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
       roster: { number: pod.rosterNumber, majority: 1, conflict: false },
@@ -137,7 +137,7 @@ export function reportOf(
     relaying: 0,
     takeovers: pod.takeovers,
     refusedHandOvers: [],
-    ...(pod.missingMounts && { missingMounts: pod.missingMounts }),
+    missingMounts: pod.missingMounts,
     ...(pod.state?.callMove && { callMove: callMoveReport(pod, pod.state.callMove) }),
   };
 }

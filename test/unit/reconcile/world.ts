@@ -326,6 +326,7 @@ export class SimulatedCluster extends SimObjects {
       ready: false,
       readySinceMs: this.nowMs,
       sick: false,
+      problems: [],
       isOfEarlierRelease: this.written['image'] === EARLIER_IMAGE,
       state: undefined,
       sentState: '',
