@@ -16,7 +16,7 @@ const SETTLED_WITHIN_MS = 60_000;
 const CLEARED_WITHIN_MS = 12_000;
 
 /**
- * Restarts proxies without an operator, each when all are ready and all calls have their copies. Stops at the first pod that comes back with
+ * Restarts proxies without an operator, each when all are settled and all calls have their copies. Stops at the first pod that comes back with
  * a new critical problem. Rejects with OrderError.
  */
 export async function restartProcesses(pods: readonly DirectPod[], context: ConsoleContext): Promise<void> {
@@ -73,9 +73,10 @@ async function whyUnsettled(pods: readonly DirectPod[]): Promise<string> {
   return [...failures, ...reports.flatMap(whatIsMissing)].join('; ');
 }
 
-/** Cordons outlast a restart, so those pods never become ready. */
-function whatIsMissing({ pod, ready, reason, shards }: PodDetails): string[] {
-  if (!ready && !reason.startsWith('cordoned') && !reason.startsWith(SITE_DRAINED))
+/** Cordons outlast a restart, so those pods never become ready. Before 0.6, a ready pod is settled. */
+function whatIsMissing(status: PodDetails): string[] {
+  const { pod, settled = status.ready, shards, unsettledReason: reason = status.reason } = status;
+  if (!settled && !reason.startsWith('cordoned') && !reason.startsWith(SITE_DRAINED))
     return [`${pod}: ${reason}`];
   const isBehind = ({ role, standbys, standbysInSync }: ShardStatus): boolean =>
     role === 'owner' && standbysInSync.length < standbys.length;

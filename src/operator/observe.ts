@@ -124,7 +124,10 @@ function observeCluster(objects: ClusterObjects): ObservedCluster {
     keys: keyIdsIn(keySecret, cluster.metadata.name),
     ...(objects.siteSecret && { siteKeyProblems: siteKeyProblems(objects.siteSecret) }),
     objects: [...(objects.objects ?? [])],
-    disruptionBudget: disruptionBudget && { minAvailable: Number(disruptionBudget.spec.minAvailable ?? 0) },
+    disruptionBudget: disruptionBudget && {
+      minAvailable: Number(disruptionBudget.spec.minAvailable ?? 0),
+      unhealthyPodEvictionPolicy: disruptionBudget.spec.unhealthyPodEvictionPolicy,
+    },
   };
 }
 

@@ -19,6 +19,7 @@ import { isInMinority } from './sites/site-reports.ts';
 import { possibleStandbys } from './shards/standbys.ts';
 import { clusterSubject, eventStep, type Step } from './step.ts';
 import { areTargetsPending, targetsAtStart } from './config/target-addresses.ts';
+import { hasStuckStream, hasUncopiedCalls, whyUnsettled } from './views/settled.ts';
 import type { World } from './views/world.ts';
 
 /** Creates or corrects the ConfigMap, the Services, the NetworkPolicy and the DialogShards of the cluster. */
@@ -75,22 +76,18 @@ export function missingShards({ prefix, spec, observed }: World): string[] {
 }
 
 /**
- * The PodDisruptionBudget: it allows one eviction while every shard has all its copies and no pod is being drained. All pods share one
- * budget, because Kubernetes rejects the eviction of a pod with two. To forbid evictions, `minAvailable` is the number of all existing
- * pods; so a pod that becomes ready before the next update does not allow one.
+ * The PodDisruptionBudget: it allows one eviction while every shard has all its copies, all pods are settled and none is being drained.
+ * All pods share one budget, because Kubernetes rejects the eviction of a pod with two. To forbid evictions, `minAvailable` is the
+ * number of all existing pods; so a pod that becomes ready before the next update does not allow one.
  */
 export function budgetSteps(world: PlacementView): Step[] {
   const { cluster, spec, observed } = world;
-  const there = presentPods(world);
-  const all = Math.max(spec.replicas, there.length);
-  const isQuiet =
-    there.length === spec.replicas && there.every((pod) => pod.ready && !world.draining.has(pod.name));
-  const isCovered =
-    possibleStandbys(world) > 0 &&
-    world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.remote !== undefined);
-  const mayGo = isQuiet && isCovered && spec.replicas > 1 && !isInMinority(world) && !isDrainAhead(world);
+  const all = Math.max(spec.replicas, presentPods(world).length);
+  const mayGo = allowsEviction(world);
   const minAvailable = mayGo ? all - 1 : all;
-  if (observed.cluster.disruptionBudget?.minAvailable === minAvailable) return [];
+  const policy = needsUnreadyPod(world) ? 'IfHealthyBudget' : 'AlwaysAllow';
+  const before = observed.cluster.disruptionBudget;
+  if (before?.minAvailable === minAvailable && before.unhealthyPodEvictionPolicy === policy) return [];
   const object: Resource<'PodDisruptionBudget', V1PodDisruptionBudget, 'spec'> = {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
@@ -98,11 +95,31 @@ export function budgetSteps(world: PlacementView): Step[] {
     spec: {
       minAvailable,
       selector: { matchLabels: { [LABELS.cluster.key]: cluster } },
-      unhealthyPodEvictionPolicy: 'AlwaysAllow',
+      unhealthyPodEvictionPolicy: policy,
     },
   };
   const reason = mayGo
     ? 'allowing one eviction: every shard has a standby in sync'
-    : 'forbidding evictions: pods are missing or being drained, or a shard has no standby in sync';
+    : 'forbidding evictions: pods are missing, unsettled or being drained, or a shard has no standby in sync';
   return [{ type: 'applyObject', object, reason }];
+}
+
+function allowsEviction(world: PlacementView): boolean {
+  const { replicas } = world.spec;
+  const there = presentPods(world);
+  const isQuiet =
+    there.length === replicas && there.every((pod) => pod.ready && !world.draining.has(pod.name));
+  const isCovered =
+    possibleStandbys(world) > 0 &&
+    whyUnsettled(world) === undefined &&
+    world.shards.every((shard) => shard.standbysInSync.length > 0 || shard.remote !== undefined);
+  return isQuiet && isCovered && replicas > 1 && !isInMinority(world) && !isDrainAhead(world);
+}
+
+/** Whether a pod that is unready, or is about to be, has the only copy of calls. */
+function needsUnreadyPod(world: PlacementView): boolean {
+  const isNeeded = world.pods.some(
+    (pod) => (!pod.ready || hasStuckStream(pod)) && hasUncopiedCalls(pod, world),
+  );
+  return isNeeded && world.spec.replicas > 1 && world.spec.replication.factor !== 0;
 }

@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../src/kube/objects.ts';
+import { isReady } from '../../workbench/demo/demo-view.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { E2eCluster } from './e2e-cluster.ts';
 import { kubectl, kubectlWith, tryKubectl } from './kubectl.ts';
@@ -18,6 +19,7 @@ const FULL_TAINT = 'rehome-e2e-full';
 const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
 const withPower = nodesCan('kill', 'start') ? describe : describe.skip;
+const withMtu = nodesCan('lowerMtu', 'restoreMtu') ? describe : describe.skip;
 const withLink = nodesCan('cut', 'heal') ? describe : describe.skip;
 
 describe('nodes that are lost during live calls', () => {
@@ -77,6 +79,44 @@ describe('nodes that are lost during live calls', () => {
         expect(faults).toEqual([]);
         await doToNode('start', node);
         await nodeReady(node, true);
+      },
+      TIMEOUT_MS,
+    );
+  });
+
+  withMtu('with REHOME_E2E_NODE_LOWER_MTU and _RESTORE_MTU', () => {
+    test(
+      'a node with a wrong MTU: only its pod is unready, cannot be evicted, and returns with its calls',
+      async () => {
+        await cluster.spread(REPLICAS);
+        const node = await victim();
+        const [{ metadata }] = await podsOn(node);
+        const unready = async (): Promise<string> =>
+          (await cluster.pods()).flatMap((pod) => (isReady(pod) ? [] : pod.metadata.name)).join();
+        const owners = await cluster.owners();
+        const scene = await Scene.open(cluster, { freshPerSecond: 0 });
+        await doToNode('lowerMtu', node);
+        try {
+          await until(async () => (await unready()) !== '', START_MS, 'a pod to be unready');
+          await pause(HARM_SHOWS_MS);
+          expect([await unready(), await cluster.owners()]).toEqual([metadata.name, owners]);
+          expect((await cluster.sipCluster()).status?.problems).toContainEqual(
+            expect.objectContaining({ kind: 'MeshStuck', what: expect.stringContaining(metadata.name) }),
+          );
+          const input = JSON.stringify({
+            apiVersion: 'policy/v1',
+            kind: 'Eviction',
+            metadata: { name: metadata.name },
+          });
+          const path = `/api/v1/namespaces/${cluster.namespace}/pods/${metadata.name}/eviction`;
+          await expect(kubectlWith({ input }, 'create', '--raw', path, '-f', '-')).rejects.toThrow(
+            'disruption budget',
+          );
+        } finally {
+          await doToNode('restoreMtu', node);
+        }
+        await cluster.settled(REPLICAS);
+        await expectNoCallEnded(scene, (await scene.ledger()).nowMs);
       },
       TIMEOUT_MS,
     );

@@ -13,8 +13,8 @@ export interface Settings {
   /** Command that loads one into the cluster; {} is the archive. */
   load: string;
   /**
-   * Commands that power a node off and on, and that cut and restore its link; {} is the name of the node. '' skips the tests that need
-   * the command.
+   * Commands that power a node off and on, and that cut, narrow and restore its link; {} is the name of the node. '' skips the tests
+   * that need the command.
    */
   node: Readonly<Record<NodeCommand, string>>;
   kubectl: string;
@@ -22,7 +22,7 @@ export interface Settings {
 }
 
 /** What a command can do to a node. */
-export type NodeCommand = 'kill' | 'start' | 'cut' | 'heal';
+export type NodeCommand = 'kill' | 'start' | 'cut' | 'heal' | 'lowerMtu' | 'restoreMtu';
 
 /** The settings of this process. Throws if a variable without a default is missing. */
 export function readSettings(
@@ -45,6 +45,8 @@ export function readSettings(
       start: text('REHOME_E2E_NODE_START'),
       cut: text('REHOME_E2E_NODE_CUT'),
       heal: text('REHOME_E2E_NODE_HEAL'),
+      lowerMtu: text('REHOME_E2E_NODE_LOWER_MTU'),
+      restoreMtu: text('REHOME_E2E_NODE_RESTORE_MTU'),
     },
     kubectl: text('REHOME_E2E_KUBECTL', 'kubectl'),
     helm: text('REHOME_E2E_HELM', 'helm'),

@@ -74,17 +74,22 @@ export function isReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 }
 
-/** Whether there are exactly `replicas` pods, all ready and owners of shards, and they own every shard. */
+/** Whether there are exactly `replicas` pods, all ready, with their copies and owners of shards, and they own every shard. */
 export function isWhole(view: DemoView, replicas: number): boolean {
   const pods = stayingPods(view);
   return (
     pods.length === replicas &&
     pods.every((pod) => isReady(pod) && ownedBy(view, pod.metadata.name).length > 0) &&
+    pods.every((pod) => hasCopies(view, pod.metadata.name)) &&
     view.shards.every(
       ({ status }) =>
         status?.phase === 'Active' && pods.some(({ metadata }) => metadata.name === status.owner),
     )
   );
+}
+
+function hasCopies({ shards }: DemoView, pod: string): boolean {
+  return shards.every(({ status }) => !status?.standbys.includes(pod) || status.standbysInSync.includes(pod));
 }
 
 function ownersOf({ shards }: DemoView): [string, string, number][] {

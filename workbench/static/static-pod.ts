@@ -82,9 +82,10 @@ export class StaticPod {
     return this.#exited;
   }
 
-  /** Whether the pod reports that it is ready. */
+  /** Whether the pod reports that it is ready and has its copies. Before 0.6, readiness said both. */
   async ready(): Promise<boolean> {
-    const response = await this.#fetch('/readyz');
+    const settled = await this.#fetch('/settledz');
+    const response = settled?.status === 404 ? await this.#fetch('/readyz') : settled;
     return response?.ok ?? false;
   }
 

@@ -78,6 +78,10 @@ export class MeshLog {
       case 'lease':
         this.#lease(effect);
         return;
+      case 'stream':
+        if (effect.isStuck) this.#warn(`stuck ${effect.pod}`, 'mesh stream is stuck', { peer: effect.pod });
+        else this.#log.info('mesh stream works again', { peer: effect.pod });
+        return;
       case 'note':
         this.#note(effect);
         return;

@@ -91,6 +91,14 @@ export class Evidence {
     );
   }
 
+  /** Whether this pod hears a majority of the voters, but no majority hears this pod. */
+  isUnheard({ majority, members }: { majority: number; members: readonly { pod: string }[] }): boolean {
+    const living = members.filter(({ pod }) => this.alive(pod)).map(({ pod }) => this.#core.peers.get(pod));
+    return (
+      living.length >= majority && living.filter((peer) => !peer || !this.isDeaf(peer)).length < majority
+    );
+  }
+
   /** Whether no majority has answered for longer than a stall, while enough voters may be running to elect other owners (protocol §4). */
   isCutOff({ majority, members }: { majority: number; members: readonly { pod: string }[] }): boolean {
     let [answering, running] = [members.length, 0];
@@ -114,6 +122,14 @@ export class Evidence {
   #isInTouch(peer: Peer): boolean {
     const hasRecovered = this.#core.awakeMs - peer.deafUntilAwakeMs >= RECOVERY_MS;
     return peer.reportedAlive && hasRecovered && !this.isDeaf(peer);
+  }
+
+  /** How many streams with the living proxies of this pod's site are stuck. */
+  stuckStreams(): number {
+    let count = 0;
+    for (const { pod, role, streamWatch } of this.#core.peers.values())
+      if (streamWatch.isStuck && role === 'proxy' && this.alive(pod) && !this.#core.isRemote(pod)) count++;
+    return count;
   }
 
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */

@@ -41,6 +41,11 @@ export class FrameDecoder {
   #sequence = 0;
   #broken: BrokenCode | undefined;
 
+  /** The sequence of the last complete frame. */
+  get sequence(): number {
+    return this.#sequence;
+  }
+
   /**
    * Passes each complete message to `deliver`, as a view of `chunk` or of a copy. Returns a code once the stream is broken; `deliver` can
    * return one, too.

@@ -69,7 +69,7 @@ export class Membership {
       followsLists && self.role === 'witness' ? Math.ceil(MAX_LEASE_SHARE * suspectAfterMs) : undefined;
     this.#core.sendDatagram(peer, {
       kind: 'probeResponse',
-      ...prober.introduce(message.nonce),
+      ...prober.introduce(message.nonce, peer),
       leases,
       maxLeaseMs,
     });
@@ -156,6 +156,7 @@ export class Membership {
 
   #recordContact(peer: Peer, message: Probe | ProbeResponse): void {
     this.#core.recordContact(peer, message.boot);
+    this.#watchStream(peer, message);
     peer.roster = message.roster;
     peer.rosterDigest = message.rosterDigest;
     this.#parts.roster.noteResets(message.resets);
@@ -167,6 +168,12 @@ export class Membership {
     const { nowMs, peers, shards } = this.#core;
     const intervalMs = Math.max(TABLE_INTERVAL_MS, (peers.size * shards.size) / TABLE_OWNERS_PER_MS);
     if (differs && nowMs - peer.tableSentAtMs >= intervalMs) this.sendTable(peer);
+  }
+
+  #watchStream({ frames, pod, streamWatch }: Peer, { stream }: Probe | ProbeResponse): void {
+    const wasStuck = streamWatch.isStuck;
+    streamWatch.compare(frames, stream, this.#core.nowMs);
+    if (streamWatch.isStuck !== wasStuck) this.#core.emit({ kind: 'stream', pod, isStuck: !wasStuck });
   }
 
   #adoptBoot(peer: Peer, boot: string): void {

@@ -146,6 +146,15 @@ export const ownedShard = shape({
   deaf: [3, flag],
 });
 
+/** The sender's end of its stream with the receiver (protocol §2). */
+export const streamProgress = shape({
+  /** The sequences of the last frames; 0 without a stream. */
+  sent: [1, uint],
+  received: [2, uint],
+  /** How many of the sender's streams with the living proxies of its site are stuck. */
+  stuckStreams: [3, uint],
+});
+
 /** What probes and their responses say about the sender. */
 const introduction = {
   boot: [1, text],
@@ -156,6 +165,8 @@ const introduction = {
   /** The most resets of a roster that the sender has heard of. */
   resets: [8, uint],
   tableDigest: [6, uint],
+  /** Absent for strangers, and before 0.6. */
+  stream: [10, optional(streamProgress)],
 } as const;
 
 /** All messages between members of the mesh. */

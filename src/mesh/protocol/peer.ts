@@ -1,6 +1,7 @@
 import { FrameDecoder } from './frame.ts';
 import type { Inventory, OwnedShard, Records } from './message.ts';
 import type { Role } from './options.ts';
+import { StreamWatch } from './stream-watch.ts';
 
 const FIRST_RTT_MS = 5;
 
@@ -72,6 +73,7 @@ export class Peer {
   tableSentAtMs = -Infinity;
   link: PeerLink | undefined;
   streamsOpened = 0;
+  readonly streamWatch: StreamWatch = new StreamWatch();
   /** Shards of which it has copies. */
   heldShards = new Set<string>();
 
@@ -79,6 +81,11 @@ export class Peer {
     this.pod = pod;
     this.role = role;
     this.heardAtAwakeMs = awakeMs;
+  }
+
+  /** The sequences of the last frames on the stream; 0 without a stream. */
+  get frames(): { sent: number; received: number } {
+    return { sent: this.link?.sequence ?? 0, received: this.link?.decoder.sequence ?? 0 };
   }
 }
 

@@ -101,8 +101,8 @@ export class Prober {
   }
 
   /** What probes and responses say about this process. */
-  introduce(nonce: number): Omit<Probe, 'kind' | 'owned'> {
-    const { roster, memory, ownership } = this.#parts;
+  introduce(nonce: number, peer?: Peer): Omit<Probe, 'kind' | 'owned'> {
+    const { evidence, roster, memory, ownership } = this.#parts;
     return {
       boot: this.#core.boot,
       voterId: memory.voterId,
@@ -111,6 +111,7 @@ export class Prober {
       rosterDigest: roster.digest,
       resets: roster.resetsSeen,
       tableDigest: ownership.tableDigest >>> 0,
+      stream: peer && { ...peer.frames, stuckStreams: evidence.stuckStreams() },
     };
   }
 
@@ -215,7 +216,7 @@ export class Prober {
   #send(peer: Peer, owned: OwnedShard[]): void {
     const nonce = this.#core.nextNonce();
     peer.probes.set(nonce, { atMs: this.#core.nowMs, owned });
-    this.#core.sendDatagram(peer, { kind: 'probe', ...this.introduce(nonce), owned });
+    this.#core.sendDatagram(peer, { kind: 'probe', ...this.introduce(nonce, peer), owned });
   }
 
   /** The shards for which this pod needs a lease. */

@@ -13,6 +13,10 @@ export interface MemberReport {
   alive: boolean;
   /** Whether there is a stream with it. */
   linked: boolean;
+  /** Whether it is alive, but the stream with it carries nothing or cannot be opened (protocol §2). */
+  stuck: boolean;
+  /** How many of its streams with the proxies of its site are stuck, by its own word; undefined before 0.6. */
+  stuckStreams: number | undefined;
   rttMs: number;
   /** Whether its current process has a vote in the roster in force. */
   voter: boolean;
@@ -30,7 +34,7 @@ export interface ShardReport {
   inSync: boolean;
   /** In the order in which they would succeed the owner. */
   standbys: string[];
-  /** Known to the owner only. */
+  /** Known to the owner only. A standby whose stream is stuck is not among them. */
   standbysInSync: string[];
   /** How many of these are in other sites than the owner. */
   remoteCopiesInSync: number;
@@ -64,6 +68,8 @@ export interface MeshReport {
   settled: boolean;
   /** Whether a majority of the roster is alive in this pod's view. */
   majorityAlive: boolean;
+  /** Whether so many living voters answer no probes that the others are no majority. */
+  unheard: boolean;
   /** Undefined unless operators list the peers and shards of their sites (protocol §11). */
   lists: ListsReport | undefined;
   members: MemberReport[];
@@ -87,12 +93,15 @@ export function reportMesh(core: MeshCore, parts: MeshParts, shard?: string): Me
     voter: roster.selfVotes,
     settled: core.settled,
     majorityAlive: evidence.hearsMajority(roster),
+    unheard: evidence.isUnheard(roster),
     lists: parts.lists?.report(),
     members: [...core.peers.values()].map((peer) => ({
       pod: peer.pod,
       role: peer.role,
       alive: evidence.alive(peer.pod),
       linked: peer.link?.greeted === true,
+      stuck: peer.streamWatch.isStuck && evidence.alive(peer.pod),
+      stuckStreams: peer.streamWatch.stuckAtPeer,
       rttMs: peer.rttMs,
       voter: roster.isVoter(peer.pod, peer.voterId),
     })),
@@ -104,7 +113,9 @@ export function reportMesh(core: MeshCore, parts: MeshParts, shard?: string): Me
 function reportShard(core: MeshCore, state: ShardState, parts: MeshParts): ShardReport {
   const { tenure, store } = state;
   const streams = [...(tenure?.streams ?? [])];
-  const standbysInSync = streams.filter(([, stream]) => stream.state === 'synced').map(([pod]) => pod);
+  const standbysInSync = streams
+    .filter(([pod, stream]) => stream.state === 'synced' && !core.peers.get(pod)?.streamWatch.isStuck)
+    .map(([pod]) => pod);
   return {
     shard: state.shard,
     owner: state.owner,

@@ -40,6 +40,8 @@ const JSON_TYPE = 'application/json';
 export interface AdminSource {
   /** '' if the pod is ready. */
   unreadyReason(): string;
+  /** '' if the pod is ready, and a rollout may go on. */
+  unsettledReason(): string;
   details(): PodDetails;
   dialogs(filter: PagedFilter): DialogsReport | Promise<DialogsReport>;
   restart(client: string): Promise<OrderReceipt | OrderRefusal>;
@@ -144,7 +146,8 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
   const metrics = sharedWork(() => source.metrics(), METRICS_PAUSE_MS);
   return new Map<string, Page>([
     ['/livez', { method: 'GET', answer: () => text(200, 'ok') }],
-    ['/readyz', { method: 'GET', answer: () => readiness(source) }],
+    ['/readyz', { method: 'GET', answer: () => verdict('ready', source.unreadyReason()) }],
+    ['/settledz', { method: 'GET', answer: () => verdict('settled', source.unsettledReason()) }],
     [
       '/metrics',
       {
@@ -177,9 +180,8 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
   ]);
 }
 
-function readiness(source: AdminSource): Answer {
-  const reason = source.unreadyReason();
-  return json(reason === '' ? 200 : 503, { ready: reason === '', reason });
+function verdict(field: 'ready' | 'settled', reason: string): Answer {
+  return json(reason === '' ? 200 : 503, { [field]: reason === '', reason });
 }
 
 function reportPage(report: (query: URLSearchParams, client: Client) => Result | Promise<Result>): Page {

@@ -64,6 +64,10 @@ export class PodReports {
     return this.#pod.readiness.unreadyReason(this.#pod.node.report());
   }
 
+  unsettledReason(): string {
+    return this.#pod.readiness.unsettledReason(this.#pod.node.report());
+  }
+
   /** The numbers of calls, at most `maxAgeMs` old. */
   counts(maxAgeMs: number): CallCounts {
     const atMs = this.#runtime.monotonicMs();
@@ -79,6 +83,7 @@ export class PodReports {
     const { roster, members } = report;
     const { dialogs, legs } = this.counts(maxAgeMs);
     const reason = readiness.unreadyReason(report);
+    const unsettledReason = readiness.unsettledReason(report);
     return defined({
       pod: config.pod,
       cluster: config.cluster,
@@ -88,6 +93,8 @@ export class PodReports {
       boot: report.boot,
       ready: reason === '',
       reason,
+      settled: unsettledReason === '',
+      unsettledReason,
       problems: this.#pod.problems.last,
       advertised: this.#pod.assignment.advertised,
       draining: readiness.isDraining,
@@ -156,8 +163,16 @@ function listsStatus({ held, newestOwn, problems }: ListsReport): ListsStatus {
   };
 }
 
-function memberStatus({ pod, role, alive, linked, voter }: MemberReport, sites: Sites): MemberStatus {
-  return { pod, role, ...(sites.exist && { site: sites.siteOf(pod) }), alive, linked, voter };
+function memberStatus({ pod, role, alive, linked, stuck, voter }: MemberReport, sites: Sites): MemberStatus {
+  return {
+    pod,
+    role,
+    ...(sites.exist && { site: sites.siteOf(pod) }),
+    alive,
+    linked,
+    ...(stuck && { stuck }),
+    voter,
+  };
 }
 
 function shardStatus(report: ShardReport, sites: Sites): ShardStatus {

@@ -7,6 +7,7 @@ import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transports } from '../transport/transports.ts';
+import { StuckStreams } from './stuck-streams.ts';
 
 /** What must be complete before a pod is ready. */
 export interface ReadinessParts {
@@ -20,7 +21,11 @@ export interface ReadinessParts {
   readonly voterFile: CheckedStore;
 }
 
-/** What decides, besides the mesh, whether a pod is ready. */
+/**
+ * Decides whether a pod is ready, which means that it can carry a call now, and whether it is settled, which means that a rollout may go
+ * on. What another pod can cause, such as an incomplete copy, makes a pod in service unsettled but never unready: it would strike all
+ * healthy pods at once.
+ */
 export class Readiness {
   /** The pod is shutting down. */
   isDraining = false;
@@ -30,6 +35,8 @@ export class Readiness {
   siteDrain: string | undefined;
   readonly #role: ProxyConfig['role'];
   readonly #parts: ReadinessParts;
+  /** Whether this process has had its copies once. */
+  #hasCaughtUp = false;
 
   constructor(role: ProxyConfig['role'], parts: ReadinessParts) {
     this.#role = role;
@@ -42,6 +49,24 @@ export class Readiness {
     return (
       this.#ownReason(report) || (this.siteDrain === undefined ? '' : `${SITE_DRAINED}: ${this.siteDrain}`)
     );
+  }
+
+  /** Why the pod is not settled; '' if it is. A settled pod is ready, too. */
+  unsettledReason(report: MeshReport): string {
+    return this.#ownReason(report) || this.#whatIsPending(report) || this.unreadyReason(report);
+  }
+
+  /** Whether the roster, the streams and the shards of the pod are settled, whatever else it lacks. */
+  isMeshSettled(report: MeshReport): boolean {
+    return this.#whatIsPending(report) === '';
+  }
+
+  #whatIsPending(report: MeshReport): string {
+    const { sites } = this.#parts;
+    // A site that serves without a majority cannot settle its shards.
+    if (report.roster.conflict || this.#role !== 'proxy' || !report.majorityAlive)
+      return conflictReason(report);
+    return new StuckStreams(report, sites).reason || pendingReason(shardsOfSite(report, sites));
   }
 
   #ownReason(report: MeshReport): string {
@@ -65,32 +90,54 @@ export class Readiness {
     if (table) return `no number table: ${table.problem ?? `waiting for ${table.source}`}`;
     const [accounts] = this.#parts.accountFiles.missing;
     if (accounts !== undefined && this.#role === 'proxy') return `no accounts: ${accounts}`;
-    return this.#meshReason(report);
+    return (this.#hasCaughtUp ? '' : conflictReason(report)) || this.#meshReason(report);
   }
 
   #meshReason(report: MeshReport): string {
     const { lists, members, roster } = report;
     const { sites } = this.#parts;
     const isProxy = this.#role === 'proxy';
-    if (roster.conflict) return `roster conflict: another list has number ${String(roster.number)}`;
     if (!report.majorityAlive && isProxy && sites.exist && servesWithoutMajority(report, sites)) return '';
     if (!report.majorityAlive)
       return `isolated: hears ${aliveOf(members)}, a majority is ${String(roster.majority)}`;
-    if (isProxy && lists) return unlistedReason(lists, sites) || unsettledReason(report, sites);
+    if (isProxy && lists) return unlistedReason(lists, sites) || this.#shardReason(report);
     if (!report.voter) return `not joined: no vote in roster ${String(roster.number)} yet`;
     // A witness has no part in any shard.
-    return isProxy ? unsettledReason(report, sites) : '';
+    return isProxy ? this.#shardReason(report) : '';
+  }
+
+  #shardReason(report: MeshReport): string {
+    if (report.shards.length === 0) return 'no shards: neither the config nor an operator names one';
+    const { sites } = this.#parts;
+    if (report.unheard && !sites.exist) return 'isolated: no majority answers its probes';
+    const streams = new StuckStreams(report, sites);
+    if (streams.isOwnFault) return streams.reason;
+    const shards = shardsOfSite(report, sites);
+    if (this.#hasCaughtUp) return shards.some(({ phase }) => phase === 'active') ? '' : leaseReason(shards);
+    // A new process waits for its copies, so whoever stops the next pod when this one is ready loses no call.
+    const reason = pendingReason(shards.filter(({ owner }) => !streams.isFaultOf(owner?.pod)));
+    this.#hasCaughtUp = reason === '';
+    return reason;
   }
 }
 
-/** One unsettled shard is enough: a rollout waits for readiness before it removes the next pod. */
-function unsettledReason(report: MeshReport, sites: Sites): string {
-  if (report.shards.length === 0) return 'no shards: neither the config nor an operator names one';
-  const shards = sites.exist ? shardsOfSite(report, sites) : report.shards;
+function conflictReason({ roster }: MeshReport): string {
+  return roster.conflict ? `roster conflict: another list has number ${String(roster.number)}` : '';
+}
+
+/** What these shards still wait for; '' if for nothing. */
+function pendingReason(shards: MeshReport['shards']): string {
   const orphans = shards.filter(({ owner }) => owner === undefined);
   if (orphans.length > 0) return `no known owner of ${namesOf(orphans)}`;
+  return leaseReason(shards) || copyReason(shards);
+}
+
+function leaseReason(shards: MeshReport['shards']): string {
   const isolated = shards.filter(({ phase }) => phase === 'isolated');
-  if (isolated.length > 0) return `isolated: no lease for ${namesOf(isolated)}`;
+  return isolated.length > 0 ? `isolated: no lease for ${namesOf(isolated)}` : '';
+}
+
+function copyReason(shards: MeshReport['shards']): string {
   const gathering = shards.filter(({ phase }) => phase === 'gathering');
   if (gathering.length > 0) return `not in sync: fetching copies of ${namesOf(gathering)}`;
   const behind = shards.filter(({ role, inSync }) => role === 'standby' && !inSync);
@@ -124,10 +171,11 @@ function servesWithoutMajority({ members, pod, shards }: MeshReport, sites: Site
 }
 
 /**
- * The shards that must be settled before a pod is ready: those of its site, unless they are in another one. A lease that is missing does not
+ * The shards that count for a pod. With sites, they are those of its site, unless they are in another one. A lease that is missing does not
  * count, since a site at the start of a partition loses its leases before it misses the voters.
  */
 function shardsOfSite({ shards }: MeshReport, sites: Sites): ShardReport[] {
+  if (!sites.exist) return shards;
   return shards.filter(
     ({ owner, phase, shard }) =>
       sites.homeOf(shard) === sites.own && sites.isLocal(owner?.pod ?? '') && phase !== 'isolated',

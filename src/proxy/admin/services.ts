@@ -57,6 +57,7 @@ export function buildAdmin(
   const reports = new PodReports(runtime, { ...parts, readiness });
   const source: AdminSource = {
     unreadyReason: () => reports.unreadyReason(),
+    unsettledReason: () => reports.unsettledReason(),
     details: () => {
       problems.look();
       return podDetails(given, reports.status());

@@ -37,6 +37,7 @@ export class MeshView {
   readonly #standbys = new Map<string, number>();
   readonly #remoteCopies = new Map<string, RemoteCopies>();
   readonly #alive = new Set<string>();
+  readonly #stuck = new Set<string>();
   readonly #everAlive = new Set<string>();
   readonly #aliveListeners: (() => void)[] = [];
   readonly #deathListeners: ((pod: string) => void)[] = [];
@@ -85,6 +86,10 @@ export class MeshView {
         if (this.#isIsolated && effect.isIsolated !== true) this.#isolations++;
         this.#isIsolated = effect.isIsolated === true;
         this.#updateMember(effect.pod, effect.alive);
+        return;
+      case 'stream':
+        if (effect.isStuck) this.#stuck.add(effect.pod);
+        else this.#stuck.delete(effect.pod);
         return;
       case 'removed':
         this.#isRemoved = true;
@@ -195,6 +200,11 @@ export class MeshView {
 
   isAlive(pod: string): boolean {
     return this.#alive.has(pod);
+  }
+
+  /** Whether messages to or from a pod do not arrive, although its probes do. */
+  isStuck(pod: string): boolean {
+    return this.#stuck.has(pod);
   }
 
   /** Whether `pod` is this pod, or another one that is alive. */

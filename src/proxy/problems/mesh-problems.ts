@@ -11,6 +11,7 @@ export function meshProblems(report: MeshReport, config: Settings): Finding[] {
     ...rosterProblems(report, config),
     ...majorityProblems(report),
     ...memberProblems(report, config),
+    ...streamProblems(report),
     ...shardProblems(report, config),
   ];
 }
@@ -52,6 +53,17 @@ function memberProblems(report: MeshReport, { managed }: Settings): Finding[] {
       { kind: 'NoVote', subject, what: `${subject} runs, but has no vote in roster ${report.roster.number}` },
     ];
   });
+}
+
+/** Both ends name a path alike, so that the status of the cluster lists it once. */
+function streamProblems({ members, pod: self }: MeshReport): Finding[] {
+  return members
+    .filter(({ stuck }) => stuck)
+    .map(({ pod }) => {
+      const subject = [self, pod].map(podNameOf).sort().join(' and ');
+      const what = `the TCP connection between ${subject} carries no data, although UDP probes arrive`;
+      return { kind: 'MeshStuck', subject, what };
+    });
 }
 
 function shardProblems(

@@ -1,3 +1,4 @@
+import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { AnnouncedSiteStatus } from '../../sites/site-status.ts';
@@ -40,7 +41,11 @@ export interface SiteSteeringParts {
 
 /** What the steering of sites needs of the process around the pod. */
 export interface SiteProcess {
-  readonly readiness: { readonly cordon: string | undefined; siteDrain: string | undefined };
+  readonly readiness: {
+    readonly cordon: string | undefined;
+    siteDrain: string | undefined;
+    isMeshSettled(report: MeshReport): boolean;
+  };
   readonly reports: { unreadyReason(): string };
   /** Whether an operator has told the pod to change nothing. */
   readonly isPaused: () => boolean;
@@ -96,10 +101,11 @@ export class SiteSteering {
     );
   }
 
-  #count({ reports }: SiteProcess): void {
+  #count({ readiness, reports }: SiteProcess): void {
     const { calls, mesh, sites } = this.#parts;
     const reason = reports.unreadyReason();
-    if (reason === '' || reason.startsWith(SITE_DRAINED)) this.#readyAtMs = this.#parts.monotonicMs();
+    const isReady = reason === '' || reason.startsWith(SITE_DRAINED);
+    if (isReady && readiness.isMeshSettled(mesh.report())) this.#readyAtMs = this.#parts.monotonicMs();
     this.#counts = { needs: countSiteNeeds(calls.values(), sites), shards: mesh.ownedShards().length };
   }
 

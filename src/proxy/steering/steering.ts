@@ -1,4 +1,5 @@
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
+import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -33,7 +34,7 @@ export interface SteeringParts {
 
 /** What steering needs of the process around the pod. */
 export interface SteeredProcess {
-  readonly readiness: { cordon: string | undefined };
+  readonly readiness: { cordon: string | undefined; isMeshSettled(report: MeshReport): boolean };
   readonly reports: { unreadyReason(): string };
   /** Where the orders are kept. */
   readonly store: VoterStore;
@@ -91,14 +92,15 @@ export class Steering {
     this.#planHandovers();
   }
 
-  #round({ reports }: SteeredProcess): void {
+  #round({ readiness, reports }: SteeredProcess): void {
     const { callMove, moves, orders, statuses } = this.#parts;
     this.#planHandovers();
     callMove.endIfDone();
     const isIdle = moves.mayRebalance && !this.#isRehoming();
     statuses.announce({
       orders: orders.digest,
-      mayRebalance: isIdle && reports.unreadyReason() === '',
+      mayRebalance:
+        isIdle && reports.unreadyReason() === '' && readiness.isMeshSettled(this.#parts.mesh.report()),
       doneMove: callMove.doneId(),
     });
   }

@@ -6,6 +6,7 @@ import { hasFailedOnStart } from './pod-creation.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { isInMinority } from '../sites/site-reports.ts';
 import { eventStep, type Step } from '../step.ts';
+import { hasStuckStream, hasUncopiedCalls } from '../views/settled.ts';
 import { dialogsOn, shardsOn, type World } from '../views/world.ts';
 
 /** A pod that does not hand over its shards within this time is deleted, and its standbys take over (protocol §5). */
@@ -97,6 +98,9 @@ function isStranded(pod: PodView, world: DeletionView): string {
 function ownsShards(pod: PodView, world: DeletionView): string {
   const count = shardsOn(pod, world);
   if (count === 0 || isIdleAndAlone(pod, world)) return '';
+  if (hasUncopiedCalls(pod, world)) return 'no other pod has a copy of its calls';
+  // No handover can succeed, and none is needed.
+  if (hasStuckStream(pod) && dialogsOn(pod, world) === 0 && pod.report?.ringing === 0) return '';
   const late = world.moves.filter((move) => move.from === pod && isLate(move, world));
   return late.length === count ? '' : `it still owns ${count} shards`;
 }

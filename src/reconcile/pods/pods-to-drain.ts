@@ -6,10 +6,11 @@ import { drainReason, reasonToWait } from './node-drain.ts';
 import { isLost, isUnreadyForKubelet } from '../views/evidence.ts';
 import { planInPlace, type InPlace } from './in-place.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
-import { inRemovalOrder } from './removal-order.ts';
+import { inRemovalOrder, isBeingRemoved } from './removal-order.ts';
 import { isRecovering, unprovenPods } from './rollout-trial.ts';
 import { isReplacementStarting, replacementPod } from './shared-node.ts';
 import { isInMinority } from '../sites/site-reports.ts';
+import { whyUnsettled } from '../views/settled.ts';
 import { shardsOn, type World } from '../views/world.ts';
 
 /** Why a pod is drained, or a shard moved. */
@@ -40,6 +41,9 @@ export function podsToDrain(world: World): Map<string, MoveReason> {
   // Without a majority their shards cannot move, so they stay in service.
   if (isInMinority(world))
     for (const pod of world.pods) if (shardsOn(pod, world) > 0) surplus.delete(pod.name);
+  // A removal that has begun goes on, since its own moves unsettle the pods.
+  if (whyUnsettled(world) !== undefined)
+    for (const pod of world.pods) if (pod.ready && !isBeingRemoved(pod, world)) surplus.delete(pod.name);
   return new Map([...disturbed, ...surplus]);
 }
 

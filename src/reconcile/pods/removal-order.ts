@@ -32,17 +32,21 @@ export function inRemovalOrder(world: World, pods: readonly PodView[]): PodView[
 /** What decides before and after the number of pods on the same node; the lowest goes first. */
 function removalKey(pod: PodView, world: World): { state: Rank; load: Rank } {
   const { status } = world.observed.cluster;
-  const before = status?.pods.find(({ uid }) => uid === pod.uid)?.cause;
-  const isGoing = before !== undefined && SURPLUS_CAUSES.includes(before);
   const isVoter = status?.roster?.members.some((member) => member.pod === pod.member) === true;
   const state = [
-    !isGoing,
+    !isBeingRemoved(pod, world),
     drainReason(pod, world) === undefined,
     pod.ready,
     !hasWorsened(pod, world),
     isVoter,
   ];
   return { state, load: [dialogsOn(pod, world), -pod.ordinal] };
+}
+
+/** Whether the status says that a pod is being drained because it is outdated or one too many. */
+export function isBeingRemoved(pod: PodView, { observed }: World): boolean {
+  const before = observed.cluster.status?.pods.find(({ uid }) => uid === pod.uid)?.cause;
+  return before !== undefined && SURPLUS_CAUSES.includes(before);
 }
 
 /** Causes of a removal that is not finished yet. */

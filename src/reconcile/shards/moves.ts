@@ -3,6 +3,7 @@ import { memoised } from '../../common/memoised.ts';
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import type { RosterStatus } from '../../schema/status/cluster-status-schema.ts';
+import { whyUnsettled } from '../views/settled.ts';
 import type { Assignment, PlacementView } from './assignment.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
@@ -45,7 +46,7 @@ export function planMoves(world: PlacementView, assignments: readonly Assignment
     .filter(({ from }) => !isLeavingSite(from));
   const isNeeded = (move: Move): boolean => move.cause !== 'Rebalance' || hasStarted(move);
   const needed = desired.filter(isNeeded);
-  if (!mayRebalance(world)) return needed;
+  if (!mayRebalance(world) || whyUnsettled(world) !== undefined) return needed;
   const begun = needed.filter((move) => move.cause === 'Rebalance').length + unsettled(world).length;
   const others = sortedBy(desired, progressOf).filter((move) => !isNeeded(move));
   return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];

@@ -7,6 +7,7 @@ import { faultyPods, oldPods, trialDueTimes, watchedPods } from '../pods/rollout
 import { isInMinority } from '../sites/site-reports.ts';
 import { progressDeadlineAtMs } from './rollout-progress.ts';
 import { met, unmet, type Finding } from './status.ts';
+import { whyUnsettled } from '../views/settled.ts';
 import type { World } from '../views/world.ts';
 
 /** Whether all pods have the current template, and what delays the rollout. */
@@ -31,6 +32,7 @@ function delays(world: World): string[] {
       (pod) => `${pod.name}: ${troubleOf(pod) ?? addressWait(pod, world) ?? 'it is not ready yet'}`,
     ),
     ...watchedPods(world).map(({ name }) => `${name} is watched for new problems`),
+    whyUnsettled(world),
     rejectionText(world),
   ].filter((part) => part !== undefined);
 }

@@ -59,7 +59,7 @@ export interface ObservedCluster {
    */
   objects?: KubeObject[];
   /** Undefined while the PodDisruptionBudget does not exist. */
-  disruptionBudget: { minAvailable: number } | undefined;
+  disruptionBudget: { minAvailable: number; unhealthyPodEvictionPolicy?: string | undefined } | undefined;
 }
 
 /** Purpose of keys: `mesh` for connections between members, `tokens` for the tokens in Contact headers. */

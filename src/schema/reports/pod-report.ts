@@ -98,6 +98,11 @@ const memberStatus = object({
   site: { schema: anyText, doc: 'Its site; absent without sites.', optional: true },
   alive: { schema: flag, doc: 'Whether this pod considers the member alive.', default: false },
   linked: { schema: flag, doc: 'Whether this pod is connected to the member.', default: false },
+  stuck: {
+    schema: flag,
+    doc: 'True if the member answers probes, but the TCP connection with it carries no data.',
+    optional: true,
+  },
   voter: { schema: flag, doc: 'Whether the member is in the roster.', default: false },
 });
 
@@ -115,6 +120,16 @@ export const podStatusSchema = object({
   boot: { schema: anyText, doc: 'Identifies the process; it changes with every restart.', default: '' },
   ready: { schema: flag, doc: 'Whether the pod accepts new calls.', default: false },
   reason: { schema: anyText, doc: 'Why the pod is not ready; empty if it is.', default: '' },
+  settled: {
+    schema: flag,
+    doc: 'Whether the pod is ready and has all its copies, so that a rollout may go on; absent before 0.6.',
+    optional: true,
+  },
+  unsettledReason: {
+    schema: anyText,
+    doc: 'Why the pod is not settled; empty if it is, and absent before 0.6.',
+    optional: true,
+  },
   advertised: {
     schema: advertisedList,
     doc: 'The addresses in use, by listener; empty while the pod waits for one. Pods of 0.2 leave it out.',

@@ -48,6 +48,12 @@ export const PROBLEM_KINDS = {
     action: 'Stop no pod now. Restore the members without a vote, or add a third one.',
     afterMs: SETTLING_MS,
   },
+  MeshStuck: {
+    severity: 'critical',
+    cost: 'Copies of calls and forwarded requests do not pass between these pods, and rollouts wait.',
+    action: 'Stop no pod now. Check the MTU of their nodes, and that firewalls pass TCP to the mesh port.',
+    afterMs: SETTLING_MS,
+  },
   NoCopy: {
     severity: 'critical',
     cost: 'Their calls end if this pod fails.',

@@ -78,7 +78,7 @@ nightlyDescribe('while the operator is frozen,', () => {
     let last: PodStatus | undefined;
     const isBack = async (): Promise<boolean> => {
       last = await statusOf(pod);
-      return last?.boot !== boot && last?.ready === true;
+      return last?.boot !== boot && last?.settled === true;
     };
     await until(isBack, BACK_WITHIN_MS, 'the pod to be ready again').catch((error: unknown) => {
       throw new Error(`${String(error)}: ${last?.reason ?? 'it does not answer'}`, { cause: error });

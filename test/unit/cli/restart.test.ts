@@ -40,6 +40,7 @@ test('no proxy restarts while the last one has an unusable file', async () => {
 
 test.each([
   ['pbx is down', (_, ageMs) => ageMs >= 7000 && { problems: [DOWN] }],
+  ['mesh stuck', (_, ageMs) => ageMs >= 0 && { settled: false, unsettledReason: 'mesh stuck' }],
   ['no accounts', (_, ageMs) => ageMs >= 0 && { ready: false, reason: 'no accounts' }],
 ])('a restart stops at the first proxy if that says "%s"', async (text, statusOf) => {
   expect(await restartWith(statusOf)).toEqual(['a', expect.stringContaining(`a: ${text}; no further pod`)]);

@@ -25,6 +25,7 @@ describe('AdminServer', () => {
     source = {
       limitReached: () => undefined,
       unreadyReason: () => reason,
+      unsettledReason: () => reason,
       details: () => ({ pod: 'edge-0', shards: [] }) as unknown as PodStatus,
       dialogs: (filter): DialogsReport => {
         if (filter.upTo === 'boom') throw new Error('boom');
@@ -57,6 +58,18 @@ describe('AdminServer', () => {
     const unready = await fetch(`${url}/readyz`);
     expect([unready.status, await unready.json()]).toEqual([503, { ready: false, reason: 'draining' }]);
     expect((await fetch(`${url}/livez`)).status).toBe(200);
+  });
+
+  test('/settledz says why a rollout must wait, although the pod is ready', async () => {
+    const settled = await fetch(`${url}/settledz`);
+    expect([settled.status, await settled.json()]).toEqual([200, { settled: true, reason: '' }]);
+    source.unsettledReason = () => 'not in sync';
+    const unsettled = await fetch(`${url}/settledz`);
+    expect([unsettled.status, await unsettled.json()]).toEqual([
+      503,
+      { settled: false, reason: 'not in sync' },
+    ]);
+    expect((await fetch(`${url}/readyz`)).status).toBe(200);
   });
 
   test('/orders passes the body and the client on, and answers with the outcome', async () => {

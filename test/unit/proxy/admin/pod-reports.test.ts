@@ -50,6 +50,7 @@ describe('PodReports', () => {
     expect(reports.status()).toMatchObject({
       ready: true,
       reason: '',
+      settled: true,
       dialogs: { early: 1, confirmed: 2 },
       roster: { number: 2, majority: 2, conflict: false },
       shards: [
@@ -63,7 +64,7 @@ describe('PodReports', () => {
   test('say that a draining pod is not ready', () => {
     readiness.isDraining = true;
     expect(reports.unreadyReason()).toContain('draining');
-    expect(reports.status()).toMatchObject({ ready: false, draining: true });
+    expect(reports.status()).toMatchObject({ ready: false, settled: false, draining: true });
   });
 
   test('set the gauges when they are read', async () => {
@@ -107,6 +108,13 @@ describe('a pod', () => {
     return new Readiness(role ?? 'proxy', NO_MISSING).unreadyReason(meshReport({ shards, ...changes }));
   }
 
+  /** Why a pod that has been ready is unready, and why it is unsettled. */
+  function inService(changes: Partial<MeshReport>): string[] {
+    const readiness = new Readiness('proxy', NO_MISSING);
+    readiness.unreadyReason(meshReport());
+    return [readiness.unreadyReason(meshReport(changes)), readiness.unsettledReason(meshReport(changes))];
+  }
+
   test('is ready if all shards are settled, even if it has no part in any', () => {
     expect(reason([owned, copied, other])).toBe('');
     expect(reason([other])).toBe('');
@@ -131,8 +139,16 @@ describe('a pod', () => {
     [{ phase: 'isolated' }, 'isolated: no lease for t7'],
     [{ phase: 'gathering' }, 'not in sync: fetching copies of t7'],
     [{ role: 'standby', phase: 'none' }, 'not in sync: incomplete copy of t7'],
-  ])('with an unsettled shard %j is not ready: %s', (changes, expected) => {
+  ])('with an unsettled shard %j does not become ready, but stays ready: %s', (changes, expected) => {
     expect(reason([owned, copied, shardReport({ shard: 't7', ...changes })])).toBe(expected);
+    expect(inService({ shards: [owned, shardReport({ shard: 't7', ...changes })] })).toEqual(['', expected]);
+  });
+
+  test('in service is unready without any lease, but only unsettled by the roster of another pod', () => {
+    const noLease = 'isolated: no lease for t0';
+    expect(inService({ shards: [{ ...owned, phase: 'isolated' }, copied] })).toEqual([noLease, noLease]);
+    const roster = { ...meshReport().roster, conflict: true };
+    expect(inService({ roster })).toEqual(['', 'roster conflict: another list has number 2']);
   });
 
   test('needs a majority, a vote, and a roster without conflict', () => {
