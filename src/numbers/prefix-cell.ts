@@ -18,7 +18,9 @@ export function readPrefixes(cell: string, takesLines: boolean): Prefixes {
     .split(/[,;|\r\n]/)
     .map(plainCell)
     .filter((item) => item !== '');
-  return items.length === 0 ? one : readList(items);
+  const list = items.length === 0 ? one : readList(items);
+  // 0.5 has loaded such a cell as an ambiguous list.
+  return 'problem' in list && !('problem' in one) ? one : list;
 }
 
 function readList(items: readonly string[]): Prefixes {

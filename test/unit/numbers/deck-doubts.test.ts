@@ -23,6 +23,7 @@ test.each([
   [deck('', '4915,N/A'), '"N/A" is no rate'],
   [deck('', '4915,-1'), '"-1" is no rate'],
   [deck('', '4915,'), '"" is no rate'],
+  [deck('', '"4915\n16",0.09'), 'looks like a list'],
   [deck('', '4915 4916,0.09'), 'looks like a list'],
   ...['Rate per second', 'Price (ct/min)', 'Price Per Call', 'Old rate'].map((name) => [
     `prefix,${name}\n4915,0.001`,
