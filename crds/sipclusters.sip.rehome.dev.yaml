@@ -667,7 +667,7 @@ spec:
                         type: object
                         properties:
                           file:
-                            description: "In a config file: path of the CSV file, relative to the config file. It has at most 32 MiB."
+                            description: Path of the CSV file, relative to the config file, or in a SipCluster to the volume of `claimName`. It has at most 32 MiB.
                             x-kubernetes-validations:
                               - rule: self.matches(r"^[^\r\n]+$")
                                 message: must be a single line of text
@@ -682,6 +682,11 @@ spec:
                               pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                               maxLength: 253
                               type: string
+                          claimName:
+                            description: "In a SipCluster, instead of ConfigMaps: name of a PersistentVolumeClaim with `file`, or with the files of `decks`. Pods on all nodes must be able to read it. Pods mount the PersistentVolumeClaim, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
+                            pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                            maxLength: 253
+                            type: string
                           decks:
                             description: "Instead of `file` or `configMaps`: the rate deck of each carrier, which needs no column for the target. `order` is then Rate by default."
                             minItems: 1
@@ -698,7 +703,7 @@ spec:
                                   maxLength: 63
                                   type: string
                                 file:
-                                  description: "In a config file: path of the CSV file."
+                                  description: Path of the CSV file, like `numbers.file`.
                                   pattern: ^[^\r\n]+$
                                   maxLength: 1024
                                   type: string
@@ -935,8 +940,8 @@ spec:
                             description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`."
                             type: boolean
                         x-kubernetes-validations:
-                          - rule: has(self.configMaps) != has(self.decks) && !has(self.file)
-                            message: "numbers needs configMaps or decks: file is only for a config file"
+                          - rule: "has(self.claimName) ? has(self.file) != has(self.decks) && !has(self.configMaps) : has(self.configMaps) != has(self.decks) && !has(self.file)"
+                            message: numbers needs configMaps or decks, or else claimName with file or decks
                       reject:
                         description: The pod refuses the request with this response.
                         required:

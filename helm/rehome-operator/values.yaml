@@ -68,6 +68,8 @@ policy:
   siteSecrets: []
   # -- Hosts to which the hooks of routes and `cdr.http` may post, as HOST or NAMESPACE/HOST. HOST is written as in the URL, with its port if that has one.
   hooks: []
+  # -- PersistentVolumeClaims with number tables that SipClusters may mount, as NAME or NAMESPACE/NAME.
+  volumeClaims: []
 
 serviceAccount:
   # -- Create a ServiceAccount.

@@ -16,6 +16,7 @@ import {
 } from '../schema/routing/number-settings.ts';
 import type { Watched } from './selected-watches.ts';
 import { TableReads } from './table-reads.ts';
+import { isUnreadByPods, volumeTable } from './volume-tables.ts';
 
 const READS = new TableReads(PROCESS_MEMORY);
 /** A table for which the memory was too short is tried again after this time, in ms. */
@@ -46,7 +47,7 @@ export class ClusterTables {
    * refused, and the result is undefined while that is being read.
    */
   addTo(observed: Observed, partOf?: (name: string) => Watched<ConfigMap>): Observed | undefined {
-    const { cluster } = observed;
+    const { cluster, pods } = observed;
     const { accepted, spec } = cluster;
     const former = tablesIn(accepted?.spec ?? { routes: [] });
     const wanted = tablesIn(spec ?? { routes: [] });
@@ -58,14 +59,14 @@ export class ClusterTables {
       ({ digest }) => digest === undefined,
     );
     if (added.some(({ problem }) => problem === undefined)) return undefined;
-    if (spec && added.length === 0) return { ...observed, ...this.#observe(spec, partOf) };
+    if (spec && added.length === 0) return { ...observed, ...this.#observe(spec, partOf, pods) };
     const problems = added.flatMap(({ problem = '', source }) =>
       spec ? atRoutes(source, [problem], spec, 'spec') : [],
     );
     return {
       ...observed,
       cluster: { ...cluster, spec: undefined, problems: [...cluster.problems, ...problems] },
-      ...this.#observe(accepted?.spec, partOf),
+      ...this.#observe(accepted?.spec, partOf, pods),
     };
   }
 
@@ -83,17 +84,24 @@ export class ClusterTables {
   #observe(
     spec: SipClusterSpec | undefined,
     partOf: (name: string) => Watched<ConfigMap>,
+    pods: Observed['pods'],
   ): Pick<Observed, 'numberTables' | 'unreadTables' | 'tableVersions'> {
+    const numberTables = this.#check(spec);
     const unreadTables: string[] = [];
     const tableVersions: Record<string, string> = {};
     for (const [source, table] of tablesIn(spec ?? { routes: [] })) {
+      if (table.claimName !== undefined) {
+        numberTables.push(volumeTable(source, pods));
+        if (isUnreadByPods(source, pods)) unreadTables.push(source);
+        continue;
+      }
       if (this.#entries.get(source)?.isReading !== false) unreadTables.push(source);
       for (const { name } of tableParts(table)) {
         const { hasSynced, objects } = partOf(name);
         if (hasSynced) tableVersions[name] = objects[0]?.metadata.resourceVersion ?? '';
       }
     }
-    return { numberTables: this.#check(spec), unreadTables, tableVersions };
+    return { numberTables, unreadTables, tableVersions };
   }
 
   /** Checks the newest contents of the tables of a spec against it. */
@@ -102,7 +110,10 @@ export class ClusterTables {
     isAsked: (source: string) => boolean = () => true,
   ): DesiredTable[] {
     if (spec === undefined) return [];
-    return [...tablesIn(spec).keys()].filter(isAsked).map((source) => {
+    const asked = [...tablesIn(spec)].filter(
+      ([source, { claimName }]) => claimName === undefined && isAsked(source),
+    );
+    return asked.map(([source]) => {
       const entry = this.#entries.get(source) ?? {};
       const problem = entry.newest && checkTable(source, entry.newest, spec).text;
       if (entry.newest && problem === undefined) entry.good = entry.newest;
@@ -115,6 +126,7 @@ export class ClusterTables {
   }
 
   #readIfChanged(source: string, table: NumbersConfig, partOf: (name: string) => Watched<ConfigMap>): void {
+    if (table.claimName !== undefined) return;
     const entry = this.#entries.get(source) ?? {};
     const parts = tableParts(table).map(({ name }) => contentOf(partOf(name)));
     const version = parts

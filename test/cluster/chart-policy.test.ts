@@ -149,6 +149,7 @@ describe('the API server with the policy of the chart', () => {
   test('accepts everything that the policy allows', async () => {
     const all = {
       capabilities: ['*'],
+      volumeClaims: ['decks'],
       hooks: ['router:8080'],
       priorityClasses: ['*'],
       serviceAccounts: ['*'],

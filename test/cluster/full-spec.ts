@@ -175,6 +175,12 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         via: 'internal',
         maxDuration: '1h',
       },
+      { from: 'public', numbers: { claimName: 'tables', file: 'numbers.csv' }, via: 'internal' },
+      {
+        from: 'public',
+        numbers: { claimName: 'tables', decks: [{ target: 'pbx', file: 'pbx.csv' }] },
+        via: 'internal',
+      },
       { from: 'public', reject: { status: 403, reason: 'Blocked' } },
       { from: 'public', redirect: { contacts: ['sip:pbx.example'] } },
       { from: 'internal', to: 'pbx', via: 'internal', rewrite: rewriteOf({ user: 'account' }) },

@@ -24,17 +24,13 @@ export interface Break {
   says: string;
 }
 
-/** No valid SipCluster has it. It is in the schema so that a rule can say what to write instead. */
-const ONLY_IN_FILES = '.routes[].numbers.file';
 /** It excludes `cdr.postgres`, and has the fields of a hook. */
 const OTHER_RECEIVER = '.cdr.http';
 
 /** One document for each bound of the schema. Throws Error if `document` lacks a field. */
 export function breaksOf(schema: StructuralSchema, document: unknown): Break[] {
   const spots = firstOfEach([...spotsIn({ field: '', path: [], schema, value: document })]);
-  const missing = fieldsOf(schema).filter(
-    (field) => !spots.has(field) && field !== ONLY_IN_FILES && !field.startsWith(OTHER_RECEIVER),
-  );
+  const missing = fieldsOf(schema).filter((field) => !spots.has(field) && !field.startsWith(OTHER_RECEIVER));
   if (missing.length > 0) throw new Error(`the document lacks ${missing.join(', ')}`);
   return [...spots.values()].flatMap((spot) =>
     brokenValues(spot).map(({ bound, value, says, below = [] }) => ({

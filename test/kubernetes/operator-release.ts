@@ -25,6 +25,8 @@ export async function installOperator(): Promise<void> {
     '--take-ownership',
     '--set-json',
     `image=${JSON.stringify({ repository, tag })}`,
+    '--set',
+    'policy.volumeClaims={decks}',
     // Some suites use the network of the nodes.
     '--set',
     'policy.hostNetwork=true',

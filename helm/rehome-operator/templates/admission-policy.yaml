@@ -85,6 +85,8 @@ spec:
           "lists" "([variables.secrets] + variables.certificates)") | nindent 4 }}
     {{- include "rehome-operator.allowedNames" (dict "value" "siteSecrets" "allowed" ($policy.siteSecrets | default list)
           "lists" "(has(object.spec.sites) ? [[object.spec.sites.keysSecretName]] : [])") | nindent 4 }}
+    {{- include "rehome-operator.allowedNames" (dict "value" "volumeClaims" "allowed" ($policy.volumeClaims | default list)
+          "lists" "[object.spec.routes.filter(each, has(each.numbers) && has(each.numbers.claimName)).map(each, each.numbers.claimName)]") | nindent 4 }}
     {{- include "rehome-operator.allowedNames" (dict "value" "hooks" "allowed" ($policy.hooks | default list)
           "lists" "[variables.hooks.filter(each, has(each.url)).map(each, each.url.split('/')[2])]") | nindent 4 }}
 ---

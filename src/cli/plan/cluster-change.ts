@@ -4,6 +4,7 @@ import { credentialSecrets, templateHash, tlsSecrets } from '../../reconcile/pod
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { sipClusterSchema } from '../../schema/resources/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import { tableClaims } from '../../schema/routing/number-settings.ts';
 import { liveConsequences, type ChangeReport } from './change-report.ts';
 import { fieldChanges, type FieldChange } from './field-changes.ts';
 
@@ -31,7 +32,7 @@ export function clusterChange(cluster: ObservedCluster): ClusterChange | undefin
     ...scaling(before, after),
     ...siteDrain(before, after),
     ...liveConsequences(changes),
-    ...(mounts.some(({ change }) => change === 'added')
+    ...(mounts.some(({ change, field }) => change === 'added' && field.includes('Secret'))
       ? ['Calls that need a new Secret can fail on pods that have not been replaced yet.']
       : []),
     ...(isPaused
@@ -41,14 +42,15 @@ export function clusterChange(cluster: ObservedCluster): ClusterChange | undefin
   return { changes, consequences, replacesPods };
 }
 
-/** The Secrets that pods mount for one spec, but not for the other. */
+/** The Secrets and volumes that pods mount for one spec, but not for the other. */
 function mountChanges(spec: SipClusterSpec, other: SipClusterSpec, change: string): FieldChange[] {
-  return [credentialSecrets, tlsSecrets, siteSecrets].flatMap((secretsOf) => {
-    const others = secretsOf(other);
-    return secretsOf(spec)
+  return [credentialSecrets, tlsSecrets, siteSecrets, tableClaims].flatMap((namesOf) => {
+    const kind = namesOf === tableClaims ? 'PersistentVolumeClaim' : 'Secret';
+    const others = namesOf(other);
+    return namesOf(spec)
       .filter((name) => !others.includes(name))
       .map((name) => ({
-        field: `mount of Secret ${name}`,
+        field: `mount of ${kind} ${name}`,
         change,
         restart: 'It is part of the pod template.',
       }));

@@ -5,7 +5,7 @@ import { tablesIn } from '../../numbers/table-check.ts';
 import { filesIn } from '../../numbers/table-files.ts';
 import type { ObservedCluster } from '../../reconcile/views/observed.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
-import { tableParts } from '../../schema/routing/number-settings.ts';
+import { tableClaims, tableParts } from '../../schema/routing/number-settings.ts';
 import type { Session } from '../console-context.ts';
 import { readTables, type OfflineTables } from '../offline-tables.ts';
 
@@ -22,10 +22,11 @@ export async function tablesOfCluster(
 ): Promise<OfflineTables> {
   if (spec === undefined) return { routes: [], problems: [], warnings: [], readings: '' };
   const parts = new Map<string, ConfigMap | undefined>();
-  for (const { name } of [...tablesIn(spec).values()].flatMap(tableParts))
+  const inConfigMaps = [...tablesIn(spec).values()].filter(({ claimName }) => claimName === undefined);
+  for (const { name } of inConfigMaps.flatMap(tableParts))
     parts.set(name, await find(namespace, name, sources));
   const tables = await readTables(spec, 'spec', (numbers) =>
-    tableParts(numbers).every(({ name }) => parts.get(name))
+    numbers.claimName === undefined && tableParts(numbers).every(({ name }) => parts.get(name))
       ? tableParts(numbers).flatMap((part) => filesIn(part, parts.get(part.name) ?? {}))
       : [],
   );
@@ -33,7 +34,11 @@ export async function tablesOfCluster(
   const warnings = missing.map(
     (name) => `ConfigMap ${name} was not found, so its number table is not checked: add it with -f`,
   );
-  return { ...tables, warnings: [...warnings, ...tables.warnings] };
+  const onVolumes = tableClaims(spec).map(
+    (name) =>
+      `only pods can read volume ${name}, so its number tables are not checked: name copies of the files in a config file to check them`,
+  );
+  return { ...tables, warnings: [...warnings, ...onVolumes, ...tables.warnings] };
 }
 
 async function find(

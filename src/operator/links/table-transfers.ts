@@ -29,14 +29,26 @@ export class TableTransfers {
   /** Begins the transfers that are due. */
   start({ numberTables = [], pods }: Observed): void {
     const reachable = pods.filter(({ unreachableSinceMs }) => unreachableSinceMs === undefined);
-    for (const pod of reachable) for (const digest of pod.report?.wantedTables ?? []) this.#send(pod, digest);
+    for (const pod of reachable)
+      for (const digest of pod.report?.wantedTables ?? []) this.#send(pod, digest, reachable);
     for (const { digest, problem, source } of numberTables)
       if (digest === undefined && problem !== undefined) this.#fetch(source, reachable);
   }
 
-  #send(pod: ObservedPod, digest: string): void {
+  #send(pod: ObservedPod, digest: string, pods: readonly ObservedPod[]): void {
     const version = this.#tables.withDigest(digest);
     if (version) this.#run(pod, digest, (client) => client.putTable(digest, version.table.bytes));
+    else this.#relay(pod, digest, pods);
+  }
+
+  /** Only pods have a table that is on a volume. One such table at a time passes through the operator, which bounds its memory. */
+  #relay(pod: ObservedPod, digest: string, pods: readonly ObservedPod[]): void {
+    const holder = pods.find(({ report }) =>
+      report?.status.numberTables?.some((each) => each.digest === digest),
+    );
+    const from = this.#parts.links.clientOf(holder?.metadata.uid ?? '');
+    if (from && this.#busy.size === 0)
+      this.#run(pod, digest, async (client) => client.putTable(digest, await from.getTable(digest)));
   }
 
   #fetch(source: string, pods: readonly ObservedPod[]): void {

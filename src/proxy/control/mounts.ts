@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { CdrSettings } from '../../schema/config/cdr-settings.ts';
 import type { ListenerConfig, RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
+import { volumeFolderOf } from '../numbers/volume-folder.ts';
 
 /** The folders that a setting needs; undefined for each optional one that it does not name. */
 type Folders = readonly (string | undefined)[];
@@ -35,8 +36,8 @@ export class Mounts {
     return this.#have([credentials?.directory, tls?.directory, tls?.caDirectory]);
   }
 
-  haveRoute({ hook }: RouteConfig): boolean {
-    return this.#have(foldersOf(hook?.tokenFile, hook?.caFile));
+  haveRoute({ hook, numbers }: RouteConfig): boolean {
+    return this.#have([...foldersOf(hook?.tokenFile, hook?.caFile), volumeFolderOf(numbers)]);
   }
 
   haveReceiver({ http, postgres }: Partial<CdrSettings> = {}): boolean {

@@ -15,7 +15,7 @@ export class OperatorTables {
   /** The digests of the tables that the operator is to send. */
   get wanted(): string[] {
     return this.#desired.flatMap(({ digest, source }) =>
-      digest !== undefined && this.#tables.named(source)?.has(digest) === false ? [digest] : [],
+      digest !== undefined && this.#tables.named(source)?.wants(digest) === true ? [digest] : [],
     );
   }
 
@@ -27,8 +27,7 @@ export class OperatorTables {
       const table = this.#tables.named(source);
       if (table === undefined) continue;
       table.operatorsProblem = problem;
-      // The operator has gone back to this content, from one for which the pod had no room.
-      if (digest === table.inForce?.digest) table.offer(undefined);
+      if (digest === table.inForce?.digest) table.withdraw();
     }
     this.#tables.settle();
   }
@@ -38,7 +37,7 @@ export class OperatorTables {
     try {
       const version = await openTable(bytes, digest);
       for (const { source } of this.#desired.filter((each) => each.digest === digest))
-        this.#tables.named(source)?.offer(version);
+        this.#tables.named(source)?.receive(version);
     } catch (error) {
       return new Refused(400, 'CONTROL_BODY', (error as Error).message);
     }

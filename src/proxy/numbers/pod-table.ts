@@ -27,6 +27,8 @@ export class PodTable {
   /** The last survey of the content in force. */
   #survey: TableSurvey | undefined;
   #isSurveying = false;
+  /** Whether the pod has read files of this table itself. */
+  #readsFiles = false;
   /** Why the operator refuses the newest content, which the pod then never sees. */
   operatorsProblem: string | undefined;
 
@@ -61,6 +63,22 @@ export class PodTable {
     });
   }
 
+  /** Whether the pod needs this content from its operator. A pod that reads the files itself needs it only if it has none. */
+  wants(digest: string): boolean {
+    return this.#readsFiles ? this.#inForce === undefined : !this.has(digest);
+  }
+
+  /** Takes a content from the operator. The refusal of the pod's own files stays in its status. */
+  receive(version: TableVersion): void {
+    if (!this.#readsFiles) this.offer(version);
+    else if (this.#inForce === undefined) this.#take(version);
+  }
+
+  /** The operator has gone back to the content in force, from one for which the pod had no room. */
+  withdraw(): void {
+    if (!this.#readsFiles) this.offer(undefined);
+  }
+
   /** Whether the pod has this content, in force or not. */
   has(digest: string): boolean {
     return digest === this.#inForce?.digest || digest === (this.#offered ?? this.#dropped)?.digest;
@@ -69,6 +87,7 @@ export class PodTable {
   /** Takes the newest content. One without `problems` was accepted before, by the operator or an earlier process. */
   offer(content: Content | undefined): void {
     this.#offered = content;
+    this.#readsFiles ||= content !== undefined && 'problems' in content;
     this.#dropped = undefined;
   }
 
@@ -153,7 +172,7 @@ export class PodTable {
     const { digest, table } = offered;
     const isNew = digest !== this.#inForce?.digest;
     this.#inForce = offered;
-    this.#offered = undefined;
+    if (offered === this.#offered) this.#offered = undefined;
     if (!isNew) return;
     this.#survey = undefined;
     this.#runtime.log.info('number table in force', { table: this.#source, numbers: table.size, digest });

@@ -31,7 +31,8 @@ export async function openNumbers(basics: NumbersBasics): Promise<NumbersService
   const { config, file, runtime, touchReport } = basics;
   const saved = new SavedTables(join(config.dataDir, SAVED_TABLES), runtime.log);
   const onSources = (sources: ReadonlyMap<string, NumbersConfig>): void => {
-    if (!config.managed) void readers.follow(sources);
+    const own = [...sources].filter(([, { claimName }]) => !config.managed || claimName !== undefined);
+    void readers.follow(new Map(own));
   };
   const parts = { maxBytes: MEMORY_SHARES.numbers, onSources, saved, touchReport };
   const tables = new NumberTables(config, runtime, parts);

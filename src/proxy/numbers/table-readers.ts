@@ -8,11 +8,12 @@ import { spareBytes } from '../../runtime/resident-memory.ts';
 import { tableParts, orderOf, type NumbersConfig } from '../../schema/routing/number-settings.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { NumberTables } from './number-tables.ts';
+import { volumeFolderOf } from './volume-folder.ts';
 
 /** A file for which the memory was too short is tried again after this time, in ms. */
 const RETRY_MS = 10_000;
 
-/** Reads the files of a pod without an operator into its tables, again after each change. */
+/** Reads the files of the tables that no operator sends, again after each change. */
 export class TableReaders {
   readonly #runtime: Runtime;
   readonly #tables: NumberTables;
@@ -40,7 +41,7 @@ export class TableReaders {
 
   #open([source, numbers]: [string, NumbersConfig]): Promise<void> {
     const onFailure = reportFailure.bind(undefined, this.#runtime, 'UNCAUGHT');
-    const paths = tableParts(numbers).map(({ name }) => resolve(this.#directory, name));
+    const paths = tableParts(numbers).map(({ name }) => resolve(this.#folderOf(numbers), name));
     const read = (): Promise<void> =>
       (this.#turn = this.#turn.then(() => this.#read(numbers, source)).catch(onFailure));
     const file = new FollowedFile(jointState.bind(undefined, paths), read, sharedClock);
@@ -48,8 +49,12 @@ export class TableReaders {
     return file.start();
   }
 
+  #folderOf(numbers: NumbersConfig): string {
+    return volumeFolderOf(numbers) ?? this.#directory;
+  }
+
   async #read(numbers: NumbersConfig, source: string): Promise<void> {
-    const files = await filesOf(numbers, this.#directory, spareBytes(PROCESS_MEMORY));
+    const files = await filesOf(numbers, this.#folderOf(numbers), spareBytes(PROCESS_MEMORY));
     if (files.some((file) => 'problem' in file && file.problem === NO_MEMORY))
       systemClock.after(RETRY_MS, () => this.#files.get(source)?.forget());
     const content = await readTable(files, orderOf(numbers));

@@ -32,6 +32,7 @@ import { ownedMetadata } from '../owner.ts';
 import { containerPorts } from '../network/pod-ports.ts';
 import { podResources } from './pod-resources.ts';
 import { servicesOf } from '../../schema/resources/cluster-policy.ts';
+import { claimDirectory, tableClaims } from '../../schema/routing/number-settings.ts';
 import { credentialSecrets, tlsSecrets } from './template-hash.ts';
 
 /** Seconds for each phase of a drain; the grace period is their sum. */
@@ -270,6 +271,11 @@ function mountedVolumes(cluster: string, spec: SipClusterSpec): MountedVolume[] 
       name: `tls-${index}`,
       source: optionalSecret(secretName, isOfService(secretName) ? TLS_FILES : undefined),
       mountPath: tlsDirectory(secretName),
+    })),
+    ...tableClaims(spec).map((claimName, index) => ({
+      name: `tables-${index}`,
+      source: { persistentVolumeClaim: { claimName, readOnly: true } },
+      mountPath: claimDirectory(claimName),
     })),
     // The root file system is read-only.
     { name: 'data', source: { emptyDir: {} }, mountPath: DATA_DIRECTORY },

@@ -2,6 +2,7 @@ import { memoised } from '../../common/memoised.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import type { ObjectMember } from '../../schema/base/schema.ts';
 import { servicesOf } from '../../schema/resources/cluster-policy.ts';
+import { tableClaims } from '../../schema/routing/number-settings.ts';
 import { sipClusterSchema } from '../../schema/resources/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { digest } from '../digest.ts';
@@ -49,7 +50,7 @@ export const templateHash: (spec: SipClusterSpec) => string = memoised((spec) =>
   });
   return digest([
     image,
-    [...credentialSecrets(spec), ...tlsSecrets(spec)],
+    [...credentialSecrets(spec), ...tlsSecrets(spec), ...tableClaims(spec)],
     withoutDefaults(template, members),
   ]);
 });

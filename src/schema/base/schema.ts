@@ -57,7 +57,7 @@ export interface Field<T = unknown> {
    */
   readonly restart?: string;
   /** The kind of object that this field of a SipCluster names, and that pods mount. A change of the set of mounts replaces them. */
-  readonly mount?: 'Secret' | 'ConfigMap';
+  readonly mount?: 'Secret' | 'ConfigMap' | 'PersistentVolumeClaim';
 }
 
 /** A field inside an object. */
@@ -167,10 +167,12 @@ export function object<const F extends Fields>(fields: F): Schema<ObjectOf<F>> {
 /** What to write instead of a bare value, which is usually meant for the only required setting, or else for the only one that takes it. */
 function adviceFor(given: unknown, members: readonly ObjectMember[]): string {
   const required = members.filter(({ field }) => field.default === undefined && field.optional !== true);
+  // A claim alone names no file.
+  const sufficient = members.filter(({ field }) => field.mount !== 'PersistentVolumeClaim');
   const [meant, another] =
     required.length > 0
       ? required
-      : members.filter(({ field }) => field.schema.sanitise(given) !== undefined);
+      : sufficient.filter(({ field }) => field.schema.sanitise(given) !== undefined);
   const example = meant && !another ? `; write it as { ${meant.key}: ... }` : '';
   return `known settings are ${members.map(({ key }) => key).join(', ')}${example}`;
 }

@@ -9,7 +9,7 @@ import type { DocumentPosition } from '../base/document-position.ts';
 import type { DraftRouting, DraftTarget } from '../routing/routing-draft.ts';
 import { checkCdr } from './cdr-settings.ts';
 import { checkFixedVoter, isFixedVoter } from './fixed-voter.ts';
-import { checkNumbers } from '../routing/number-settings.ts';
+import { checkNumbers } from '../routing/number-checks.ts';
 import type { ListenerDocument, MemberConfig, ProxyDocument } from './proxy-config-schema.ts';
 import { checkRequestUriPatterns } from '../routing/request-uri-checks.ts';
 import type { Draft } from '../base/schema.ts';

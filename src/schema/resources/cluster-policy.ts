@@ -27,6 +27,7 @@ const policySchema = object({
   serviceAccounts: names('ServiceAccounts'),
   secrets: names('Secrets'),
   siteSecrets: names('Secrets with the keys of sites'),
+  volumeClaims: names('PersistentVolumeClaims'),
   hooks: names('hosts of hooks and of `cdr.http`, with the port if the URL has one,'),
 });
 
@@ -93,6 +94,9 @@ function usesOf(spec: SipClusterSpec): Use[] {
     ...secretUses(spec),
     ...named('sites.keysSecretName', 'siteSecrets', spec.sites?.keysSecretName),
     ...hookUses(spec),
+    ...spec.routes.flatMap(({ numbers }, index) =>
+      named(`routes[${index}].numbers.claimName`, 'volumeClaims', numbers?.claimName),
+    ),
     ...securityUses('podTemplate.securityContext', securityContext),
     ...securityUses('podTemplate.containerSecurityContext', containerSecurityContext),
     ...appArmorUses(podTemplate),

@@ -233,8 +233,8 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['routes', 'numbers'],
-    rule: 'has(self.configMaps) != has(self.decks) && !has(self.file)',
-    message: 'numbers needs configMaps or decks: file is only for a config file',
+    rule: 'has(self.claimName) ? has(self.file) != has(self.decks) && !has(self.configMaps) : has(self.configMaps) != has(self.decks) && !has(self.file)',
+    message: 'numbers needs configMaps or decks, or else claimName with file or decks',
   },
   {
     path: ['targets'],

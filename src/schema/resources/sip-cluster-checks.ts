@@ -6,7 +6,7 @@ import { checkSites } from './cluster-sites.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
 import { checkExposure } from './exposure-checks.ts';
 import { checkKeys } from './metadata-checks.ts';
-import { checkNumbers } from '../routing/number-settings.ts';
+import { checkNumbers } from '../routing/number-checks.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from './pod-ports.ts';
 import type { PodTemplate, Toleration } from './pod-template-schema.ts';
 import { advertisedName } from '../config/proxy-config-environment.ts';

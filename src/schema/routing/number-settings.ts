@@ -1,7 +1,6 @@
 import { fnv1a } from '../../common/fnv.ts';
-import type { DocumentPosition } from '../base/document-position.ts';
 import { list, object } from '../base/schema.ts';
-import type { Draft, Schema, ValueOf } from '../base/schema.ts';
+import type { Schema, ValueOf } from '../base/schema.ts';
 import {
   targetName,
   choice,
@@ -13,13 +12,7 @@ import {
   withoutRule,
 } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
-import {
-  checkColumns,
-  columnsSchema,
-  deckColumnsSchema,
-  rolesIn,
-  type ColumnSettings,
-} from './column-settings.ts';
+import { columnsSchema, deckColumnsSchema, rolesIn, type ColumnSettings } from './column-settings.ts';
 import { userField } from './rewrite-settings.ts';
 
 /** Each holds 1 MiB. */
@@ -75,7 +68,7 @@ export type RowOrder = ValueOf<typeof order>;
 
 const deck = object({
   target: { schema: withoutRule(targetName), doc: 'The target of all its rows.' },
-  file: { schema: withoutRule(line), doc: 'In a config file: path of the CSV file.', optional: true },
+  file: { schema: withoutRule(line), doc: 'Path of the CSV file, like `numbers.file`.', optional: true },
   configMap: {
     schema: withoutRule(objectName),
     doc: 'In a SipCluster: name of the ConfigMap with its files.',
@@ -96,13 +89,19 @@ const deck = object({
 const numbersSchema = object({
   file: {
     schema: line,
-    doc: 'In a config file: path of the CSV file, relative to the config file. It has at most 32 MiB.',
+    doc: 'Path of the CSV file, relative to the config file, or in a SipCluster to the volume of `claimName`. It has at most 32 MiB.',
     optional: true,
   },
   configMaps: {
     schema: list(withoutRule(objectName), { minItems: 1, maxItems: MAX_CONFIG_MAPS }),
     doc: 'In a SipCluster: names of ConfigMaps in its namespace. Each of their keys is a CSV file with a header, and all make one table. A ConfigMap holds 1 MiB.',
     optional: true,
+  },
+  claimName: {
+    schema: withoutRule(objectName),
+    doc: 'In a SipCluster, instead of ConfigMaps: name of a PersistentVolumeClaim with `file`, or with the files of `decks`. Pods on all nodes must be able to read it.',
+    optional: true,
+    mount: 'PersistentVolumeClaim',
   },
   decks: {
     schema: list(deck, { minItems: 1, maxItems: MAX_CONFIG_MAPS }),
@@ -204,11 +203,12 @@ export function isInternational(numbers: NumbersConfig): boolean | undefined {
 
 /** The name of a table. Routes with the same one share the table. */
 export function sourceOf(numbers: NumbersConfig): string {
-  const { configMaps, decks, order } = numbers;
+  const { claimName, configMaps, decks, order } = numbers;
   const names = tableParts(numbers).map(({ name, target }) =>
     target === undefined ? name : `${name} of ${target}`,
   );
-  const kind = (configMaps ?? decks?.[0]?.configMap) ? 'ConfigMap ' : '';
+  const volume = claimName === undefined ? '' : `volume ${claimName}: `;
+  const kind = (configMaps ?? decks?.[0]?.configMap) ? 'ConfigMap ' : volume;
   return `${kind}${names.join(', ')}${order === undefined ? '' : ` by ${order}`}${layoutOf(numbers)}`;
 }
 
@@ -220,40 +220,18 @@ function layoutOf(numbers: NumbersConfig): string {
   return layouts.join('') === '' ? '' : ` (layout ${fnv1a(JSON.stringify(layouts)).toString(36)})`;
 }
 
-/** Reports tables that are not named by `setting`, which is the one that works in the document. */
-export function checkNumbers(
-  routes: Draft<readonly { numbers?: NumbersConfig }[]> | undefined,
-  setting: 'file' | 'configMaps',
-  document: DocumentPosition,
-): void {
-  for (const [{ numbers }, route] of document.key('routes').each(routes)) {
-    if (numbers === undefined) continue;
-    const at = route.key('numbers');
-    if (numbers.decks === undefined) checkSource(numbers, setting, at);
-    else if ((numbers.file ?? numbers.configMaps) !== undefined)
-      at.key('decks').conflict(`cannot be combined with ${setting}: remove one of them`);
-    checkColumns(numbers.columns, numbers.decks !== undefined, at.key('columns'));
-    for (const [each, entry] of at.key('decks').each(numbers.decks)) {
-      checkSource(each, setting === 'file' ? setting : 'configMap', entry);
-      checkColumns(each.columns, true, entry.key('columns'));
-    }
-  }
+/** Names of the PersistentVolumeClaims with tables, sorted and without duplicates. */
+export function tableClaims({
+  routes,
+}: {
+  readonly routes: readonly { readonly numbers?: NumbersConfig }[];
+}): string[] {
+  return [...new Set(routes.flatMap(({ numbers }) => numbers?.claimName ?? []))].sort();
 }
 
-function checkSource(
-  given: Partial<Record<'configMap' | 'configMaps' | 'file', unknown>>,
-  setting: keyof typeof given,
-  at: DocumentPosition,
-): void {
-  const other = (['file', 'configMaps', 'configMap'] as const).find(
-    (each) => each !== setting && given[each] !== undefined,
-  );
-  if (other)
-    at.key(other).conflict(
-      `is only for a ${setting === 'file' ? 'SipCluster' : 'config file'}: use ${setting}`,
-    );
-  else if (given[setting] === undefined && !at.hasProblem())
-    at.key(setting).problem('CONFIG_REQUIRED', 'is missing');
+/** Where pods mount such a claim. */
+export function claimDirectory(claimName: string): string {
+  return `/etc/rehome/tables/${claimName}`;
 }
 
 /** Whether a route names a table that the pod does not have. */

@@ -67,9 +67,22 @@ describe('rehome plan for a SipCluster with a number table', () => {
     expect([code, stderr]).toEqual([0, expect.stringContaining('ConfigMap dids was not found')]);
   });
 
+  test.each([
+    [{ file: 'rates/a.csv' }, 0, 'only pods can read volume decks'],
+    [{ file: '../keys/a.csv' }, 2, 'must be a path within the volume'],
+    [{ decks: [{ target: 'pbx', file: '/a.csv' }] }, 2, 'must be a path within the volume'],
+    [{ decks: [{ target: 'pbx', configMap: 'a' }] }, 2, 'cannot be combined with numbers.claimName'],
+  ])('with a volume and %j ends with %d', async (numbers, status, message) => {
+    const { code, stderr } = await run('-f', clusterWith({ claimName: 'decks', ...numbers }));
+    expect([code, stderr]).toEqual([status, expect.stringContaining(message)]);
+  });
+
   test('refuses a file', async () => {
     const { code, stderr } = await run('-f', clusterWith({ file: 'n.csv' }));
-    expect([code, stderr]).toEqual([2, expect.stringContaining('is only for a config file: use configMaps')]);
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining('is only for a config file, or with numbers.claimName: use configMaps'),
+    ]);
   });
 });
 

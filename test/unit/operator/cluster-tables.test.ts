@@ -88,3 +88,14 @@ test.each(['+49 89 4711-80,a', '0301234500-509,a\n0301234500-519,a', '447 448*,a
     expect(observed?.numberTables).toEqual([{ source: 'ConfigMap dids', digest: expect.any(String) }]);
   },
 );
+
+test('a spec with a table on a volume comes into force without any ConfigMap', () => {
+  const observed = new Tables().observe(
+    specWith({ numbers: { claimName: 'decks', file: 'n.csv' } }, 'a'),
+    PLAIN,
+  );
+  expect([observed.cluster.problems, observed.numberTables]).toEqual([
+    [],
+    [{ source: 'volume decks: n.csv' }],
+  ]);
+});

@@ -21,6 +21,7 @@ export const NO_POLICY: ClusterPolicy = {
   capabilities: [],
   siteSecrets: [],
   hooks: [],
+  volumeClaims: [],
   priorityClasses: [],
   serviceAccounts: [],
   siteSecrets: [],

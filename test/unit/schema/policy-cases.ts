@@ -61,6 +61,15 @@ export const POLICY_CASES: readonly PolicyCase[] = [
     consent: { hooks: ['sip/router:8080'] },
   },
   {
+    spec: {
+      targets: [media],
+      listeners: [{ name: 'public' }],
+      routes: [{ from: 'public', numbers: { claimName: 'decks', file: 'n.csv' }, via: 'public' }],
+    },
+    path: 'routes[0].numbers.claimName',
+    consent: { volumeClaims: ['sip/decks'] },
+  },
+  {
     spec: { cdr: { http: { url: 'http://router:8080/cdrs' } } },
     path: 'cdr.http.url',
     consent: { hooks: ['sip/router:8080'] },

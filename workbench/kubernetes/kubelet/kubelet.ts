@@ -13,7 +13,7 @@ export interface KubeletOptions extends Omit<PodWorld, 'hostIP' | 'finished'> {
  * The kubelet of every node of this machine: runs pods that are bound to them as processes of `bin/rehome`.
  *
  * It does not support images, several containers, init containers, probes other than HTTP, resources, security contexts, hooks, node-pressure
- * eviction, volumes other than configMap, secret and emptyDir, and variables from ConfigMaps and Secrets. Changed ConfigMaps and Secrets
+ * eviction, volumes other than configMap, secret, emptyDir and claims, and variables from ConfigMaps and Secrets. Changed ConfigMaps and Secrets
  * reach running pods within seconds. Processes share the file tree of the machine: mount paths in the command line and in the data of
  * ConfigMaps are replaced by folders of this machine; those in the environment are not. Files of a container survive its restart. The
  * processes end with the kubelet.

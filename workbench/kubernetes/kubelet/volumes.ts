@@ -18,31 +18,38 @@ export async function writeVolumes(
   container: Container,
   folder: string,
 ): Promise<Mount[]> {
+  const folderOf = (name: string): string => {
+    const claim = pod.spec.volumes?.find((each) => each.name === name)?.persistentVolumeClaim;
+    // All pods share the folder of a claim, which lies beside their own folders.
+    return claim
+      ? join(folder, '../../claims', pod.metadata.namespace ?? '', claim.claimName)
+      : join(folder, name);
+  };
   const mounts = (container.volumeMounts ?? []).map(({ name, mountPath }) => ({
     mountPath,
-    folder: join(folder, name),
+    folder: folderOf(name),
   }));
   for (const volume of pod.spec.volumes ?? []) {
     const files = await filesOf(api, pod.metadata.namespace ?? '', volume, mounts);
-    writeFolder(join(folder, volume.name), files);
+    writeFolder(folderOf(volume.name), files);
   }
   return mounts;
 }
 
-/** Files of a volume by name; undefined for an emptyDir. */
+/** Files of a volume by name; undefined for an emptyDir or a claim. */
 async function filesOf(
   api: KubeApi,
   namespace: string,
   volume: Volume,
   mounts: readonly Mount[],
 ): Promise<Map<string, Buffer> | undefined> {
-  if (volume.emptyDir !== undefined) return undefined;
+  if ((volume.emptyDir ?? volume.persistentVolumeClaim) !== undefined) return undefined;
   if (volume.configMap !== undefined) {
     const { data = {} } = await api.get(CONFIG_MAPS, { namespace, name: volume.configMap.name ?? '' });
     return mapEntries(data, (text) => Buffer.from(rewriteMountPaths(text, mounts)));
   }
   if (volume.secret !== undefined) return secretFiles(api, namespace, volume.secret);
-  throw new Error(`volume ${volume.name} is neither a configMap, a secret nor an emptyDir`);
+  throw new Error(`volume ${volume.name} is neither a configMap, a secret, a claim nor an emptyDir`);
 }
 
 /** Without `items`, every entry is a file. An optional Secret may be missing, or lack some of them. */

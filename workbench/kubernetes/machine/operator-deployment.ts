@@ -12,6 +12,7 @@ const POLICY = {
   priorityClasses: ['*'],
   serviceAccounts: ['*'],
   secrets: ['*'],
+  volumeClaims: ['*'],
   siteSecrets: ['*'],
 };
 

@@ -1,6 +1,7 @@
 import { OperatorTables } from '../../../../src/proxy/control/operator-tables.ts';
 import { describe, expect, test } from '@jest/globals';
 import { readTable } from '../../../../src/numbers/read-table.ts';
+import { volumeTable } from '../../../../src/operator/volume-tables.ts';
 import { deckProblems } from '../../../../src/proxy/problems/setting-problems.ts';
 import { NumberTables } from '../../../../src/proxy/numbers/number-tables.ts';
 import type { RouteConfig } from '../../../../src/schema/config/proxy-config.ts';
@@ -214,4 +215,22 @@ test('a deck that expires while a pod runs is a problem until it is replaced', a
   expect(tables.statuses[0].warning).toContain('"49*" has no row in force');
   await write('2027-02-28');
   expect(await kindsAt('2027-02-01T00:01Z')).toEqual([]);
+});
+
+test('a pod that refuses the file on its volume takes the table of another pod, unless it has its own', async () => {
+  const pods = [await new TablePod().write('1,a'), await new TablePod().write('1,b'), new TablePod()];
+  const desired = (): object =>
+    volumeTable(
+      'n.csv',
+      pods.map(({ tables }) => ({ report: { status: { numberTables: tables.statuses } } })),
+    );
+  for (const pod of pods) await pod.write('x,a');
+  const links = pods.map(({ tables }) => new OperatorTables(tables));
+  for (const link of links) link.expect([desired()]);
+  const [{ digest }] = pods[0].tables.statuses;
+  expect(links.map(({ wanted }) => wanted)).toEqual([[], [], [digest]]);
+  await links[2].put(digest, links[0].get(digest));
+  expect(pods.map((pod) => pod.call('sip:1@x'))).toEqual(['a', 'b', 'a']);
+  for (const { tables } of pods) expect(tables.statuses[0].problem).toContain('"x" is neither');
+  expect(desired()).toEqual({ source: 'n.csv' });
 });
