@@ -26,6 +26,7 @@ import { buildReplacement, type ReplacementServices } from './replacement/servic
 import { buildRoutes } from './routes/services.ts';
 import { buildServers, type ServersServices } from './servers/services.ts';
 import { buildSteering, type SteeringServices } from './steering/services.ts';
+import { buildSurveys } from './surveys/services.ts';
 import { buildSwitching, type SwitchingServices } from './switching/services.ts';
 import { buildTakeover, type TakeoverServices } from './takeover/services.ts';
 import { buildTransactions } from './transactions/services.ts';
@@ -90,7 +91,7 @@ function buildCore(environment: PodEnvironment): Core {
   const phones = { ...transactions, ...buildPhones(transactions) };
   const routes = { ...phones, ...buildRoutes(phones) };
   const media = { ...routes, ...buildMedia(routes, relayChannel) };
-  const cdrs = { ...media, ...buildCdrs(media) };
+  const cdrs = { ...media, ...buildSurveys(media), ...buildCdrs(media) };
   return { ...cdrs, ...buildCalls(cdrs) };
 }
 

@@ -15,6 +15,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   rehoming: ['sip', 'dialog', 'mesh/protocol'],
   replacement: ['sip', 'dialog'],
   sites: ['dialog', 'mesh/protocol'],
+  reach: [],
   schema: [],
   runtime: [],
   'mesh/node': ['mesh/protocol', 'schema', 'runtime'],
@@ -28,6 +29,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'rehoming',
     'replacement',
     'sites',
+    'reach',
     'schema',
     'runtime',
     'mesh/node',
@@ -44,6 +46,7 @@ const PURE = [
   'rehoming',
   'replacement',
   'sites',
+  'reach',
   'schema',
   'reconcile',
 ];

@@ -3,8 +3,10 @@ import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/i
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { CANNOT_VOTE, SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { Sites } from '../base/sites.ts';
+import type { Standings } from '../cluster/standings.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
+import type { TargetPaths } from '../surveys/target-paths.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transports } from '../transport/transports.ts';
 import { StuckStreams } from './stuck-streams.ts';
@@ -15,7 +17,9 @@ export interface ReadinessParts {
   readonly accountFiles: { readonly missing: readonly string[] };
   readonly assignment: AddressAssignment;
   readonly sites: Sites;
+  readonly standings: Standings;
   readonly tables: NumberTables;
+  readonly targetPaths: TargetPaths;
   readonly transports: Transports;
   readonly unwritable: UnwritablePods;
   readonly voterFile: CheckedStore;
@@ -90,7 +94,15 @@ export class Readiness {
     if (table) return `no number table: ${table.problem ?? `waiting for ${table.source}`}`;
     const [accounts] = this.#parts.accountFiles.missing;
     if (accounts !== undefined && this.#role === 'proxy') return `no accounts: ${accounts}`;
-    return (this.#hasCaughtUp ? '' : conflictReason(report)) || this.#meshReason(report);
+    const conflict = this.#hasCaughtUp ? '' : conflictReason(report);
+    return conflict || this.#meshReason(report) || this.#pathReason();
+  }
+
+  #pathReason(): string {
+    const { standings, targetPaths } = this.#parts;
+    if (standings.reason !== undefined) return `stepped back: ${standings.reason}`;
+    const name = this.#role === 'proxy' ? targetPaths.awaitedName : undefined;
+    return name === undefined ? '' : `starting: resolving ${name}`;
   }
 
   #meshReason(report: MeshReport): string {

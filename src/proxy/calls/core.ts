@@ -4,6 +4,7 @@ import type { ClusterServices } from '../cluster/services.ts';
 import type { MediaServices } from '../media/services.ts';
 import type { PhonesServices } from '../phones/services.ts';
 import type { RoutesServices } from '../routes/services.ts';
+import type { SurveyServices } from '../surveys/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import type { CallsServices } from './services.ts';
@@ -16,5 +17,6 @@ export type Core = BaseServices &
   PhonesServices &
   RoutesServices &
   MediaServices &
+  SurveyServices &
   CdrServices &
   CallsServices;

@@ -81,6 +81,7 @@ export class NewCallPlacement {
   readonly #reachability: Reachability;
   readonly #monotonicMs: Runtime['monotonicMs'];
   #isCordoned = false;
+  #hasSteppedBack = false;
   #drainsTo: string | undefined;
   #cordonedSinceMs = Infinity;
   /** The shards that this pod owned when it was cordoned; none if it is not. */
@@ -111,8 +112,19 @@ export class NewCallPlacement {
     this.#followCordon();
   }
 
+  /** Such a pod acts as a cordoned one, too. */
+  set hasSteppedBack(hasSteppedBack: boolean) {
+    this.#hasSteppedBack = hasSteppedBack;
+    this.#followCordon();
+  }
+
+  /** Whether nothing asks this pod to give up its calls. */
+  get isStaying(): boolean {
+    return !this.#isCordoned && !this.#hasSteppedBack && this.#drainsTo === undefined;
+  }
+
   #followCordon(): void {
-    const isCordoned = this.#isCordoned || this.#drainsTo !== undefined;
+    const isCordoned = !this.isStaying;
     if (isCordoned === Number.isFinite(this.#cordonedSinceMs)) return;
     this.#mesh.setLeaving(isCordoned);
     this.#cordonedSinceMs = isCordoned ? this.#monotonicMs() : Infinity;

@@ -24,7 +24,7 @@ import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from '
 import { siteStatusFields } from '../../sites/site-status.ts';
 
 /** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
-export const MESSAGE_LEVEL = 4;
+export const MESSAGE_LEVEL = 5;
 /** Pods of a lower level drop the replacement of a server from a record. */
 export const REPLACEMENT_LEVEL = 2;
 /** From this level on, a pod goes on with transfers, and with the replacement of a caller. */
@@ -35,6 +35,8 @@ export const BALANCE_LEVEL = 2;
 export const CDR_LEVEL = 3;
 /** Pods of a lower level answer no `joined`. */
 export const JOIN_LEVEL = 4;
+/** Pods of a lower level answer no `reachQuestion`. */
+export const REACH_LEVEL = 5;
 
 /** What a pod without an operator announces about itself. */
 export interface AnnouncedStatus {
@@ -59,6 +61,14 @@ export const flowType: FieldType<Flow> = struct<
   login: [8, optional(ownText)],
   passwordStamp: [9, optional(ownText)],
 });
+
+/** What a pod may fail to reach: a SIP peer along a `flow`, or the DNS name or media relay with this `name`. */
+const path = shape({
+  kind: [1, oneOf('peer', 'name', 'relay')],
+  name: [2, ownText],
+  flow: [3, optional(flowType)],
+});
+export type Path = Decoded<typeof path>;
 
 /** How a gateway sends a message of another site's pod. */
 const gatewayOrder = shape({
@@ -168,6 +178,8 @@ export type PartyReport = Decoded<typeof partyReport>;
  *   sends `reconnected` to all.
  * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with those that it has. `isOwner`: it acts for `shard`.
  * - `digestUsed`: the sender has accepted this digest response, in the request with this transaction `key`, over this `flow`.
+ * - `reachQuestion`: the receiver tries a path, and answers `reach`.
+ * - `standing`: whether the sender has stepped back or wants to. It is repeated while a path of the sender is broken.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
@@ -250,6 +262,9 @@ const podMessage = union({
   bindingsQuestion: [110, { question: [1, uint], account: [2, text], shard: [3, text] }],
   bindings: [111, { question: [1, uint], bindings: [2, list(bytes)], isOwner: [3, flag] }],
   digestUsed: [112, { response: [1, ownText], key: [2, uint], flow: [3, optional(flowType)] }],
+  reachQuestion: [120, { question: [1, uint], path: [2, path] }],
+  reach: [121, { question: [1, uint], reaches: [2, flag], takesCalls: [3, flag] }],
+  standing: [122, { standing: [1, oneOf('serving', 'candidate', 'out')] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
   registered: [
     32,

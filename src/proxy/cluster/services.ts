@@ -15,6 +15,7 @@ import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
 import { StalledPods } from './stalled-pods.ts';
+import { Standings } from './standings.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
 import { Reachability } from './reachability.ts';
 
@@ -36,6 +37,7 @@ export interface ClusterServices {
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
   readonly stalled: StalledPods;
+  readonly standings: Standings;
   readonly unwritable: UnwritablePods;
 }
 
@@ -50,7 +52,7 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
   });
   const leaving = new LeavingPods(monotonicMs);
   const reachability = new Reachability(given, mesh);
-  const parts = { ...given, mesh, peers, reachability };
+  const parts = { ...given, mesh, peers, reachability, standings: new Standings(monotonicMs) };
   const missingTables = new MissingTables(parts);
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
@@ -114,6 +116,9 @@ function handlePodMessages(services: Given & ClusterServices): void {
   });
   inbox.on('tables', (from, { areMissing }) => {
     services.missingTables.learn(from, areMissing);
+  });
+  inbox.on('standing', (from, { standing }) => {
+    services.standings.learn(from, standing);
   });
   inbox.on('leaving', (from, { hasCalls }) => {
     leaving.add(from, hasCalls);

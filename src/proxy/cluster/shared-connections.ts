@@ -7,6 +7,7 @@ import type { SipConnections } from '../transport/sockets.ts';
 import type { Wire } from '../transport/wire.ts';
 import type { Peers } from './peers.ts';
 import { keyOf } from './reconnections.ts';
+import type { Standings } from './standings.ts';
 
 /** How long a response may take, in ms: a re-INVITE may wait for someone to accept video. */
 const ANSWERED_WITHIN_MS = 240_000;
@@ -23,6 +24,7 @@ export interface SharedConnectionsParts {
   readonly connections: SipConnections;
   readonly monotonicMs: () => number;
   readonly peers: Peers;
+  readonly standings: Standings;
   readonly wheel: TimingWheel;
   readonly wire: Wire;
 }
@@ -48,12 +50,12 @@ export class SharedConnections {
 
   /** Sends a request for another pod, and reports to that pod if this fails. */
   send(pod: string, flow: Flow, request: SipMessage, { text = request.text, mayConnect = false } = {}): void {
-    const { connections, peers, wire } = this.#parts;
+    const { peers, wire } = this.#parts;
     const key = clientKey(request);
     const failed = (): void => {
       if (key !== undefined) peers.send(pod, { kind: 'unsent', key });
     };
-    if (flow.transport !== 'UDP' && !mayConnect && !connections.hasConnection(flow)) {
+    if (flow.transport !== 'UDP' && !mayConnect && !this.#isOpen(flow)) {
       this.#await(pod, flow);
       failed();
       return;
@@ -69,6 +71,11 @@ export class SharedConnections {
     return pod !== undefined && this.#parts.peers.send(pod, { kind: 'handle', flow, text: response.text });
   }
 
+  /** A connection over a broken path looks open for minutes. */
+  #isOpen(flow: Flow): boolean {
+    return this.#parts.connections.hasConnection(flow) && !this.#parts.standings.detours.has(flow.address);
+  }
+
   /** Tells the pod as soon as the endpoint has opened this connection again, from the same address and port. */
   #await(pod: string, flow: Flow): void {
     if (this.#ended.size >= MAX_ENDED) return;
@@ -77,9 +84,8 @@ export class SharedConnections {
   }
 
   #isOver({ flow, pod, untilMs }: { pod: string; flow: Flow; untilMs: number }): boolean {
-    const { connections, peers } = this.#parts;
-    const isBack = connections.hasConnection(flow);
-    if (isBack) peers.send(pod, { kind: 'connected', flow });
+    const isBack = this.#isOpen(flow);
+    if (isBack) this.#parts.peers.send(pod, { kind: 'connected', flow });
     return isBack || this.#parts.monotonicMs() >= untilMs;
   }
 }

@@ -139,6 +139,11 @@ export class MediaRelays {
     return [...this.#relays].filter(([, { isUp }]) => !isUp).map(([name]) => name);
   }
 
+  /** Whether the relay with this host:port is listed, and answers. */
+  isAvailable(name: string): boolean {
+    return this.#relays.get(name)?.isUp === true;
+  }
+
   get reports(): RelayReport[] {
     return [...this.#byTarget].flatMap(([target, relays]) =>
       relays.map(({ address, isUp }) => ({

@@ -14,6 +14,7 @@ import { FileProblems } from './file-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
 import { deckProblems, listenerProblems, tableProblems } from './setting-problems.ts';
+import { pathProblems } from './path-problems.ts';
 import { targetProblems } from './target-problems.ts';
 import { ProblemList, type Finding } from './problem-list.ts';
 
@@ -61,6 +62,7 @@ export function buildProblems(
     () => tableProblems(numbers.tables.statuses),
     () => loginProblems(given),
     () => deckProblems(numbers.tables, runtime.wallMs()),
+    () => pathProblems(given),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
   );

@@ -28,6 +28,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { NextHops } from '../routes/next-hop.ts';
+import type { SilentEndpoints } from '../surveys/silent-endpoints.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ReachedPeers } from './reached-peers.ts';
@@ -45,7 +46,6 @@ export interface CallOfferParts {
   readonly lostCalls: LostCalls;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
-  readonly monotonicMs: () => number;
   readonly nextHops: NextHops;
   readonly operations: Operations;
   readonly pacer: Pacer;
@@ -56,6 +56,7 @@ export interface CallOfferParts {
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
   readonly send: Send;
+  readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
 }
 
@@ -259,7 +260,7 @@ export class CallOffers implements OwnOffers {
   }
 
   #send(effect: RehomeEffect & { type: 'request' }): void {
-    const { gateways, lostCalls, media, mesh, monotonicMs, reached, requests } = this.#parts;
+    const { gateways, lostCalls, media, mesh, reached, requests, runtime, silentEndpoints } = this.#parts;
     const { leg, method, cseq } = effect;
     const call = this.#call;
     const sentOn = call.record.legs[leg];
@@ -267,7 +268,7 @@ export class CallOffers implements OwnOffers {
     requests.open(call, leg, effect, {
       response: (message, flow, credentials) => {
         if (isReplaced(call.record, leg, sentOn)) return;
-        reached.add(flow, monotonicMs());
+        reached.add(flow, runtime.monotonicMs());
         this.#parts.writer.edit(call, ({ legs }) => {
           gateways.noteResponse(legs[leg], flow, message);
           this.#parts.nextHops.noteResponse(legs[leg]);
@@ -286,9 +287,11 @@ export class CallOffers implements OwnOffers {
         if (isReplaced(call.record, leg, sentOn)) return;
         const isAwaited = cause === 'transport' && this.#awaits(leg);
         // Silence towards a pod without the lease proves nothing about the endpoint.
-        const othersReached = !isAwaited && mesh.mayAct(call.record.shard) && this.#reachesOthers(flow);
-        if (cause === 'timeout' && othersReached && lostCalls.serverGone(call, leg, 'silent')) return;
-        this.notify({ type: 'silence', leg, cseq, othersReached });
+        const mayCount = !isAwaited && mesh.mayAct(call.record.shard) && this.#reachesOthers(flow);
+        const silence = mayCount ? silentEndpoints.of(call.record, leg) : 'onlyHere';
+        if (cause === 'timeout' && silence !== 'onlyHere' && lostCalls.serverGone(call, leg, 'silent'))
+          return;
+        this.notify({ type: 'silence', leg, cseq, othersReached: silence === 'confirmed' });
       },
     });
   }
@@ -321,8 +324,8 @@ export class CallOffers implements OwnOffers {
 
   /** Whether silence is the fault of the endpoint, and not of this pod's network or of a network partition. */
   #reachesOthers(flow: Flow): boolean {
-    const { monotonicMs, reached, reachability } = this.#parts;
-    return reachability.silenceCounts(this.#call.record) && reached.hasOthers(flow, monotonicMs());
+    const { reached, reachability, runtime } = this.#parts;
+    return reachability.silenceCounts(this.#call.record) && reached.hasOthers(flow, runtime.monotonicMs());
   }
 
   #end(effect: RehomeEffect & { type: 'ended' }): void {

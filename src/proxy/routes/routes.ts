@@ -259,15 +259,19 @@ export class RouteTable {
       const found = isPlain
         ? (route.outcome ??= this.#outcomeOf(origin))(routed)
         : this.#outcomeOf({ ...origin, config, request: routed })(routed);
-      if (found) return 'status' in found ? this.#unlessForAccount(routed, position, found) : found;
+      if (found) return this.#unlessForAccount(routed, position, found);
     }
     return routed.oversized === '' ? this.#unlessForAccount(routed, Infinity) : tooLong(routed.oversized);
   }
 
   /** A sender without an account gets no refusal if a route before position `end` would take its request after a login. */
-  #unlessForAccount(request: RoutedRequest, end: number, answer?: RouteAnswer): RouteAnswer | undefined {
+  #unlessForAccount(
+    request: RoutedRequest,
+    end: number,
+    answer?: Route | RouteAnswer,
+  ): Route | RouteAnswer | undefined {
+    if (answer && !isRejection(answer)) return answer;
     if (request.login !== undefined || !this.#hasAccounts(request.listener)) return answer;
-    if (answer && answer.rule !== 'route_reject') return answer;
     const origin = this.#routes[this.#forAccounts.firstFor(request) ?? Infinity]?.origin;
     if (!origin || origin.position > end) return answer;
     return {
@@ -381,6 +385,10 @@ export class RouteTable {
       origin,
     };
   }
+}
+
+function isRejection(found: Route | RouteAnswer): found is RouteAnswer {
+  return 'status' in found && found.rule === 'route_reject';
 }
 
 function labelOf({ from, match }: RouteConfig, index: number): string {

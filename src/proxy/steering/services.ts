@@ -17,6 +17,7 @@ import { SiteSteering, type SiteProcess } from './site-steering.ts';
 import { PodStatuses } from './pod-statuses.ts';
 import { Steadiness } from './steadiness.ts';
 import { Steering, type SteeredProcess } from './steering.ts';
+import { StepBack } from './step-back.ts';
 
 /** What takes the place of the operator in static mode: cordons, requested moves and rebalancing. In both modes, the moves between sites. */
 export interface SteeringServices {
@@ -49,6 +50,7 @@ export function buildSteering(given: Given): SteeringServices {
   const steered = { ...parts, callMove, moves: new ShardMoves(parts) };
   const steering = new Steering(steered);
   const desk = new OrderDesk({ ...steered, checks: new OrderChecks(parts), steering });
+  new StepBack(base).start();
   reachability.followDrains((site) => siteStatuses.isDrained(site));
   inbox.on('siteStatus', (from, status) => {
     siteStatuses.learn(from, status);

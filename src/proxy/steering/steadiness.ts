@@ -2,6 +2,7 @@ import type { Sites } from '../base/sites.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
+import type { Standings } from '../cluster/standings.ts';
 import type { Orders } from './orders.ts';
 import { RecentFailures, STEADY_MS } from './recent-failures.ts';
 import type { SiteStatuses } from './site-statuses.ts';
@@ -19,6 +20,7 @@ export interface SteadinessParts {
   readonly shards: ShardTable;
   readonly sites: Sites;
   readonly siteStatuses: SiteStatuses;
+  readonly standings: Standings;
 }
 
 /**
@@ -54,11 +56,12 @@ export class Steadiness {
     });
   }
 
-  /** The pods of the pool that are alive, and neither cordoned nor known to shut down. This pod is among them. */
+  /** The pods of the pool that are alive, and neither cordoned, stepped back nor known to shut down. This pod is among them. */
   get receivers(): string[] {
-    const { leaving, mesh, orders, sites, siteStatuses } = this.#parts;
+    const { leaving, mesh, orders, sites, siteStatuses, standings } = this.#parts;
     return [mesh.pod, ...mesh.alivePods()]
       .filter((pod) => !leaving.has(pod) && orders.valueOf('cordon', pod) === undefined)
+      .filter((pod) => standings.of(pod) !== 'out')
       .filter((pod) => sites.isLocal(pod) && siteStatuses.of(pod)?.takesShards !== false)
       .sort();
   }

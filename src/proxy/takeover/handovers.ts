@@ -5,6 +5,7 @@ import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MissingTables } from '../cluster/missing-tables.ts';
 import type { Reachability } from '../cluster/reachability.ts';
+import type { Standings } from '../cluster/standings.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
@@ -43,6 +44,7 @@ export interface HandoversParts {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
   readonly reachability: Reachability;
+  readonly standings: Standings;
 }
 
 interface Work extends PlannedMove {
@@ -63,6 +65,7 @@ export class Handovers {
   readonly #refused = new Map<string, RefusedMove>();
   #planned: readonly PlannedMove[] = [];
   #overriding: readonly PlannedMove[] = [];
+  #evacuating: readonly PlannedMove[] = [];
   #timer: TimerEntry | undefined;
 
   constructor(runtime: Runtime, parts: HandoversParts) {
@@ -86,8 +89,14 @@ export class Handovers {
     this.#follow();
   }
 
+  /** Replaces the moves of a pod that has stepped back. They win over all others, since only this pod knows who reaches what it misses. */
+  evacuate(moves: readonly PlannedMove[]): void {
+    this.#evacuating = moves;
+    this.#follow();
+  }
+
   #follow(): void {
-    const moves = [...this.#planned, ...this.#overriding];
+    const moves = [...this.#planned, ...this.#overriding, ...this.#evacuating];
     const sinceMs = this.#runtime.monotonicMs();
     const planned = new Map(moves.map((move) => [move.shard, move]));
     for (const shard of this.#work.keys()) {
@@ -159,8 +168,9 @@ export class Handovers {
    * that stays becomes one.
    */
   #successor(work: Work): string | undefined {
-    const { leaving, mesh, reachability } = this.#parts;
-    const stays = (pod: string): boolean => !leaving.has(pod) && this.#mayGet(work, pod);
+    const { leaving, mesh, reachability, standings } = this.#parts;
+    const stays = (pod: string): boolean =>
+      !leaving.has(pod) && standings.of(pod) !== 'out' && this.#mayGet(work, pod);
     const staysHere = (pod: string): boolean => stays(pod) && reachability.isNear(pod);
     const local = mesh.successor(work.shard, staysHere);
     if (local !== undefined) return local;

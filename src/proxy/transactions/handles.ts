@@ -42,6 +42,8 @@ export interface ClientHandle {
 
 /** A request to send. */
 export interface ClientRequest {
+  /** It tries a path that is in doubt, so its silence raises no further doubt. */
+  isTrial?: true;
   text: string;
   method: string;
   branch: string;

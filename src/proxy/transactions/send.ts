@@ -6,6 +6,7 @@ import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Standings } from '../cluster/standings.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { Wire } from '../transport/wire.ts';
@@ -18,14 +19,15 @@ export interface SendParts {
   readonly peers: Peers;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
+  readonly standings: Standings;
   readonly wire: Wire;
 }
 
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
 export function newSend(parts: SendParts): Send {
-  const { gateways, wire } = parts;
+  const { gateways, standings, wire } = parts;
   const send: Send = (flow, text, failed) => {
-    const { via } = flow;
+    const via = standings.detours.size === 0 ? flow.via : (flow.via ?? detourOf(standings, flow, text));
     const isBeyondReach = gateways.isBeyondReach(flow);
 
     if (
@@ -44,6 +46,11 @@ export function newSend(parts: SendParts): Send {
     else wire.send(flow, text, failed ?? (hasFallback(flow) ? repeat : undefined));
   };
   return send;
+}
+
+/** The exchanges that were open when the pod stepped back end through another pod. Probes stay here, to find out about the repair. */
+function detourOf({ detours }: Standings, { address, transport }: Flow, text: string): string | undefined {
+  return transport === 'UDP' && !text.startsWith('OPTIONS ') ? detours.get(address) : undefined;
 }
 
 /** False if this pod has to send the message itself. A datagram need not wait for a pod that has stalled. */

@@ -27,6 +27,7 @@ import type { ClientHandle, ClientRequest, ClientUser, ServerEntry, ServerHandle
 import type { LargeRequests } from './large-requests.ts';
 import { acceptsInvite, report } from './responses.ts';
 import { isWithoutResponse, newRunning, type Running } from './running.ts';
+import { SilentRequests } from './silent-requests.ts';
 import { bytesOf, FINISHED_BYTES, LATE_USER_BYTES, type TransactionAccount } from './transaction-bytes.ts';
 import { TransactionTimers } from './transaction-timers.ts';
 
@@ -53,6 +54,7 @@ type FinishedClient = Finished & Pick<Running, 'user'>;
 
 /** All transactions of the pod: matches messages to them and performs their effects. */
 export class Transactions {
+  readonly silent: SilentRequests;
   readonly #servers = new TransientMap<Running>();
   readonly #clients = new TransientMap<Running>();
   readonly #finishedServers: FinishedTransactions<FinishedServer>;
@@ -67,6 +69,7 @@ export class Transactions {
 
   constructor(runtime: Runtime, parts: TransactionParts) {
     this.#runtime = runtime;
+    this.silent = new SilentRequests(runtime.wheel, this.#clients);
     this.#finishedServers = new FinishedTransactions(runtime);
     this.#finishedClients = new FinishedTransactions(runtime);
     this.#timers = new TransactionTimers(runtime, (running, timer) => {
@@ -200,6 +203,7 @@ export class Transactions {
     const running = this.#clients.get(client.key);
     if (running?.handle !== client) return;
     this.#forget(running);
+    this.silent.report(running);
     running.user?.failed('timeout');
   }
 
@@ -260,6 +264,7 @@ export class Transactions {
     running.user = user;
     running.mayRetransmit = request.mayRetransmit;
     this.#clients.set(handle.key, running);
+    this.silent.watch(running, request);
     if (request.flow.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
     this.#startClient(running, handle);
     if (request.hasNext === true || hasFurtherServers(request.flow)) this.#limitSilence(running, handle);
@@ -385,6 +390,7 @@ export class Transactions {
   }
 
   #notSent(running: Running): void {
+    this.silent.report(running);
     this.#parts.noteFailure(running.handle.flow);
     if (!this.#repeatElsewhere(running)) this.#apply(running, { type: 'transportError' });
   }

@@ -20,6 +20,7 @@ import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../routes/next-hop.ts';
+import type { SilentEndpoints } from '../surveys/silent-endpoints.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { MediaWatch } from './media-watch.ts';
@@ -62,6 +63,7 @@ export interface CallTimerParts {
   readonly reconnections: Reconnections;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
+  readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
 }
 
@@ -180,8 +182,18 @@ export class CallTimers {
       return;
     }
     const ending = this.#endingOf(record, Math.max(ownedSinceMs, unconfirmedMs), nowMs);
-    if (ending) this.#end(call, ending);
+    if (ending === SESSION_EXPIRED) this.#expire(call, nowMs);
+    else if (ending) this.#end(call, ending);
     else this.#refreshDue(call, nowMs);
+  }
+
+  /** The refreshes may have been lost on a path that is broken only at this pod. The session then gets another interval. */
+  #expire(call: Call, nowMs: number): void {
+    const { record } = call;
+    const expired = BOTH_LEGS.filter((leg) => sessionEndsAtMs(record.legs[leg], 0) <= nowMs);
+    const silences = expired.map((leg) => this.#parts.silentEndpoints.of(record, leg));
+    if (silences.includes('onlyHere')) call.unconfirmedMs = nowMs;
+    else if (!silences.includes('open')) this.#end(call, SESSION_EXPIRED);
   }
 
   /** The next owner may have started after the phone had connected again, or the system clock was set, so it learns that from the record. */

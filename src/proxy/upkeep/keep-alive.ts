@@ -11,10 +11,14 @@ import type { LostCalls } from '../calls/lost-calls.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { peersOf, type Pacer } from '../calls/pacer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { SilentEndpoints } from '../surveys/silent-endpoints.ts';
 import { CallRounds } from './call-rounds.ts';
 
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
 const ACK_LIMIT_MS = 32_000;
+
+/** How often a call looks whether the other pods have tried its silent endpoint, in ms. */
+const OPINION_POLL_MS = 1_000;
 
 type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
 
@@ -30,6 +34,7 @@ export interface KeepAliveParts {
   /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
   readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
   readonly requests: OwnRequests;
+  readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
 }
 
@@ -113,7 +118,7 @@ export class KeepAlive {
       state.misses++;
       if (state.isHeard) noteAlive(state, this.#runtime.monotonicMs());
       else if (state.misses < misses) return;
-      else if (state.answers) this.#gone(call, leg, 'silent');
+      else if (state.answers) this.#silent(call, leg, state);
       else if (!this.#refresh(call, leg, state)) state.misses--;
     }
   }
@@ -122,15 +127,29 @@ export class KeepAlive {
    * Some endpoints ignore OPTIONS within calls, such as Asterisk without res_pjsip_dlg_options, but none a re-INVITE. False if that has to wait.
    */
   #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
-    const { mesh, refresh } = this.#parts;
     // An endpoint that has vanished before its ACK would seem to be in an exchange for good.
     if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS)
       this.#parts.writer.edit(call, (record) => {
         giveUpAcks(record, leg);
       });
-    return refresh(call, leg, (hasResponded) => {
+    return this.#parts.refresh(call, leg, (hasResponded) => {
       if (hasResponded) noteAlive(state, this.#runtime.monotonicMs());
-      else if (mesh.mayAct(call.record.shard)) this.#gone(call, leg, 'silent');
+      else this.#silent(call, leg, state);
+    });
+  }
+
+  /** Ends the call unless another pod reaches the endpoint, or it is heard while that pod tries. */
+  #silent(call: Call, leg: LegIndex, state: KeepAliveState): void {
+    const { mesh, silentEndpoints } = this.#parts;
+    if (call.phase.name !== 'up' || call.keepAlive?.[leg] !== state || !mesh.mayAct(call.record.shard))
+      return;
+    const silence = silentEndpoints.of(call.record, leg);
+    if (silence === 'confirmed') this.#gone(call, leg, 'silent');
+    if (silence !== 'open') return;
+    state.isAsked = true;
+    this.#runtime.wheel.set(OPINION_POLL_MS, () => {
+      state.isAsked = false;
+      if (!state.isHeard) this.#silent(call, leg, state);
     });
   }
 

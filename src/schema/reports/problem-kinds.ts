@@ -83,6 +83,13 @@ export const PROBLEM_KINDS = {
     cost: "Calls take the route's own target or get 503, as onFailure says.",
     action: 'Repair the hook or redirect server, or correct its address and token.',
   },
+  PathBroken: {
+    severity: 'critical',
+    cost: 'A pod that has stepped back carries no calls. At a pod that stays in service, calls over this path fail.',
+    action:
+      "Check the routes, firewall and DNS of the pod's machine, and that the target admits its address. The pod returns by itself.",
+    afterMs: 2_000,
+  },
   TargetDown: {
     severity: 'critical',
     cost: 'Its calls go to the overflow of their route, or fail.',

@@ -132,6 +132,15 @@ export class TargetHosts {
     return this.#serversOn(address);
   }
 
+  /** The names in the config for which DNS has given no address yet. */
+  get unresolved(): string[] {
+    return [...this.#names.keys()].filter((name) => !this.hasResolved(name));
+  }
+
+  hasResolved(name: string): boolean {
+    return (this.#names.get(name)?.addresses.size ?? 0) > 0;
+  }
+
   /** Whether a message comes from a target. A connection that was made to a name is known by it. */
   has(address: string): boolean {
     if (this.#literals.has(address) || this.#names.has(address)) return true;

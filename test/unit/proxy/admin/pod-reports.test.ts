@@ -10,7 +10,9 @@ const NO_MISSING = {
   accountFiles: { missing: [] },
   assignment: { missing: [] },
   sites: { exist: false },
+  standings: {},
   tables: { missing: [] },
+  targetPaths: {},
   transports: { uncertified: [] },
   voterFile: { hasWritten: true, trouble: '' },
 };

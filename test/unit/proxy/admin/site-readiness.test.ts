@@ -13,7 +13,9 @@ const PARTS = {
     isLocal: (pod: string) => !isRemote(pod),
     homeOf: (shard: string) => (isRemote(shard) ? 'ams' : 'fra'),
   },
+  standings: {},
   tables: { missing: [] },
+  targetPaths: {},
   transports: { uncertified: [] },
   voterFile: { hasWritten: true, trouble: '' },
 };

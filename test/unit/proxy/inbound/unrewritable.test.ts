@@ -86,11 +86,13 @@ test('a further target does not get a request that its rules cannot be applied t
   expect(pod.sentTo(CALLER.address, 'SIP/2.0 5')).toHaveLength(1);
 });
 
-test('a new INVITE to the token of a callee follows the rules of that call', () => {
-  const pod = new TestPod();
-  const { record } = pod.addCall({ requestUri: 'sip:030@203.0.113.1' });
+test('a new INVITE to the token of a callee has the number of that call, and the From of its own route', () => {
+  const pod = podWith(OWN);
+  const { record } = pod.addCall({ requestUri: 'sip:030@203.0.113.1', target: 'pbx' });
   const requestUri = { prefixes: [{ strip: '0', add: '+49' }] };
-  record.rewrites = [{ requestUri, from: { ...OWN, prefixes: [] }, removeHeaders: [], setHeaders: [] }];
+  record.rewrites = [
+    { requestUri, from: { user: '+4930999', prefixes: [] }, removeHeaders: [], setHeaders: [] },
+  ];
   record.legs[1].remoteTarget = `sip:${BOB}`;
   pod.receive(requestText('INVITE', `sip:030@203.0.113.1;rh=${record.id}b`));
   const [invite] = pod.sentTo(BOB, 'INVITE');

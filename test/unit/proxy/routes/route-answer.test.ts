@@ -65,7 +65,7 @@ describe('a route with reject', () => {
     'judges a call to "%s" with the token of a call to 0301 only if it has another number',
     (user, statuses, uris) => {
       const pod = podWith(route);
-      const { record } = pod.addCall({ requestUri: 'sip:0301@b', rewrites: [] });
+      const { record } = pod.addCall({ requestUri: 'sip:0301@b', rewrites: [], target: 'pbx' });
       record.legs[1].remoteTarget = `sip:${BOB}`;
       pod.receive(requestText('INVITE', `sip:${user}203.0.113.1;rh=${record.id}b`));
       expect(pod.finalStatuses).toEqual(statuses);

@@ -1,0 +1,30 @@
+import type { BaseServices } from '../base/services.ts';
+import type { ClusterServices } from '../cluster/services.ts';
+import type { MediaServices } from '../media/services.ts';
+import type { RoutesServices } from '../routes/services.ts';
+import type { TransactionsServices } from '../transactions/services.ts';
+import type { TransportServices } from '../transport/services.ts';
+import { PathTrials } from './path-trials.ts';
+import { SilentEndpoints } from './silent-endpoints.ts';
+import { Surveys } from './surveys.ts';
+import { TargetPaths } from './target-paths.ts';
+
+/** Whether other pods reach what this one misses. */
+export interface SurveyServices {
+  readonly silentEndpoints: SilentEndpoints;
+  readonly surveys: Surveys;
+  readonly targetPaths: TargetPaths;
+}
+
+type Given = BaseServices &
+  TransportServices &
+  ClusterServices &
+  TransactionsServices &
+  RoutesServices &
+  MediaServices;
+
+export function buildSurveys(given: Given): SurveyServices {
+  const surveys = new Surveys({ ...given, trials: new PathTrials(given) });
+  const targetPaths = new TargetPaths({ ...given, surveys });
+  return { silentEndpoints: new SilentEndpoints({ ...given, surveys, targetPaths }), surveys, targetPaths };
+}

@@ -1,0 +1,68 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
+import { withOwnLegs } from '../../dialog/either-leg.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import { isMissedHere } from '../../reach/comparison.ts';
+import type { Reachability } from '../cluster/reachability.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import type { Surveys } from './surveys.ts';
+import type { TargetPaths } from './target-paths.ts';
+
+/** A verdict is renewed when it is asked for after the first time, and holds until the second, in ms. Re-homing asks up to 92 s apart. */
+const FRESH_MS = 10_000;
+const VALID_MS = 120_000;
+const MAX_OPEN = 200;
+const MAX_VERDICTS = 20_000;
+/** So many other pods are asked. */
+const OPINIONS = 2;
+
+/** `onlyHere`: another pod reaches the endpoint. `open`: the other pods have been asked. */
+export type Silence = 'confirmed' | 'onlyHere' | 'open';
+
+export interface SilentEndpointsParts {
+  readonly monotonicMs: () => number;
+  readonly nextHops: NextHops;
+  readonly reachability: Reachability;
+  readonly surveys: Surveys;
+  readonly targetPaths: TargetPaths;
+}
+
+/** Gets a second opinion before the silence of an endpoint ends its call. All calls of one endpoint share it. */
+export class SilentEndpoints {
+  readonly #parts: SilentEndpointsParts;
+  readonly #verdicts: BoundedMap<string, { silence: Silence; atMs: number }>;
+  readonly #open = new Set<string>();
+
+  constructor(parts: SilentEndpointsParts) {
+    this.#parts = parts;
+    this.#verdicts = new BoundedMap({ count: MAX_VERDICTS, age: { ms: VALID_MS, nowMs: parts.monotonicMs } });
+  }
+
+  /** What the silence of a leg means. A pod without neighbours, or one that sends through a gateway, has nothing to compare. */
+  of(record: DialogRecord, index: LegIndex): Silence {
+    const { monotonicMs, reachability, surveys, targetPaths } = this.#parts;
+    const leg = record.legs[index];
+    const { address, port } = leg.peer;
+    if (surveys.neighbours.length === 0 || reachability.to(leg) !== 'send') return 'confirmed';
+    if (targetPaths.broken.some(({ path }) => path.flow?.address === address)) return 'onlyHere';
+    const key = `${leg.listener} ${leg.transport} ${address} ${port}`;
+    const { atMs = -Infinity, silence = 'open' } = this.#verdicts.get(key) ?? {};
+    if (monotonicMs() - atMs > FRESH_MS) this.#ask(key, record, index);
+    return silence;
+  }
+
+  #ask(key: string, record: DialogRecord, index: LegIndex): void {
+    const { monotonicMs, nextHops, surveys } = this.#parts;
+    if (this.#open.has(key) || this.#open.size >= MAX_OPEN) return;
+    this.#open.add(key);
+    nextHops.ofLeg(withOwnLegs(record), index, (flow) => {
+      surveys.take({ kind: 'peer', name: key, flow }, surveys.neighbours.slice(0, OPINIONS), (survey) => {
+        this.#open.delete(key);
+        if (!survey.reaches && survey.opinions.length === 0) return;
+        this.#verdicts.set(key, {
+          silence: isMissedHere(survey) ? 'onlyHere' : 'confirmed',
+          atMs: monotonicMs(),
+        });
+      });
+    });
+  }
+}

@@ -1,0 +1,113 @@
+import { describe, expect, it } from '@jest/globals';
+import { pathProblems } from '../../../src/proxy/problems/path-problems.ts';
+import { LASTING_FAILURES } from './lasting-failures.ts';
+import { byName } from './sim-dns.ts';
+import { PBX, PHONES } from './sip-network.ts';
+import { SteeredWorld } from './steered-world.ts';
+
+const PROBED = { targets: [{ name: 'pbx', addresses: [PBX], probe: {} }] };
+const KEEP_ALIVE = { calls: { keepAlive: { every: '10s', misses: 2 } } };
+
+async function withCall(settings) {
+  const run = await SteeredWorld.start({ settings });
+  const call = run.calls.call('A');
+  await run.run(11_000);
+  return { run, world: run.calls, call };
+}
+
+const unready = (world) => world.pods.filter((pod) => world.proxy(pod).unreadyReason() !== '');
+const problemsOf = (world, pod) => pathProblems(world.proxy(pod).pod).map(({ what }) => what);
+
+async function expectCleanEnd(world, calls) {
+  expect(calls.map((call) => world.actors(call).length)).toEqual(calls.map(() => 1));
+  for (const call of calls) call.caller.hangUp();
+  world.people.areLeaving = true;
+  expect(await world.finish()).toEqual([]);
+}
+
+describe('Trace 112: a pod that cannot reach a target gives its calls to the pods that can', () => {
+  it('and passes new calls on, names the path, and returns after the repair', async () => {
+    const { call, run, world } = await withCall({ ...PROBED, ...KEEP_ALIVE });
+    LASTING_FAILURES.noPeer(world, { pod: 'A', forMs: 120_000 });
+    await run.run(30_000);
+    const later = world.call('A');
+    await run.run(85_000);
+    expect([run.shares, unready(world)]).toEqual([[0, 3, 3], ['A']]);
+    expect([world.podOf(call.callee)]).toEqual(world.actors(call));
+    expect(problemsOf(world, 'A')).toEqual([
+      `A cannot reach server ${PBX} of target pbx, but other pods can; it has stepped back`,
+    ]);
+    await run.run(50_000);
+    expect([run.shares, unready(world), problemsOf(world, 'A')]).toEqual([[2, 2, 2], [], []]);
+    await expectCleanEnd(world, [call, later]);
+  });
+
+  it('without probes, where the call that finds the fault is connected, too', async () => {
+    const { call, run, world } = await withCall({});
+    LASTING_FAILURES.noPeer(world, { pod: 'A', forMs: 300_000 });
+    const first = world.call('A');
+    await run.run(30_000);
+    expect(run.shares[0]).toBe(0);
+    await expectCleanEnd(world, [call, first]);
+  });
+
+  it('and stays out while its path comes and goes', async () => {
+    const { run, world } = await withCall(PROBED);
+    const returns = [];
+    for (let round = 0; round < 6; round++) {
+      LASTING_FAILURES.noPeer(world, { pod: 'A', forMs: 20_000 });
+      await run.run(45_000);
+      returns.push(unready(world).length === 0);
+    }
+    expect(returns).toEqual([true, true, false, false, false, false]);
+  });
+
+  it('and a pod that starts without DNS is never ready', async () => {
+    const { call, run, world } = await withCall({ targets: [{ name: 'pbx', addresses: [byName(PBX)] }] });
+    LASTING_FAILURES.noDns(world, { pod: 'A', forMs: 50_000 });
+    await run.crash('A');
+    for (let look = 0; look < 80; look++) {
+      await run.run(500);
+      expect(unready(world)).toContain('A');
+    }
+    const later = world.call('A');
+    expect([run.changes, problemsOf(world, 'A')]).toEqual([
+      [],
+      [expect.stringContaining('A cannot resolve')],
+    ]);
+    await run.run(40_000);
+    expect(unready(world)).toEqual([]);
+    await expectCleanEnd(world, [call, later]);
+  });
+});
+
+describe('Trace 113: no call moves', () => {
+  it.each([
+    ['when a server dies and returns', 'ABC'],
+    ['when most pods miss a server', 'AB'],
+  ])('%s', async (_name, pods) => {
+    const { run, world } = await withCall(PROBED);
+    for (const pod of pods) LASTING_FAILURES.noPeer(world, { pod, forMs: 40_000 });
+    await run.run(35_000);
+    expect(unready(world)).toEqual([]);
+    await run.run(35_000);
+    expect([run.changes, unready(world)]).toEqual([[], []]);
+  });
+});
+
+describe('Trace 114: the silence of an endpoint that is no target', () => {
+  it('ends no call and moves none while another pod reaches it', async () => {
+    const { call, run, world } = await withCall(KEEP_ALIVE);
+    LASTING_FAILURES.noPeer(world, { pod: 'A', peer: PHONES, forMs: 150_000 });
+    await run.run(160_000);
+    expect(run.changes).toEqual([]);
+    await expectCleanEnd(world, [call]);
+  });
+
+  it('ends its call if no pod reaches it', async () => {
+    const { call, run, world } = await withCall(KEEP_ALIVE);
+    for (const pod of world.pods) LASTING_FAILURES.noPeer(world, { pod, peer: PHONES, forMs: 150_000 });
+    await run.run(100_000);
+    expect([run.changes, world.actors(call)]).toEqual([[], []]);
+  });
+});
