@@ -270,6 +270,11 @@ export class MeshNode {
     this.#mesh.setLeaving(isLeaving);
   }
 
+  /** A pod that has resigned claims nothing, and its shards go to other pods without a handover. */
+  setResigned(hasResigned: boolean): void {
+    this.#mesh.setResigned(hasResigned);
+  }
+
   /** Describes the current state, with all shards or only with this one. */
   report(shard?: string): MeshReport {
     return this.#mesh.report(this.#nowMs, shard);

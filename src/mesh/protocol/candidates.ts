@@ -64,7 +64,7 @@ export class Candidates {
   /** This pod's candidacy, undefined if it has no reason to claim the shard (protocol §3). */
   of(state: ShardState): Candidacy | undefined {
     const { tenure } = state;
-    if (this.#core.role === 'witness') return undefined;
+    if (this.#core.role === 'witness' || this.#core.hasResigned) return undefined;
     if (tenure !== undefined) return this.#renewal(state, tenure.renewAtMs);
     if (state.orphanSinceMs === Infinity) return this.#handover(state);
     const death = this.#evidence.ownerDeath(state);

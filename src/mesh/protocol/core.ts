@@ -28,6 +28,8 @@ export class MeshCore {
   readonly shards: Map<string, ShardState> = new Map<string, ShardState>();
   /** Whether this pod is cordoned or shuts down. */
   isLeaving = false;
+  /** Whether this pod wants the others to take its shards as if it were dead. */
+  hasResigned = false;
   /** Incremented whenever the shards, their placement or the peers change. */
   placementVersion = 0;
   nowMs: number;

@@ -34,7 +34,7 @@ export class Evidence {
     const peer = this.#core.peers.get(owner.pod);
     if (peer === undefined) return this.#formerPeerDeath(owner.pod);
     if (this.#deafFor(deafSinceAwakeMs) >= (1 + DEAF_SHARE) * this.#core.settings.suspectAfterMs)
-      return `${owner.pod} receives no probe responses`;
+      return `${owner.pod} ${peer.streamWatch.isStuck ? 'cannot use its streams' : 'receives no probe responses'}`;
     if (peer.boot !== owner.boot && isOlder(owner.boot, peer, ownerSinceMs))
       return `${owner.pod} has restarted`;
     if (peer.exitedAtMs > -Infinity && peer.boot !== owner.boot && peer.boot !== '') return undefined;
@@ -111,7 +111,7 @@ export class Evidence {
     return answering < majority && running >= majority;
   }
 
-  /** The silent or deaf proxies that are members or have been heard once. One that is back counts until the program has been told. */
+  /** The silent, deaf or stuck proxies that are members or have been heard once. One that is back counts until the program has been told. */
   silentProxies(isMember: (pod: string) => boolean): string[] {
     return [...this.#core.peers.values()]
       .filter(({ boot, pod, role }) => role === 'proxy' && (boot !== '' || isMember(pod)))

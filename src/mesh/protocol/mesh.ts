@@ -267,6 +267,11 @@ export class Mesh {
     this.#core.isLeaving = isLeaving;
   }
 
+  /** A pod that has resigned claims nothing, and its shards go to other pods without a handover (protocol §2). */
+  setResigned(hasResigned: boolean): void {
+    this.#core.hasResigned = hasResigned;
+  }
+
   /** Adopts a roster with a higher number once it is on disk, and passes it on. */
   adoptRoster(roster: RosterConfig, nowMs: number): void {
     this.#advance(nowMs);

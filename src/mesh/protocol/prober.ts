@@ -88,7 +88,8 @@ export class Prober {
 
   /** A peer has answered a probe. That calls off the repetition, so that a pod at rest need not wake up for it. */
   answered(peer: Peer, { owned }: SentProbe): void {
-    if (this.#parts.evidence.isDeaf(peer)) peer.deafUntilAwakeMs = this.#core.awakeMs;
+    if (this.#parts.evidence.isDeaf(peer) || peer.streamWatch.isStuck)
+      peer.deafUntilAwakeMs = this.#core.awakeMs;
     peer.askedAtAwakeMs = Infinity;
     for (const { shard } of owned) peer.unansweredShards.delete(shard);
     if (peer.unansweredShards.size === 0) this.#repeatAt(peer, Infinity);
@@ -226,7 +227,8 @@ export class Prober {
     for (const state of this.#core.shards.values()) {
       const { shard, tenure } = state;
       if (tenure === undefined) continue;
-      const deaf = !hears && this.#parts.ownership.leaseUntil(state, tenure) <= this.#core.nowMs;
+      const isCutOff = !hears && this.#parts.ownership.leaseUntil(state, tenure) <= this.#core.nowMs;
+      const deaf = isCutOff || this.#core.hasResigned;
       if (deaf || !tenure.leaseReported) this.#ring.includeAll();
       owned.push({ shard, epoch: tenure.epoch, deaf });
     }

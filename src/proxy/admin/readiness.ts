@@ -4,12 +4,12 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { CANNOT_VOTE, SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Standings } from '../cluster/standings.ts';
+import { StuckStreams } from '../cluster/stuck-streams.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
 import type { TargetPaths } from '../surveys/target-paths.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transports } from '../transport/transports.ts';
-import { StuckStreams } from './stuck-streams.ts';
 
 /** What must be complete before a pod is ready. */
 export interface ReadinessParts {

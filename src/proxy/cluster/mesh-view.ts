@@ -20,6 +20,7 @@ export type ViewedMesh = Pick<
   | 'streamTo'
   | 'hasEnded'
   | 'setLeaving'
+  | 'setResigned'
   | 'setNextOwner'
   | 'handOver'
   | 'renewRoster'
@@ -41,6 +42,7 @@ export class MeshView {
   readonly #everAlive = new Set<string>();
   readonly #aliveListeners: (() => void)[] = [];
   readonly #deathListeners: ((pod: string) => void)[] = [];
+  readonly #streamListeners: (() => void)[] = [];
   readonly #deaths = new Map<string, number>();
   /** Resolves when the cluster has given this pod up. */
   readonly removed: Promise<void>;
@@ -88,8 +90,7 @@ export class MeshView {
         this.#updateMember(effect.pod, effect.alive);
         return;
       case 'stream':
-        if (effect.isStuck) this.#stuck.add(effect.pod);
-        else this.#stuck.delete(effect.pod);
+        this.#updateStream(effect.pod, effect.isStuck);
         return;
       case 'removed':
         this.#isRemoved = true;
@@ -198,6 +199,11 @@ export class MeshView {
     this.#deathListeners.push(listener);
   }
 
+  /** Calls `listener` whenever a stream gets stuck or works again. */
+  onStream(listener: () => void): void {
+    this.#streamListeners.push(listener);
+  }
+
   isAlive(pod: string): boolean {
     return this.#alive.has(pod);
   }
@@ -252,6 +258,11 @@ export class MeshView {
     this.#mesh.setLeaving(isLeaving);
   }
 
+  /** A pod that has resigned claims nothing, and its shards go to other pods without a handover. */
+  setResigned(hasResigned: boolean): void {
+    this.#mesh.setResigned(hasResigned);
+  }
+
   /** A live standby of the shard that is in sync and accepted by `accepts`. */
   successor(shard: string, accepts: (pod: string) => boolean): string | undefined {
     return this.standbysInSync(shard).find((pod) => this.#alive.has(pod) && accepts(pod));
@@ -285,6 +296,12 @@ export class MeshView {
   /** The whole state of the mesh. It visits every shard, so it is not for the handling of messages. */
   report(): MeshReport {
     return this.#mesh.report();
+  }
+
+  #updateStream(pod: string, isStuck: boolean): void {
+    if (isStuck) this.#stuck.add(pod);
+    else this.#stuck.delete(pod);
+    for (const listener of this.#streamListeners) listener();
   }
 
   #updateMember(pod: string, isAlive: boolean): void {

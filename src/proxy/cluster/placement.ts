@@ -225,7 +225,8 @@ export class NewCallPlacement {
 
   /** A pod that has restarted does not have the shards of its former process, and would pass the call on or back. */
   #takesCalls({ boot, pod }: Owner): boolean {
-    return this.#mesh.isAlive(pod) && this.#mesh.bootOf(pod) === boot && !this.#missingTables.at(pod);
+    const isReached = this.#mesh.isAlive(pod) && !this.#mesh.isStuck(pod);
+    return isReached && this.#mesh.bootOf(pod) === boot && !this.#missingTables.at(pod);
   }
 
   /**

@@ -62,9 +62,9 @@ export const flowType: FieldType<Flow> = struct<
   passwordStamp: [9, optional(ownText)],
 });
 
-/** What a pod may fail to reach: a SIP peer along a `flow`, or the DNS name or media relay with this `name`. */
+/** What a pod may fail to reach: a SIP peer along a `flow`, or the DNS name, media relay or pod with this `name`. */
 const path = shape({
-  kind: [1, oneOf('peer', 'name', 'relay')],
+  kind: [1, oneOf('peer', 'name', 'relay', 'pod')],
   name: [2, ownText],
   flow: [3, optional(flowType)],
 });

@@ -69,7 +69,6 @@ export class Reachability {
 
   /** 0 for a shard that is at home in the site where new calls belong. A shard that is not at home would take the call along when it returns. */
   rankOf({ pod, shard }: { pod: string; shard: string }, wanted: string = this.#view.own): number {
-    if (this.#mesh.isStuck(pod)) return Infinity;
     const away = Number(!this.isHome(shard, pod));
     if (this.#view.siteOf(pod) === wanted) return away;
     return (this.isNear(pod) ? 4 : 2) + away;

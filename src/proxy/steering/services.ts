@@ -9,6 +9,7 @@ import { MoveList } from './move-list.ts';
 import { OrderChecks } from './order-checks.ts';
 import { OrderDesk } from './order-desk.ts';
 import { Orders } from './orders.ts';
+import { Resignation } from './resignation.ts';
 import { ShardMoves } from './shard-moves.ts';
 import { SiteDrain } from './site-drain.ts';
 import { SiteMoves } from './site-moves.ts';
@@ -51,6 +52,7 @@ export function buildSteering(given: Given): SteeringServices {
   const steering = new Steering(steered);
   const desk = new OrderDesk({ ...steered, checks: new OrderChecks(parts), steering });
   new StepBack(base).start();
+  new Resignation(base).start();
   reachability.followDrains((site) => siteStatuses.isDrained(site));
   inbox.on('siteStatus', (from, status) => {
     siteStatuses.learn(from, status);

@@ -1,6 +1,8 @@
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Path } from '../cluster/pod-message.ts';
+import type { Standings } from '../cluster/standings.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import { writeProbe, type CallTraits } from '../routes/probe-request.ts';
 import type { Servers } from '../routes/servers.ts';
@@ -13,9 +15,11 @@ const NO_TRAITS: CallTraits = { rewrites: [], stableContact: undefined };
 
 export interface PathTrialsParts {
   readonly listeners: Listeners;
+  readonly mesh: MeshView;
   readonly relays: MediaRelays;
   readonly runtime: Runtime;
   readonly servers: Servers;
+  readonly standings: Standings;
   readonly targetHosts: TargetHosts;
   readonly transactions: Transactions;
 }
@@ -28,15 +32,19 @@ export class PathTrials {
     this.#parts = parts;
   }
 
-  /** Calls `done` after `forMs`, without the stalls of this pod. Names and relays are asked all the time, so their state then counts. */
-  try({ flow, kind, name }: Path, forMs: number, done: (reaches: boolean) => void): void {
-    const { relays, runtime, targetHosts } = this.#parts;
-    const outcome = flow
-      ? this.#probe(flow)
-      : (): boolean => (kind === 'name' ? targetHosts.hasResolved(name) : relays.isAvailable(name));
-    new SilenceTimer(runtime, forMs, () => {
+  /** Calls `done` after `forMs`, without the stalls of this pod. */
+  try(path: Path, forMs: number, done: (reaches: boolean) => void): void {
+    const outcome = path.flow ? this.#probe(path.flow) : this.#works.bind(this, path);
+    new SilenceTimer(this.#parts.runtime, forMs, () => {
       done(outcome());
     });
+  }
+
+  /** Names, relays and pods are asked all the time. A pod that has stepped back is no reason for another one to do so. */
+  #works({ kind, name }: Path): boolean {
+    const { mesh, relays, standings, targetHosts } = this.#parts;
+    if (kind === 'pod') return mesh.isAlive(name) && standings.of(name) === 'serving';
+    return kind === 'name' ? targetHosts.hasResolved(name) : relays.isAvailable(name);
   }
 
   /** Sends an OPTIONS. Returns what ends it, and says whether there was any response. */

@@ -4,6 +4,7 @@ import type { MediaServices } from '../media/services.ts';
 import type { RoutesServices } from '../routes/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
+import { watchMissedPods } from './missed-pods.ts';
 import { PathTrials } from './path-trials.ts';
 import { SilentEndpoints } from './silent-endpoints.ts';
 import { Surveys } from './surveys.ts';
@@ -26,5 +27,6 @@ type Given = BaseServices &
 export function buildSurveys(given: Given): SurveyServices {
   const surveys = new Surveys({ ...given, trials: new PathTrials(given) });
   const targetPaths = new TargetPaths({ ...given, surveys });
+  watchMissedPods({ ...given, targetPaths });
   return { silentEndpoints: new SilentEndpoints({ ...given, surveys, targetPaths }), surveys, targetPaths };
 }

@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { compared, DOUBTED, STREAK, type Comparison } from '../../reach/comparison.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Path } from '../cluster/pod-message.ts';
@@ -40,7 +41,7 @@ export interface TargetPathsParts {
   readonly transactions: Transactions;
 }
 
-/** Compares this pod with its neighbours whenever it misses a server, name or relay of a target. Otherwise it sends nothing. */
+/** Compares this pod with its neighbours whenever it misses a server, name or relay of a target, or a pod. Otherwise it sends nothing. */
 export class TargetPaths {
   readonly #parts: TargetPathsParts;
   /** All these are by the name of the path. */
@@ -59,11 +60,11 @@ export class TargetPaths {
     this.#toMend = new BoundedMap({ count: MAX_REMEMBERED, age: { ms: RELAPSE_MS, nowMs } });
     transactions.silent.follow(this.#unanswered.bind(this));
     relays.onChecked(() => {
-      for (const name of relays.unavailable) this.#doubt({ kind: 'relay', name });
+      for (const name of relays.unavailable) this.doubt({ kind: 'relay', name });
     });
     const names = new RepeatedTask(runtime.wheel, NAMES_ROUND_MS, () => {
       const { unresolved } = targetHosts;
-      for (const name of unresolved) this.#doubt({ kind: 'name', name });
+      for (const name of unresolved) this.doubt({ kind: 'name', name });
       return unresolved.length > 0;
     });
     live.follow(['targets'], () => {
@@ -102,10 +103,11 @@ export class TargetPaths {
     const way = listed
       ? { ...listed.address, listener: listed.via }
       : { address, listener, port: server.port, transport };
-    this.#doubt({ kind: 'peer', name: `${server.name} of target ${target}`, flow: { ...way, target } });
+    this.doubt({ kind: 'peer', name: `${server.name} of target ${target}`, flow: { ...way, target } });
   }
 
-  #doubt(path: Path): void {
+  /** This pod misses something, and has to learn whether the others do. */
+  doubt(path: Path): void {
     const { name } = path;
     if (this.#compared.has(name) || this.#alike.has(name) || this.#compared.size >= MAX_COMPARED) return;
     if (this.#parts.surveys.neighbours.length === 0) return;
@@ -137,5 +139,6 @@ export class TargetPaths {
 
 /** What a pod cannot do because of a broken path, as in "it cannot ...". */
 export function inabilityOf({ kind, name }: Path): string {
+  if (kind === 'pod') return `hear pod ${podNameOf(name)}`;
   return `${{ peer: 'reach server', name: 'resolve', relay: 'reach media relay' }[kind]} ${name}`;
 }

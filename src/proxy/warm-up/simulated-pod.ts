@@ -153,6 +153,7 @@ function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
     streamTo: () => 0,
     hasEnded: () => false,
     setLeaving: () => undefined,
+    setResigned: () => undefined,
     renewRoster: () => undefined,
     setNextOwner: () => undefined,
     handOver: () => 'there is no other pod',

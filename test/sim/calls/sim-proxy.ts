@@ -245,6 +245,7 @@ function viewedMesh(node: SimNode, loop: EventLoop, { onPodMessage }: SimProxyPa
     bootOf: (pod) => node.mesh?.bootOf(pod) ?? '',
     hasEnded: (shard, key) => node.mesh?.hasEnded(shard, key) ?? false,
     setLeaving: (isLeaving) => node.mesh?.setLeaving(isLeaving),
+    setResigned: (hasResigned) => node.mesh?.setResigned(hasResigned),
     report: () => node.mesh?.report(node.clockMs) ?? meshReport(),
   };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { meshProblems } from '../../../src/proxy/problems/mesh-problems.ts';
+import { SURVEY_MS } from '../../../src/proxy/surveys/surveys.ts';
 import { CallWorld } from './call-world.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';
 import { SimService } from './sim-service.ts';
@@ -46,6 +47,8 @@ describe('the healthy pods stay ready', () => {
         for (const pod of ['B', 'C']) reasons.add(run.proxy(pod).unreadyReason());
       }
       expect([...reasons]).toEqual(['']);
+      // One end of a link has stepped back, and returns after three surveys.
+      if (kind === 'link') await run.run(3 * SURVEY_MS);
       expect(settled()).toContain(kind === 'crash' ? 'BC' : 'ABC');
     },
   );

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { StuckStreams } from '../../../../src/proxy/admin/stuck-streams.ts';
+import { StuckStreams } from '../../../../src/proxy/cluster/stuck-streams.ts';
 
 const PODS = ['a', 'b', 'c', 'd', 'e'];
 const PATHS = PODS.flatMap((one, index) => PODS.slice(index + 1).map((other) => one + other));
