@@ -1,4 +1,5 @@
 import {
+  Alias,
   Composer,
   isMap,
   isScalar,
@@ -149,8 +150,7 @@ function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number)
     Alias(_key, alias, parents) {
       const { source, range } = alias;
       const anchor = anchors.get(source);
-      // The parser would search the document for it at each use.
-      alias.resolve = () => anchor;
+      if (anchor) tie(alias, anchor);
       const line = lineAt(range?.[0] ?? 0);
       if (anchor === undefined)
         errors.push({
@@ -163,6 +163,13 @@ function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number)
   });
   const seen = new Set<number>();
   return errors.filter(({ line }) => !seen.has(line) && seen.add(line));
+}
+
+/** The parser would search the document for the anchor at each use. It still counts the uses, except those by merge keys. */
+function tie(alias: Alias, anchor: Scalar | YAMLMap | YAMLSeq): void {
+  alias.resolve = () => anchor;
+  alias.toJSON = (key, context) =>
+    new Alias(alias.source).toJSON(key, context && { ...context, aliasResolveCache: [anchor] });
 }
 
 function repeatedKeys({ items }: YAMLMap): Scalar[] {
