@@ -41,6 +41,8 @@ export class Readiness {
   readonly #parts: ReadinessParts;
   /** Whether this process has had its copies once. */
   #hasCaughtUp = false;
+  /** A name that is added later is unresolved at all pods at once. */
+  #awaitsNames = true;
 
   constructor(role: ProxyConfig['role'], parts: ReadinessParts) {
     this.#role = role;
@@ -101,7 +103,8 @@ export class Readiness {
   #pathReason(): string {
     const { standings, targetPaths } = this.#parts;
     if (standings.reason !== undefined) return `stepped back: ${standings.reason}`;
-    const name = this.#role === 'proxy' ? targetPaths.awaitedName : undefined;
+    const name = this.#role === 'proxy' && this.#awaitsNames ? targetPaths.awaitedName : undefined;
+    this.#awaitsNames = name !== undefined;
     return name === undefined ? '' : `starting: resolving ${name}`;
   }
 
