@@ -1,5 +1,5 @@
-import { isLongNumber } from '../../common/phone-number.ts';
 import { plainCell } from '../../numbers/number-cell.ts';
+import { entriesOfList } from '../../numbers/number-list.ts';
 import { MAX_NUMBER_LENGTH, numberKey } from '../base/account-numbers.ts';
 import { asBytes, type Account } from '../base/accounts.ts';
 import type { Column } from './account-columns.ts';
@@ -48,20 +48,16 @@ function problemOf({ ha1, ha1b, name, password, sha256 }: Account): string | und
   return /^(?:[\da-f]{64})?$/.test(sha256) ? undefined : 'ha1_sha256 must be 64 hexadecimal digits';
 }
 
-/** The numbers and prefixes in a cell. Spaces separate only whole public numbers, since one number may be written with spaces. */
+/** The numbers and prefixes in a cell. */
 export function numbersIn(cell: string, warn: (message: string) => void): string[] {
-  const entries = ROUNDED.test(cell) ? [cell] : cell.split(/[,;|\r\n]|\s(?=\+)/).map(plainCell);
-  return entries
-    .filter((entry) => entry !== '')
-    .flatMap((entry) => {
-      const words = entry.split(/\s+/);
-      const keys = (words.every(isLongNumber) ? words : [entry]).map(numberKey);
-      const isClear = !/^[1-9]\d{1,4}[\s-]+\d{2,5}$|\d{7}\s?-\s?\+?\d{7}|^\d+\.0+$/.test(entry);
-      if (isClear && keys.every((key) => key.length <= MAX_NUMBER_LENGTH && /^\+?\d+\*?$/.test(key)))
-        return keys;
-      warn(
-        'an entry in the column number is left out: write numbers, or prefixes with *, as text with semicolons between them',
-      );
-      return [];
-    });
+  const entries = ROUNDED.test(cell) ? [[cell]] : entriesOfList(cell);
+  return entries.flatMap((numbers) => {
+    const keys = numbers.map(numberKey);
+    if (keys.length > 0 && keys.every((key) => key.length <= MAX_NUMBER_LENGTH && /^\+?\d+\*?$/.test(key)))
+      return keys;
+    warn(
+      'an entry in the column number is left out: write numbers, or prefixes with *, as text with semicolons between them',
+    );
+    return [];
+  });
 }

@@ -67,6 +67,12 @@ export class CallSelector {
       isAmong(relay, [call.relay]) &&
       isAmong(target, call.targets ?? []) &&
       this.#hasAccount(call) &&
+      this.#hasParties(call)
+    );
+  }
+
+  #hasParties(call: CallFacts): boolean {
+    return (
       matchesOne(this.#from, call.from) &&
       matchesOne(this.#to, call.to) &&
       (matchesOne(this.#party, call.from) || matchesOne(this.#party, call.to))

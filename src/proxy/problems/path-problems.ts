@@ -4,7 +4,11 @@ import { inabilityOf } from '../surveys/target-paths.ts';
 import type { Finding } from './problem-list.ts';
 
 /** What this pod cannot reach, although other pods can. */
-export function pathProblems({ mesh, standings, targetPaths }: Core): Finding[] {
+export function pathProblems({
+  mesh,
+  standings,
+  targetPaths,
+}: Pick<Core, 'mesh' | 'standings' | 'targetPaths'>): Finding[] {
   const pod = podNameOf(mesh.pod);
   const outcome =
     standings.reason === undefined

@@ -140,8 +140,7 @@ export class NewRequests {
   #afterWait(start: NewRequest, server: ServerHandle, epoch: number | undefined): NewRequest | undefined {
     const { mesh, placement, responder, room } = this.#parts;
     if (start.kind === 'newCall') {
-      const isUsable = mesh.isReady(start.shard) && !placement.isClosed;
-      const shard = isUsable ? start.shard : placement.nextShard(start.addressee.route?.group ?? NO_GROUP);
+      const shard = this.#usableShard(start);
       // A pod that has no shard left finishes the call like one that rang during the handover.
       const place = shard === undefined ? { epoch } : { shard };
       const mayBegin = shard !== undefined || (server.request.method === 'INVITE' && !placement.isClosed);
@@ -151,6 +150,12 @@ export class NewRequests {
     }
     responder.refuse(server, { status: 503, rule: 'unavailable' });
     return undefined;
+  }
+
+  #usableShard({ addressee, shard }: NewRequest & { kind: 'newCall' }): string | undefined {
+    const { mesh, placement } = this.#parts;
+    const isUsable = mesh.isReady(shard) && !placement.isClosed;
+    return isUsable ? shard : placement.nextShard(addressee.route?.group ?? NO_GROUP);
   }
 
   #send(start: NewRequest, server: ServerHandle, entry: Entry, admitted: Admitted): void {

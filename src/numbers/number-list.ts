@@ -1,0 +1,21 @@
+import { isLongNumber } from '../common/phone-number.ts';
+import { plainCell } from './number-cell.ts';
+
+/** Two extensions or one number, a range, or what a spreadsheet has made of a number. */
+const AMBIGUOUS = /^[1-9]\d{1,4}[\s-]+\d{2,5}$|\d{7}\s?-\s?\+?\d{7}|^\d+\.0+$/;
+
+/**
+ * The numbers in each entry of a list that a person has typed into a cell; none for an entry that can be read in several ways. Spaces
+ * separate only whole public numbers, since one number may be written with spaces.
+ */
+export function entriesOfList(cell: string): string[][] {
+  return cell
+    .split(/[,;|\r\n]|\s(?=\+)/)
+    .map(plainCell)
+    .filter((entry) => entry !== '')
+    .map((entry) => {
+      if (AMBIGUOUS.test(entry)) return [];
+      const words = entry.split(/\s+/);
+      return words.every(isLongNumber) ? words : [entry];
+    });
+}
