@@ -21,7 +21,9 @@ export interface MissedPodsParts {
 export function watchMissedPods({ mesh, reachability, runtime, targetPaths }: MissedPodsParts): void {
   const doubtedFromMs = new Map<string, number>();
   const rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => {
-    const silent = mesh.silentPods();
+    // A pod that is really gone loses its shards, which ends these rounds.
+    const owners = mesh.report().shards.map(({ owner }) => owner?.pod);
+    const silent = mesh.silentPods().filter((pod) => owners.includes(pod));
     for (const [pod, fromMs] of doubtedFromMs) {
       if (mesh.isAlive(pod) || !silent.includes(pod)) doubtedFromMs.delete(pod);
       else if (runtime.monotonicMs() >= fromMs) targetPaths.doubt({ kind: 'pod', name: pod });
