@@ -29,7 +29,7 @@ test('the health check of the recipe follows a rollout, and one that is stuck', 
   const cluster = settled();
   expect(healthOf(cluster)).toBe('Healthy');
   cluster.breaks = { trouble: 'its image cannot be pulled' };
-  cluster.change({ image: 'rehome:bad' });
+  cluster.change({ image: 'rehome:bad', rollout: { progressDeadline: '1m' } });
   expect(healthOf(cluster)).toBe('Progressing');
   cluster.run(5);
   expect(healthOf(cluster)).toBe('Progressing');
