@@ -27,24 +27,24 @@ test.each(Object.entries(FROM))(
 );
 
 describe('the recorded harm of the simulation', () => {
-  const { one, storm } = JSON.parse(readFile('test/sim/calls/all/harm-rates.json'));
-  const rateOf = ({ calls, harmedCalls }, name: string): string =>
-    ((10_000 * harmedCalls[name]) / calls).toFixed(0);
+  const { drops, storm } = JSON.parse(readFile('test/sim/calls/all/harm-rates.json'));
 
-  test.each(Object.keys(one.harmedCalls))('is in the reference for "%s"', (name) => {
-    expect(figuresOf('docs/reference/promise-limits.md', name)).toEqual([rateOf(one, name)]);
+  test('is in the reference for one failure', () => {
+    expect(readFile('docs/reference/promise-limits.md')).toContain(drops.join('\n'));
   });
 
-  test('is in the reference for many failures, and in README.md for one', () => {
+  test('is in the reference for many failures', () => {
     const dropped = 'call dropped or half up';
-    expect(readFile('docs/reference/promise-limits.md')).toContain(
-      `| ${rateOf(one, dropped)} | ${rateOf(storm, dropped)} |`,
-    );
-    const hungUp = 'the sender of such a request hung up';
-    const died = Object.keys(one.harmedCalls).filter((name) => name.startsWith('a call died'));
-    const all = [dropped, hungUp, ...died].reduce((sum, name) => sum + one.harmedCalls[name], 0);
-    expect(readFile('README.md')).toContain(
-      `${all} of ${one.calls.toLocaleString('en')} calls dropped, ${one.harmedCalls[hungUp]} of them`,
-    );
+    const rate = ((10_000 * storm.harmedCalls[dropped]) / storm.calls).toFixed(0);
+    expect(figuresOf('docs/reference/promise-limits.md', dropped)).toEqual([rate]);
+  });
+
+  test.each([
+    ['quiet', 0],
+    ['busy', 3],
+  ])('is in README.md for %s calls', (kind, first) => {
+    const cells = [...drops.at(-1).matchAll(/(\d+) of (\d+)/g)].slice(first, first + 3);
+    const sumOf = (group) => cells.reduce((sum, cell) => sum + Number(cell[group]), 0).toLocaleString('en');
+    expect(readFile('README.md')).toContain(`${sumOf(1)} of ${sumOf(2)} ${kind} calls`);
   });
 });
