@@ -114,8 +114,8 @@ nightlyDescribe('pods that return after a failure', () => {
     async () => {
       const [call] = await fleet.hold(1, fleet.pod(0));
       if (call === undefined) throw new Error('no call');
-      const reachability = fleet.pods.flatMap((pod) => ENDS.map((end): [End, StaticPod] => [end, pod]));
-      for (const [end, pod] of reachability) expect(await requestThrough(call, end, pod)).toBe(200);
+      const ways = fleet.pods.flatMap((pod) => ENDS.map((end): [End, StaticPod] => [end, pod]));
+      for (const [end, pod] of ways) expect(await requestThrough(call, end, pod)).toBe(200);
       await hangUp(call, 'caller');
     },
     TIMEOUT_MS,

@@ -90,7 +90,7 @@ spec:
               value: {{ .Values.watchNamespace | quote }}
             - name: REHOME_LOG_LEVEL
               value: {{ .Values.logLevel | quote }}
-            {{- /* An image of 35dc2ae6 refuses `hooks` and `siteSecrets`, and one before 0.6 `volumeClaims`, even an empty list. */}}
+            {{- /* An image of release 0.2 refuses `hooks` and `siteSecrets`, and one before 0.6 `volumeClaims`, even an empty list. */}}
             - name: REHOME_POLICY
               value: {{ omit .Values.policy "admission" (ternary "hooks" "" (empty .Values.policy.hooks)) (ternary "siteSecrets" "" (empty .Values.policy.siteSecrets)) (ternary "volumeClaims" "" (empty .Values.policy.volumeClaims)) | toJson | quote }}
             {{- with .Values.extraEnv }}

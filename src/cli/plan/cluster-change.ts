@@ -69,7 +69,7 @@ function siteDrain({ sites: before }: SipClusterSpec, { sites: after }: SipClust
   ];
 }
 
-/** An operator of 35dc2ae6 has no condition Applied, and replaces pods for any setting. */
+/** An operator of release 0.2 has no condition Applied, and replaces pods for any setting. */
 function podsWithFixedSettings({ status }: ObservedCluster): string[] {
   const isSent = status?.conditions.some(({ type }) => type === 'Applied') === true;
   return (status?.pods ?? []).filter((pod) => !isSent || pod.fixedSettings === true).map(({ name }) => name);

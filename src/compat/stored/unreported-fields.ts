@@ -1,6 +1,6 @@
 import { isPlainObject } from '../../common/plain-object.ts';
 
-// Pods of 35dc2ae6 do not report what they understand. They ignore other fields of routes and targets, and refuse a state with other values.
+// Pods of release 0.2 do not report what they understand. They ignore other fields of routes and targets, and refuse a state with other values.
 
 const under = (path: string, names: readonly string[]): string[] => [
   path,

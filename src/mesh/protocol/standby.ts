@@ -32,7 +32,7 @@ export class Standby {
   readonly #core: MeshCore;
   readonly #ownership: Ownership;
   readonly #memory: VoterMemory;
-  /** The boot ids of peers that say which ends they have forgotten. Pods of the release 35dc2ae6 do not. */
+  /** The boot ids of peers that say which ends they have forgotten. Pods of release 0.2 do not. */
   readonly #telling = new WeakMap<Peer, string>();
   /** Shards whose changes wait to be acknowledged. */
   readonly #unacknowledged = new Set<string>();

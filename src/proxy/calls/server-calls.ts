@@ -62,7 +62,7 @@ export class ServerCalls {
 
   #serverOf({ [EDIT]: record, servers }: Call, index: LegIndex): Server | undefined {
     const leg = record.legs[index];
-    // Pods of 35dc2ae6 write the target of the callee only into the record itself.
+    // Pods of release 0.2 write the target of the callee only into the record itself.
     if (index === 1 && !record.replacement?.dialled) leg.target ||= record.target;
     // An account is no server: its address must not become a source that needs no password.
     if (leg.target === '' || leg.login !== '') return undefined;
@@ -81,7 +81,7 @@ export class ServerCalls {
     return former?.server && this.#servers.get(former.target, former.server, former);
   }
 
-  /** The server of a leg that does not name it: the caller of a new call, or either endpoint in a record of 35dc2ae6. */
+  /** The server of a leg that does not name it: the caller of a new call, or either endpoint in a record of release 0.2. */
   #find({ legs, state, target }: EditableRecord, index: LegIndex): PeerAddress | undefined {
     const leg = legs[index];
     const source = leg.firstPeer ?? leg.peer;

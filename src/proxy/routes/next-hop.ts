@@ -105,7 +105,7 @@ export class NextHops {
     const { mesh, reconnections } = this.#parts;
     const { legs, target } = record;
     const leg = legs[index];
-    // Pods of 35dc2ae6 write the target of the callee only into the record itself.
+    // Pods of release 0.2 write the target of the callee only into the record itself.
     if (index === 1) leg.target ||= target;
     reconnections.follow(leg);
     const connection = flowTo(leg);

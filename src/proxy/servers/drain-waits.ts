@@ -134,7 +134,7 @@ export class DrainWaits {
     return 'a shard has no acting owner, or a silent pod may still have calls';
   }
 
-  /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of 35dc2ae6 give none. */
+  /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of release 0.2 give none. */
   #coverage(): 'all' | 'heard' | 'unknown' {
     const { mesh, shards, reachability } = this.#parts;
     const { answers } = this.#question;

@@ -96,7 +96,7 @@ function fitting(spec: StartSpec, copies: number): StartSpec {
   const { listeners, routes, targets } = spec;
   const lists = [routes, targets, listeners.map(({ proxyProtocol, sources }) => [proxyProtocol, sources])];
   if (JSON.stringify(lists).length * copies <= MAX_LISTS_LENGTH) return spec;
-  // Pods of 35dc2ae6 take sources only from here. They refuse this many, where they would silently run with fewer.
+  // Pods of release 0.2 take sources only from here. They refuse this many, where they would silently run with fewer.
   const first = (networks: readonly string[]): string[] => networks.slice(0, MAX_ENTRIES + 1);
   const shortened = listeners.map(({ proxyProtocol, sources, ...listener }) => ({
     ...listener,

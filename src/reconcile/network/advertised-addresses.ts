@@ -129,7 +129,7 @@ function isReserved(address: string, { reservedAddresses }: ClusterListener): bo
 /** The external address of the node of a media relay, preferably in the IP family of `internal`. */
 export function externalAddress(world: World, node: string, internal: string): string | undefined {
   const sources = assignedListeners(world).map(({ advertise }) => advertise.from);
-  // Pods of 35dc2ae6 would give it to the endpoints of every listener with an assigned address.
+  // Pods of release 0.2 would give it to the endpoints of every listener with an assigned address.
   if (sources.length > 0 && !sources.includes('NodeExternalIP')) return undefined;
   return inFamilyOf(internal, externalAddresses(world, node));
 }

@@ -8,7 +8,7 @@ import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
 import { templateHash } from './template-hash.ts';
 
-/** Whether a pod was created with all the settings of a spec. Pods of an operator of 35dc2ae6 have that hash only in their label. */
+/** Whether a pod was created with all the settings of a spec. Pods of an operator of release 0.2 have that hash only in their label. */
 export function hasStartedWith(pod: PodView, spec: SipClusterSpec): boolean {
   const annotated = pod.object.metadata.annotations?.[ANNOTATIONS.settingsHash.key];
   return (annotated ?? pod.templateHash) === templateHash(spec);

@@ -200,7 +200,7 @@ function environment({ podTemplate, listeners }: SipClusterSpec, offset: number)
   return [...podTemplate.env.filter(({ name }) => !names.has(name)), ...own];
 }
 
-/** After a rollback, the config that an operator of 35dc2ae6 writes refers to this variable. */
+/** After a rollback, the config that an operator of release 0.2 writes refers to this variable. */
 function annotationField({
   name,
   advertise: { from, annotation = '' },

@@ -77,7 +77,7 @@ describe('a change of settings', () => {
   });
 });
 
-describe('pods of 35dc2ae6', () => {
+describe('pods of release 0.2', () => {
   it('stay when only the operator is upgraded', () => {
     const cluster = running({ image: EARLIER_IMAGE, ...BLOCKING, log: { level: 'debug' } });
     const uids = uidsOf(cluster);

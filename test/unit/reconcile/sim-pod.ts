@@ -19,7 +19,7 @@ import type { Affinity } from './sim-scheduler.ts';
 
 type State = Omit<ControlState, 'term' | 'revision'>;
 
-/** The image of simulated pods of 35dc2ae6. */
+/** The image of simulated pods of release 0.2. */
 export const EARLIER_IMAGE = 'rehome:35dc2ae6';
 
 /** A simulated pod. */
@@ -47,7 +47,7 @@ export interface SimPod {
   cutOff?: ControlReport;
   /** Fault: the pod does not start, for this reason. With `failed`, its kubelet rejects it. */
   broken?: { trouble: string; failed: boolean };
-  /** It runs the image of 35dc2ae6, which does not report what it understands. */
+  /** It runs the image of release 0.2, which does not report what it understands. */
   isOfEarlierRelease?: boolean;
   state: State | undefined;
   sentState: string;

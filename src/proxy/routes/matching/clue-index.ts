@@ -51,12 +51,12 @@ export class ClueIndex {
 
   *#file(position: number, conditions: readonly Condition[]): Steps<void> {
     let best: { clues: Clue[]; demand: number } | undefined;
-    for (const { reachability } of conditions.filter((each) =>
-      each.reachability.every((way) => way.length > 0),
+    for (const { ways } of conditions.filter((each) =>
+      each.ways.every((way) => way.length > 0),
     )) {
       const clues: Clue[] = [];
       let demand = 0;
-      for (const way of reachability) {
+      for (const way of ways) {
         const rarest = way.reduce((one, other) =>
           this.#demandOf(other) < this.#demandOf(one) ? other : one,
         );
@@ -94,7 +94,7 @@ export class ClueIndex {
 }
 
 function* waysOf(entries: readonly (readonly Condition[])[]): Generator<readonly Clue[]> {
-  for (const conditions of entries) for (const { reachability } of conditions) yield* reachability;
+  for (const conditions of entries) for (const { ways } of conditions) yield* ways;
 }
 
 /** Adds the buckets of the clues that a value has. */

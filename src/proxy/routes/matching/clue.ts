@@ -18,7 +18,7 @@ export interface Clue {
 export interface Condition {
   holds(request: RoutedRequest): boolean;
   /** A request for which it holds has all the clues of at least one of these lists. */
-  readonly reachability: readonly (readonly Clue[])[];
+  readonly ways: readonly (readonly Clue[])[];
 }
 
 /** A condition of a `match`. */

@@ -60,29 +60,29 @@ export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
 
 function* sourceIn(networks: readonly string[]): Steps<Condition> {
   const list = new NetworkList();
-  const reachability: Clue[][] = [];
+  const ways: Clue[][] = [];
   for (const network of networks) {
     list.add(network);
-    reachability.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
+    ways.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
     yield;
   }
-  return { reachability, holds: ({ source }) => list.has(source) };
+  return { ways, holds: ({ source }) => list.has(source) };
 }
 
 function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => Condition): Steps<Condition> {
   const all: Condition[] = [];
-  const reachability: (readonly Clue[])[] = [];
+  const ways: (readonly Clue[])[] = [];
   for (const pattern of patterns) {
     const condition = conditionOf(pattern);
     all.push(condition);
-    reachability.push(...condition.reachability);
+    ways.push(...condition.ways);
     yield;
   }
   if (all.length <= MAX_SCANNED)
-    return { reachability, holds: (request) => all.some((each) => each.holds(request)) };
+    return { ways, holds: (request) => all.some((each) => each.holds(request)) };
   const index = yield* ClueIndex.of(all.map((each) => [each]));
   return {
-    reachability,
+    ways,
     holds: (request) => index.candidatesFor(request).some((at) => all[at]?.holds(request)),
   };
 }
@@ -90,7 +90,7 @@ function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => C
 function uriLike(party: Party, pattern: string): Condition {
   const match = new RequestUriMatch(pattern);
   return {
-    reachability: match.waysIn(URI_FIELDS[party]),
+    ways: match.waysIn(URI_FIELDS[party]),
     holds: (request) => request.uris(party).some((uri) => match.matches(uri)),
   };
 }
@@ -98,7 +98,7 @@ function uriLike(party: Party, pattern: string): Condition {
 function accountLike(pattern: string): Condition {
   const glob = new Glob(accountKey(pattern).split('*'));
   return {
-    reachability: [glob.cluesIn(ACCOUNT)],
+    ways: [glob.cluesIn(ACCOUNT)],
     holds: (request) => ACCOUNT.valuesIn(request).some((value) => glob.matches(value)),
   };
 }
@@ -108,7 +108,7 @@ function headerLike(name: string, pattern: string): Condition {
   // Messages are read as Latin-1, one character for each byte.
   const glob = new Glob(Buffer.from(pattern.trim()).toString('latin1').toLowerCase().split('*'));
   return {
-    reachability: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.cluesIn(field)]],
+    ways: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.cluesIn(field)]],
     holds: (request) => request.header(name).some((value) => glob.matches(value)),
   };
 }

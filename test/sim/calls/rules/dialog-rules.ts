@@ -187,7 +187,7 @@ function* overtakers(history: History): Generator<Finding> {
   if (!answer || !leg) return;
   const isPassedOn = (entry: WireEntry): boolean =>
     idOf(entry) !== '' && !isRequest(entry, 'ACK') && history.isInCall(entry);
-  const reachability = once(sent.filter((entry) => entry === leg || isPassedOn(entry))).map((entry) => ({
+  const ways = once(sent.filter((entry) => entry === leg || isPassedOn(entry))).map((entry) => ({
     entry,
     came: tap.findIndex(({ message }) => message.text === entry.message.text),
     left:
@@ -195,8 +195,8 @@ function* overtakers(history: History): Generator<Finding> {
         ? tap.indexOf(finalTo(answer, tap))
         : tap.findIndex((each) => !each.isSent && idOf(each) === idOf(entry)),
   }));
-  for (const [index, { came, entry, left }] of reachability.entries()) {
-    const overtaken = reachability
+  for (const [index, { came, entry, left }] of ways.entries()) {
+    const overtaken = ways
       .slice(0, index)
       .find(
         (earlier) =>

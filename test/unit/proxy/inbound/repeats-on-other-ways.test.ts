@@ -21,7 +21,7 @@ function answer(): void {
 }
 
 /** Where the 200 has gone: from the socket of this pod, or through another pod. */
-function reachability(): string[] {
+function ways(): string[] {
   const own = pod.sent.filter(({ text }) => text.startsWith('SIP/2.0 200'));
   const emitted = pod.mesh.sent.flatMap(({ message, pod: via }) =>
     message.kind === 'emit' ? [`${via} ${message.flow.address}:${String(message.flow.port)}`] : [],
@@ -41,12 +41,12 @@ describe.each(['before', 'after'])('a request that is repeated %s its response',
     ['through another pod', { ...FIRST, via: 'c' }, 'c 192.0.2.1:31000'],
   ])('%s is answered along that way, and passed on once', (_case, flow, way) => {
     repeat(flow);
-    expect(reachability()).toContain(way);
+    expect(ways()).toContain(way);
     expect(pod.sentTo(BOB, 'INFO')).toHaveLength(1);
   });
 
   test('from another host is not answered there', () => {
     repeat({ ...CALLER, address: '198.51.100.9' });
-    expect(reachability().join()).not.toContain('198.51.100.9');
+    expect(ways().join()).not.toContain('198.51.100.9');
   });
 });

@@ -93,7 +93,7 @@ test.each([
 });
 
 describe('the key of a route', () => {
-  test('is the one that release 35dc2ae6 has stored', () => {
+  test('is the one that release 0.2 has stored', () => {
     expect(routeKey({ from: 'public', match: { requestUri: '+49*' } })).toBe('#1vu97ta');
   });
 
