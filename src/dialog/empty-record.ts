@@ -55,7 +55,6 @@ export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
     callerReplacement: undefined,
     transfer: undefined,
     beforeTransfer: undefined,
-    operation: undefined,
     clock: undefined,
   };
 }

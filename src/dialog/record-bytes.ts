@@ -18,7 +18,6 @@ export function recordBytes(record: DialogRecord): number {
   if (record.replacement) bytes += replacementBytes(record.replacement);
   if (record.callerReplacement) bytes += replacementBytes(record.callerReplacement);
   if (record.transfer) bytes += transferBytes(record.transfer);
-  if (record.operation) bytes += record.operation.state.length;
   bytes += billingBytes(record);
   return subscription ? bytes + subscription.event.length + subscription.accept.length : bytes;
 }

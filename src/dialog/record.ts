@@ -315,12 +315,6 @@ export interface Attachments extends Pick<DialogRecord, 'media' | 'mediaName'> {
   readonly received: string;
 }
 
-/** The state of an operation, in the format that its type has. */
-export interface OperationState {
-  readonly name: string;
-  readonly state: Uint8Array;
-}
-
 /** The state of a call: what is replicated to standbys and taken over by a new owner. */
 export interface DialogRecord extends RecordPart {
   /** What the tokens in the pod's Contacts begin with. */
@@ -387,8 +381,6 @@ export interface DialogRecord extends RecordPart {
   readonly transfer: Transfer | undefined;
   /** What the call had with the referrer, from the commit of its transfer until the remaining party has responded. */
   readonly beforeTransfer: Attachments | undefined;
-  /** Replacements and transfers have members of their own, which earlier releases read. */
-  readonly operation: OperationState | undefined;
   /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
   readonly clock: ClockReading | undefined;
 }

@@ -46,7 +46,6 @@ import type {
   Leg,
   MediaSession,
   OpenRequest,
-  OperationState,
   PayloadType,
   PeerAddress,
   ReferNumbers,
@@ -410,7 +409,7 @@ const recordFields: Fields<Stored<DialogRecord>> = {
   transfer: [62, optional(transfer)],
   beforeTransfer: [63, optional(attachments)],
   mediaName: [64, mediaName],
-  operation: [65, optional(struct<OperationState>({ name: [1, text], state: [2, binary] }))],
+  // 65 is reserved: release 0.5 decodes it as the state of an operation.
   clock: [21, optional(clockReading)],
 };
 

@@ -6,8 +6,9 @@ import type { JobContext, RehomeJob } from './job.ts';
 import { transactionLifeMs } from './policy.ts';
 
 /**
- * The ACKs of the last INVITEs that an endpoint has accepted, if it may still wait for them (RFC 3261 §13.3.1.4). The first one may have been
- * lost, and the repeats of the 2xx go to the former owner. `share`: of the time for which it waits, within which the 2xx must lie.
+ * Builds the ACKs that an endpoint may still be waiting for after a takeover (RFC 3261 §13.3.1.4). If the original ACK was lost, the
+ * endpoint retransmits its 2xx to the former owner, so the new owner has to resend the ACK unasked. An INVITE is too old for this after
+ * the fraction `share` of a transaction's lifetime.
  */
 export function repeatLastAcks(
   job: RehomeJob,

@@ -24,8 +24,8 @@ export function noteConsent(replacement: Editable<Replacement>, info: SipMessage
 }
 
 /**
- * Whether a server has to repeat an INFO later. Before the 2xx, that would overwrite it. While a new server is called, each new key would
- * need another attempt, and a drain might never end.
+ * Whether an INFO with a server's state key must be refused for now, so that the server sends it again later. In an early dialog, the 2xx
+ * would overwrite the key. While a replacement is being called, each new key would need another attempt, and a drain might never end.
  */
 export function hasToWait(record: DialogRecord, leg: LegIndex, info: SipMessage): boolean {
   const replacement = replacementAt(record, leg);

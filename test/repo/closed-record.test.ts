@@ -27,6 +27,9 @@ const ALLOWED = [
 const REFUSED = [
   "copy.state = 'ended';",
   'copy.version++;',
+  'writer.edit(call, (record) => record.version++);',
+  'writer.edit(call, (record) => record).epoch = 0;',
+  'writer.change(call, (record) => (record.epoch = 0));',
   'call.record = copy;',
   'call.record.open.length = 0;',
   'call.record.legs[0].localCSeq = 0;',

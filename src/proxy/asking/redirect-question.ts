@@ -94,7 +94,7 @@ export class RedirectQuestion {
     this.#current = undefined;
   }
 
-  /** The question ends like this if there is no other address. */
+  /** Asks the next address of the redirect server. If no address is left, `otherwise` becomes the reply. */
   #tryNext(otherwise: ServiceReply): void {
     this.stop();
     const destination = this.#destination;

@@ -1,3 +1,20 @@
+// The writer changes the record of a call and replicates it to the standbys.
+//
+// Invariants:
+// 1. Of two replicas of a call, the one with the higher (epoch, version) wins. Each replicated change
+//    therefore raises the version, and carries the epoch in which this pod owns the shard.
+// 2. Only the owner of a shard replicates. A pod that has lost the shard sends an answered call's record to
+//    the new owner instead.
+// 3. While a message waits for a standby, all later messages of the call wait behind it in the outbox.
+// 4. While a standby is in sync, a request gets no CSeq that a successor could use again (protocol §8).
+//    ACK and BYE are exempt.
+// 5. `edit` alone replicates nothing. What must survive a failover needs `change`, or `save` afterwards.
+//
+// Example: the callee answers a re-INVITE with new SDP. The 200 is applied inside `edit`. `saveApplied` then
+// raises the version from 4 to 5, sends the record to the standbys, and holds the 200 until a standby
+// acknowledges. If the pod dies after that, its successor re-homes the call with the new SDP. If no standby
+// acknowledges in time, the 200 is sent anyway and counted as an unprotected answer.
+
 import type { Applied } from '../../dialog/apply.ts';
 import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../../dialog/record.ts';
@@ -43,6 +60,9 @@ export type Durability =
   /** The same, but a remote standby that is in sync must have it. */
   | 'remote';
 
+/** A record as the writer lends it out. The epoch and the version decide which replica wins, so an edit cannot set them. */
+type RecordDraft = Omit<EditableRecord, 'epoch' | 'version'> & Pick<DialogRecord, 'epoch' | 'version'>;
+
 /** What follows from a change. `isSafe`: it is as durable as was asked for. */
 type AfterChange = (isSafe: boolean) => void;
 
@@ -66,18 +86,13 @@ export class CallWriter {
   }
 
   /** Edits the record of a call, and saves it. */
-  change(
-    call: Call,
-    edit: (record: EditableRecord) => void,
-    durability?: Durability,
-    then?: AfterChange,
-  ): void {
+  change(call: Call, edit: (record: RecordDraft) => void, durability?: Durability, then?: AfterChange): void {
     this.#parts.calls.update(call, edit);
     this.save(call, durability, then);
   }
 
   /** Applies a message to a record, or notes what the standbys need only with the next change. The endpoints of the call stay the same. */
-  edit<Result>(call: Call, edit: (record: EditableRecord) => Result): Result {
+  edit<Result>(call: Call, edit: (record: RecordDraft) => Result): Result {
     return edit(call[EDIT]);
   }
 

@@ -1,3 +1,20 @@
+// The runner starts what a pod does to a call on its own initiative, and gives each operation a `Run`.
+//
+// Invariants:
+// 1. The slot of a call holds at most one change (a move, replacement or transfer) and one set of offers
+//    (a re-home or refresh). operation-rules.ts says what a new operation waits for, and what it interrupts.
+// 2. `step` runs only while the operation has the slot, the call is up, and the pod has the lease. Steps of
+//    one operation never nest.
+// 3. Any of these conditions can end during a wait. The result of a wait therefore returns through
+//    `Run.resumeWith`, and requests leave through `Run.pace`. Both check the conditions again.
+// 4. The runner stores nothing. An operation that must survive a failover keeps its state in the call's
+//    record, and registers a `Resumable`.
+//
+// Example: a call is moving to another media relay (`runBrief`) when its server dies. The replacement calls
+// `begin` with the intent `rescue`, which interrupts the move: when the relay answers, the move's step gets
+// `mayGoOn` false. If the pod then dies too, the next owner calls `resume`, finds `record.replacement`, and
+// continues the replacement.
+
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Peers } from '../cluster/peers.ts';
@@ -57,8 +74,6 @@ export class Operations {
   begin(call: Call, intent: Intent, operation: Operation): Run {
     const run = new Run(this.#ofChanges, call, operation);
     call.slot.begin(intent, run);
-    // That is the state of the operation which has just given way.
-    if (call.record.operation) this.#parts.writer.change(call, (record) => (record.operation = undefined));
     run.wake();
     return run;
   }

@@ -1,3 +1,19 @@
+// A claim keeps two pods from both acting on one request, which would ring a callee twice or give a caller
+// two final responses. Claims decide which pod acts, not the order of requests.
+//
+// Invariants:
+// 1. Only a pod that has a reason to doubt makes a claim, so an ordinary call sends none.
+// 2. A pod that has the transaction without doubt, or has finished or refused the request, keeps it.
+// 3. If two pods claim the same request, the pod whose callee is ringing wins, or else the first by name.
+//    A pod that has rejected a claim does not yield to a retransmission of that claim.
+// 4. A pod that agrees to a claim sends later retransmissions of the request to the claimant.
+// 5. Claims are bounded in number and time. Beyond a bound, the claimant keeps the request: a rare duplicate
+//    does less harm than a request that nobody answers.
+//
+// Example: pod A stalls with an INVITE unread in its socket. The caller retransmits it, the load balancer
+// picks pod B, and B calls the callee. A wakes up, reads the late INVITE, and claims it. B answers that the
+// request is taken, so A abandons its transaction without a response.
+
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { clientKey, flat, serverKey, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';

@@ -23,7 +23,6 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
-import { StoredOperations, type DefineOperation } from './stored-operations.ts';
 import { Transfers } from './transfers.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
@@ -33,7 +32,6 @@ export interface CallsServices {
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
-  readonly defineOperation: DefineOperation;
   readonly formerCalls: FormerCalls;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
@@ -82,8 +80,6 @@ export function buildCalls(given: Given): CallsServices {
   const services: Given & CallsServices = {
     ...parts,
     closer,
-
-    defineOperation: (type) => new StoredOperations({ ...given, operations, writer }, type),
     lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
     newInheritedCallee: (record, cancel) => new InheritedCallee({ ...parts, requests }, record, cancel),
     operations,

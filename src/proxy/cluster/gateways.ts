@@ -34,7 +34,7 @@ export class Gateways {
     leg.site = this.#siteOf(flow);
   }
 
-  /** The flow to a next hop of a leg. A private one of an endpoint without a site is in the site of the pod where its call began. */
+  /** Adds the site to the flow to a leg's next hop. If the leg has no site, a private address belongs to the site of the call's first pod. */
   toNextHop(leg: Leg, flow: Flow, firstPod: string | undefined): Flow {
     const site = leg.site || (firstPod === undefined ? NO_SITE : this.#siteOf({ ...flow, via: firstPod }));
     return site === NO_SITE ? flow : { ...flow, site };

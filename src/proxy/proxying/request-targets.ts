@@ -224,7 +224,7 @@ export class RequestTargets {
     return undefined;
   }
 
-  /** Those that have had the request. The last one of an earlier search has not failed, unless it has got this request, too. */
+  /** The servers that were sent the request. The last server of an earlier search did not fail, so it is listed only if this search tried it too. */
   get servers(): TriedServer[] {
     return [...(this.#triedBefore?.slice(0, -1) ?? []), ...this.#sentTo.map(serverOf)];
   }

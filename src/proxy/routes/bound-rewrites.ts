@@ -9,7 +9,8 @@ import { filledHeaders, fillsHeaders } from './filled-headers.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 
-// `copyFrom`, `format` and placeholders depend on the request, its sender and its target. A call's rules have all that, so that they outlive its pod.
+// `copyFrom`, `format` and placeholders depend on the first request, its sender and its target. They are resolved when the call begins,
+// and the resolved rules are stored in its record, so that another pod can apply them after a failover.
 
 /** A record keeps no longer URI for `copyFrom`. */
 const MAX_COPIED = 256;

@@ -122,7 +122,6 @@ export function sampleRecord(): DialogRecord {
     transfer: undefined,
     beforeTransfer: undefined,
     mediaName: undefined,
-    operation: undefined,
     clock: undefined,
     terms: undefined,
     cdrHeaders: undefined,

@@ -51,9 +51,7 @@ export class ClueIndex {
 
   *#file(position: number, conditions: readonly Condition[]): Steps<void> {
     let best: { clues: Clue[]; demand: number } | undefined;
-    for (const { ways } of conditions.filter((each) =>
-      each.ways.every((way) => way.length > 0),
-    )) {
+    for (const { ways } of conditions.filter((each) => each.ways.every((way) => way.length > 0))) {
       const clues: Clue[] = [];
       let demand = 0;
       for (const way of ways) {

@@ -78,8 +78,7 @@ function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => C
     ways.push(...condition.ways);
     yield;
   }
-  if (all.length <= MAX_SCANNED)
-    return { ways, holds: (request) => all.some((each) => each.holds(request)) };
+  if (all.length <= MAX_SCANNED) return { ways, holds: (request) => all.some((each) => each.holds(request)) };
   const index = yield* ClueIndex.of(all.map((each) => [each]));
   return {
     ways,

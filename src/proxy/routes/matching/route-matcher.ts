@@ -90,9 +90,7 @@ function missOf({ conditions, methods, position }: Entry, request: RoutedRequest
   if (!methods.includes(method))
     return { position, failures: [`match.methods lacks ${method}`, ...failures], likeness: -1 };
   let likeness = 0;
-  for (const { field, text } of failed.flatMap(({ ways }) =>
-    ways.slice(0, MAX_COMPARED).flat(),
-  ))
+  for (const { field, text } of failed.flatMap(({ ways }) => ways.slice(0, MAX_COMPARED).flat()))
     for (const value of field.valuesIn(request))
       while (likeness < text.length && value.startsWith(text.slice(0, likeness + 1))) likeness++;
   return { position, failures, likeness };
