@@ -1,9 +1,10 @@
-import { nameOf, openCsv, plainName, type CsvHeader, type CsvSink } from './csv-file.ts';
+import { nameOf, openCsv, plainName, type CsvFile, type CsvHeader, type CsvSink } from './csv-file.ts';
 import { FileColumns, type ReadColumn } from './file-columns.ts';
-import type { FileHabits } from './file-habits.ts';
-import { plainCell } from './number-cell.ts';
+import { FileHabits } from './file-habits.ts';
+import { plainCell, readPatterns } from './number-cell.ts';
 import type { Oddity } from './number-table.ts';
 import { PLAIN_TERMS, type RowTerms } from './row-terms.ts';
+import { DESTINATION_PREFIXES } from './table-columns.ts';
 import { formatFor, type FileSettings, type Header } from './table-header.ts';
 import { quoted } from './table-problems.ts';
 import { rejectionIn } from './term-columns.ts';
@@ -41,7 +42,7 @@ export async function readRows(
   habits: FileHabits,
   sink: RowSink,
 ): Promise<readonly ReadColumn[]> {
-  const file = await openCsv(bytes, formatFor(settings));
+  const file = await openRows(bytes, settings);
   if (typeof file === 'string') {
     sink.problem(0, file);
     return [];
@@ -56,6 +57,36 @@ export async function readRows(
     rows.end();
   } else sink.problem(0, problem);
   return columns.all;
+}
+
+/** Finds the header. If it has both Destination and Destination Prefixes, the first row shows which column has the prefixes. */
+async function openRows(bytes: Uint8Array, settings: FileSettings): Promise<CsvFile<Header> | string> {
+  const file = await openCsv(bytes, formatFor(settings));
+  if (typeof file === 'string') return file;
+  const { freeNames, number } = file.columns;
+  const prefix = freeNames.find((name) => DESTINATION_PREFIXES.includes(plainName(name)));
+  if (prefix === undefined || plainName(freeNames[number] ?? '') !== 'destination') return file;
+  if (await beginsWithPrefix(file, settings)) return openCsv(bytes, formatFor(settings));
+  return openCsv(bytes, formatFor({ ...settings, columns: { ...settings.columns, prefix } }));
+}
+
+async function beginsWithPrefix(file: CsvFile<Header>, settings: FileSettings): Promise<boolean> {
+  let first: Row | undefined;
+  const ignore = (): void => undefined;
+  const sink: RowSink = {
+    row: (row) => (first ??= row),
+    hasEnough: () => first !== undefined,
+    problem: ignore,
+    oddity: ignore,
+  };
+  const rows = new FileRows(
+    file,
+    new FileColumns(file, settings, new FileHabits(true), ignore),
+    settings,
+    sink,
+  );
+  await file.read({ ...sink, row: rows.take.bind(rows) });
+  return first !== undefined && 'patterns' in readPatterns(first.numbers, true);
 }
 
 /** Makes rows of the cells of one file. */

@@ -48,13 +48,23 @@ export function bytesToRead(fileBytes: number): number {
 /** Makes one table of CSV files, in steps between which the event loop goes on. */
 export async function readTable(given: readonly TableFile[], order?: RowOrder): Promise<ReadTable> {
   const files = given.map((file) => ({ ...file, habits: new FileHabits(order !== undefined) }));
-  const attempt = (await firstReading(files, order)) ?? (await readAs(files, { order }));
+  const attempt =
+    (await withLineLists(files, order)) ?? (await readAs(files, { order, skipsLineLists: true }));
   if (order !== undefined || files.some(({ columns }) => columns)) return finished(attempt);
   for (const former of formerReadings(attempt)) {
     const other = await readAs(files, { former }, attempt.problems.firstPlace);
     if (other.problems.isEmpty) return finished(other);
   }
   return finished(attempt);
+}
+
+/** Undefined if the table may be refused only for lists that 0.5 skipped. */
+async function withLineLists(
+  files: readonly KnownFile[],
+  order: RowOrder | undefined,
+): Promise<Attempt | undefined> {
+  const attempt = (await firstReading(files, order)) ?? (await readAs(files, { order }));
+  return attempt.reader.hasLineLists && !attempt.problems.isEmpty ? undefined : attempt;
 }
 
 /** Undefined if the files have to be read again. Its memory is then free for that. */

@@ -12,6 +12,8 @@ export interface Reading {
   readonly order?: RowOrder | undefined;
   /** 0.3 had no ranges, and read such a row as one number. That reading can count beside today's, or in its place. */
   readonly former?: 'also' | 'only';
+  /** Skips short lists on several lines with a warning, as 0.5 did. */
+  readonly skipsLineLists?: true;
 }
 
 /** The patterns of a row, or why it is refused. With the oddity `list`, they are what the cell may mean, and must take no calls. */
@@ -20,7 +22,7 @@ export type RowPatterns = { patterns: readonly string[]; oddity?: Oddity['kind']
 /** Reads the numbers of rows, and notes what calls for another reading of their table. */
 export class RowReader {
   readonly #reading: Reading;
-  readonly #seen = new Set<'formerNumber' | 'formerRange'>();
+  readonly #seen = new Set<'formerNumber' | 'formerRange' | 'lineList'>();
 
   constructor(reading: Reading) {
     this.#reading = reading;
@@ -34,6 +36,11 @@ export class RowReader {
   /** Whether a row could be read only as in 0.3. */
   get hasFormerNumbers(): boolean {
     return this.#seen.has('formerNumber');
+  }
+
+  /** Whether `skipsLineLists` could change the table. */
+  get hasLineLists(): boolean {
+    return this.#seen.has('lineList');
   }
 
   read(row: Row, habits: FileHabits): RowPatterns {
@@ -60,8 +67,15 @@ export class RowReader {
 
   #patternsOf({ isOfFormerTable, isPrefix, numbers, terms }: Row): RowPatterns & { rangeStart?: string } {
     const [cell = '', last] = numbers;
-    if (isPrefix && last === undefined) return readPrefixes(cell, terms !== undefined);
+    if (isPrefix && last === undefined)
+      return readPrefixes(cell, terms !== undefined && this.#takesLines(cell));
     return isOfFormerTable ? this.#alsoAsFormer(cell) : readPatterns(numbers, isPrefix);
+  }
+
+  #takesLines(cell: string): boolean {
+    if (!/[\r\n]/.test(cell) || 'problem' in readPatterns([cell], true)) return true;
+    this.#seen.add('lineList');
+    return this.#reading.skipsLineLists !== true;
   }
 
   #alsoAsFormer(cell: string): RowPatterns & { rangeStart?: string } {

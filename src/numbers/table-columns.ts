@@ -21,8 +21,10 @@ const FIRST = ['first', 'firstnumber', 'rangestart', 'numberfrom', 'start', 'fro
 const LAST = ['last', 'lastnumber', 'rangeend', 'numberto', 'end', 'to'];
 const TARGET = ['target', 'gateway', 'trunk', 'carrier', 'provider', 'vendor', 'route'];
 const PRIORITY = ['priority', 'prio', 'rank'];
+/** Beside `destination`, these count only if that column has no prefixes, since 0.5 did not know them. */
+export const DESTINATION_PREFIXES = ['destinationprefixes', 'destinationprefix'];
 /** Prefixes, unless another column has the numbers: beside a prefix, a destination is the name of a country. */
-const DESTINATION = ['destinationprefixes', 'destinationprefix', 'destination'];
+const DESTINATION = ['destination', ...DESTINATION_PREFIXES];
 
 /** Further columns that someone may expect to change where a call goes. */
 const MEANT =
