@@ -457,6 +457,9 @@ spec:
                               pattern: ^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$
                               maxLength: 49
                               type: string
+                          terminatesTls:
+                            description: "Whether the load balancers terminate TLS, and pass on plain text. All their connections then count as TLS or WSS, and the listener needs no certificate. It cannot have TCP, WS or `tls.clients`. Default: false."
+                            type: boolean
                       tls:
                         description: Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart. Without them, TLS only connects to targets.
                         required:
@@ -562,9 +565,20 @@ spec:
                           - rule: (has(self.from) && self.from.upperAscii() in ['ANNOTATION']) == has(self.annotation)
                             message: "annotation is required for from: Annotation, and only for that"
                       contact:
-                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. The UDP endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports."
+                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports."
                         maxLength: 270
                         type: string
+                      contactTransports:
+                        description: "The transports whose endpoints get the `contact`. Add TCP or TLS if endpoints cannot reach the pods, or keep sending to the first Contact of a call. The load balancer must then close the connections of a pod that fails. Default: UDP. Values: UDP, TCP, TLS, WS, WSS."
+                        minItems: 1
+                        maxItems: 5
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS', 'WS', 'WSS']
+                              message: must be one of UDP, TCP, TLS, WS, WSS
                       reservedAddresses:
                         description: "The addresses or networks that the listener may advertise, such as those that a carrier allows; only for `advertise.from` NodeExternalIP and Annotation. A pod is unready until it has one of them. Default: any."
                         minItems: 1
@@ -581,7 +595,7 @@ spec:
                         message: "transports: a transport can be listed only once"
                       - rule: "!(self.transports.exists(word, word.upperAscii() in ['UDP']) && self.port in [7946]) && !(self.transports.exists(word, word.upperAscii() != 'UDP') && self.port in [7946, 7947, 9090])"
                         message: ports 7946 (UDP and TCP), 7947 and 9090 (TCP) are reserved for the mesh, the control API, and health and metrics
-                      - rule: "has(self.tls) ? self.transports.exists(word, word.upperAscii() in ['TLS', 'WSS']) : !(self.transports.exists(word, word.upperAscii() in ['WSS']))"
+                      - rule: "has(self.tls) ? self.transports.exists(word, word.upperAscii() in ['TLS', 'WSS']) : !(self.transports.exists(word, word.upperAscii() in ['WSS'])) || (has(self.proxyProtocol) && has(self.proxyProtocol.terminatesTls) && self.proxyProtocol.terminatesTls)"
                         message: tls is required for WSS, and is only for TLS and WSS
                 routes:
                   description: Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. Requests inside a call need no route.
@@ -2681,6 +2695,14 @@ spec:
                             message: must be the name of a listener
                         maxLength: 63
                         type: string
+                    nodePorts:
+                      description: "The port on the nodes for each listener, by its name, such as `{ public: 30060 }`; only for the types NodePort and LoadBalancer. It holds for UDP and TCP, and must be in the range of the Kubernetes cluster, usually 30000 to 32767. Default: Kubernetes chooses."
+                      maxProperties: 64
+                      type: object
+                      additionalProperties:
+                        minimum: 1
+                        maximum: 65535
+                        type: integer
                     protocols:
                       description: "Protocols that the Service exposes; TCP includes TLS and WebSocket. Many load balancers take only one. Default: both. Values: UDP, TCP."
                       minItems: 1
@@ -2779,6 +2801,14 @@ spec:
                               message: must be the name of a listener
                           maxLength: 63
                           type: string
+                      nodePorts:
+                        description: "The port on the nodes for each listener, by its name, such as `{ public: 30060 }`; only for the types NodePort and LoadBalancer. It holds for UDP and TCP, and must be in the range of the Kubernetes cluster, usually 30000 to 32767. Default: Kubernetes chooses."
+                        maxProperties: 64
+                        type: object
+                        additionalProperties:
+                          minimum: 1
+                          maximum: 65535
+                          type: integer
                       protocols:
                         description: "Protocols that the Service exposes; TCP includes TLS and WebSocket. Many load balancers take only one. Default: both. Values: UDP, TCP."
                         minItems: 1

@@ -3,10 +3,11 @@ import { unknownPlaceholders } from '../../dialog/placeholders.ts';
 import { openListeners, type ListenerAccess } from './open-listeners.ts';
 import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
 import { blockedRewrites } from './blocked-rewrites.ts';
+import { contactWarnings, type ListenerContact } from './contact-warnings.ts';
 
 /** What a config file and a SipCluster have in common. */
 interface Routing {
-  readonly listeners: readonly ListenerAccess[];
+  readonly listeners: readonly (ListenerAccess & ListenerContact)[];
   readonly routes: readonly RouteConfig[];
   readonly targets: readonly Pick<TargetConfig, 'name' | 'rewrite'>[];
 }
@@ -17,6 +18,7 @@ export function routingWarnings({ listeners, routes, targets }: Routing): string
     ...openListeners(listeners).map(
       ({ what }) => `${what}: remove that entry, since accounts can log in from anywhere without it`,
     ),
+    ...listeners.flatMap(contactWarnings),
     ...blockedRewrites(routes, targets),
     ...routes.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `routes[${index}]`)),
     ...targets.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `targets[${index}]`)),

@@ -182,7 +182,16 @@ function withListenerSettings(
   running: ListenerConfig,
   wanted: PodSettings['listeners'][number],
 ): ListenerConfig {
-  const kept = without(running, 'accounts', 'contact', 'dialing', 'origins', 'proxyProtocol', 'sources');
+  const kept = without(
+    running,
+    'accounts',
+    'contact',
+    'contactTransports',
+    'dialing',
+    'origins',
+    'proxyProtocol',
+    'sources',
+  );
   const { tls, ...others } = wanted;
   // A listener begins or ceases to offer TLS only with a new pod.
   return { ...kept, ...others, ...(running.tls && tls && { tls }), name: running.name };

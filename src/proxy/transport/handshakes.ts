@@ -4,6 +4,7 @@ import { TokenBucket } from '../../common/token-bucket.ts';
 import type { StreamTransport, Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { endsOf } from '../../runtime/connections.ts';
+import { NetworkList } from '../../runtime/network-list.ts';
 import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { tlsHandshakeBytes, UPGRADE_BYTES } from './connection-bytes.ts';
@@ -57,6 +58,8 @@ export class Handshakes {
   readonly #room: ConnectionRoom;
   /** The connections that are not ready yet, by their ends. */
   readonly #pending = new Map<string, Arrival & { deadline: NodeJS.Timeout }>();
+  /** The load balancers that terminate TLS. */
+  #terminators: NetworkList | undefined;
 
   constructor(
     { origins, transports, tls }: BoundListener,
@@ -71,7 +74,7 @@ export class Handshakes {
     this.#events = events;
     this.#upgrades = new WebSocketUpgrades(origins, {
       open: (socket, webSocket) => {
-        this.#finish({ transport: isEncrypted(socket) ? 'WSS' : 'WS', socket, webSocket });
+        this.#finish({ transport: this.#isEncrypted(socket) ? 'WSS' : 'WS', socket, webSocket });
       },
       refused: this.#report,
     });
@@ -86,8 +89,10 @@ export class Handshakes {
     });
   }
 
-  /** Replaces the pages of browsers that may open WebSockets. */
-  allowOrigins(origins: BoundListener['origins']): void {
+  /** Replaces the pages of browsers that may open WebSockets, and the load balancers that terminate TLS. */
+  adjust({ origins, proxyProtocol }: Pick<BoundListener, 'origins' | 'proxyProtocol'>): void {
+    this.#terminators =
+      proxyProtocol?.terminatesTls === true ? new NetworkList(proxyProtocol.from) : undefined;
     this.#upgrades.origins = origins;
   }
 
@@ -116,7 +121,7 @@ export class Handshakes {
 
   /** Reads the first byte: of the connection itself, and again of what TLS has decrypted. */
   #identify(socket: Socket): void {
-    const stream = isEncrypted(socket) ? 'TLS' : 'TCP';
+    const stream = this.#isEncrypted(socket) ? 'TLS' : 'TCP';
     const pending = this.#pending.get(endsOf(socket));
     if (pending) this.#room.endHandshake(pending.slot);
     if (stream === 'TLS' && !this.#transports.includes('WSS')) {
@@ -154,7 +159,8 @@ export class Handshakes {
   }
 
   #upgrade(socket: Socket): void {
-    if (this.#begin(socket, isEncrypted(socket) ? 'WSS' : 'WS', UPGRADE_BYTES)) this.#upgrades.accept(socket);
+    if (this.#begin(socket, this.#isEncrypted(socket) ? 'WSS' : 'WS', UPGRADE_BYTES))
+      this.#upgrades.accept(socket);
   }
 
   /** Whether there is room for a handshake. If not, the connection is closed. */
@@ -189,8 +195,9 @@ export class Handshakes {
   #sourceOf(socket: Socket): string {
     return this.#pending.get(endsOf(socket))?.client.address ?? socket.remoteAddress ?? '';
   }
-}
 
-function isEncrypted(socket: Socket): boolean {
-  return 'encrypted' in socket;
+  /** Whether the client uses TLS, with this pod or with a load balancer. */
+  #isEncrypted(socket: Socket): boolean {
+    return 'encrypted' in socket || this.#terminators?.has(socket.remoteAddress ?? '') === true;
+  }
 }

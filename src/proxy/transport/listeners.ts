@@ -7,6 +7,7 @@ import type { EditableRecord } from '../../dialog/record.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { AdvertisedStatus } from '../../schema/reports/pod-report.ts';
 import type { AssignedAddress } from '../../schema/reports/control.ts';
+import { transportsWithContact } from '../../schema/config/contact-settings.ts';
 import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/config/proxy-config.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
@@ -18,6 +19,8 @@ interface Listener extends ListenerConfig {
   readonly advertise: AssignedAddress;
   readonly family: 4 | 6;
   readonly hops: ReadonlyMap<Transport, LegHop>;
+  /** The transports that get the `contact`. */
+  readonly lasting: readonly Transport[];
 }
 
 /** The addresses that endpoints see of each listener, in Via and Contact. */
@@ -64,8 +67,9 @@ export class Listeners {
         this.#own.add(contact);
         this.contacts.add(contact);
       }
-      const hops = hopsOf(listener, formatHostPort(advertise.address, advertise.port));
-      this.#byName.set(name, { ...listener, advertise, family: isIPv6(bind) ? 6 : 4, hops });
+      const lasting = transportsWithContact(listener);
+      const hops = hopsOf(listener, lasting, formatHostPort(advertise.address, advertise.port));
+      this.#byName.set(name, { ...listener, advertise, family: isIPv6(bind) ? 6 : 4, hops, lasting });
     }
   }
 
@@ -94,7 +98,8 @@ export class Listeners {
 
   /** The Contact that outlives pods, for the endpoints of a listener over this transport; '' for none. */
   contactOf(listener: string, transport: Transport): string {
-    return transport === 'UDP' ? (this.#byName.get(listener)?.contact ?? '') : '';
+    const found = this.#byName.get(listener);
+    return found?.lasting.includes(transport) === true ? (found.contact ?? '') : '';
   }
 
   /** Notes in the record of a new call which of those its endpoints get. */
@@ -159,14 +164,15 @@ export class Listeners {
   }
 }
 
-/**
- * A listener that takes no TLS still opens such connections. Only UDP gets the `contact`: a connection through a load balancer stays with
- * its pod when that falls silent, and only another address makes the endpoint open a new one.
- */
-function hopsOf({ contact, transports, trusted }: ListenerConfig, sentBy: string): Map<Transport, LegHop> {
+/** A listener that takes no TLS still opens such connections. */
+function hopsOf(
+  { contact, transports, trusted }: ListenerConfig,
+  lasting: readonly Transport[],
+  sentBy: string,
+): Map<Transport, LegHop> {
   const hops = new Map<Transport, LegHop>();
   for (const transport of ['TLS', ...transports] as const) {
-    const shown = transport === 'UDP' ? (contact ?? sentBy) : sentBy;
+    const shown = lasting.includes(transport) ? (contact ?? sentBy) : sentBy;
     hops.set(transport, { transport, sentBy, contact: shown, isUntrusted: !trusted });
   }
   return hops;

@@ -74,8 +74,9 @@ export class TcpListener {
   }
 
   /** Changes who may connect. Open connections stay. */
-  adjust({ origins, proxyProtocol }: Pick<BoundListener, 'origins' | 'proxyProtocol'>): void {
-    this.#handshakes.allowOrigins(origins);
+  adjust(settings: Pick<BoundListener, 'origins' | 'proxyProtocol'>): void {
+    const { proxyProtocol } = settings;
+    this.#handshakes.adjust(settings);
     this.#balancers =
       proxyProtocol && new LoadBalancers(proxyProtocol.from, this.#room.limits.handshakeMs, this.#events);
   }
@@ -237,7 +238,10 @@ export class TcpListener {
     const connection = this.#adopt(stream, { transport, ...client }, slot);
     this.#accepted.add(connection);
     // A client is asked for a certificate only where it has to pass the check.
-    const certificate = transport === 'TLS' ? (socket as TLSSocket).getPeerX509Certificate() : undefined;
+    const certificate =
+      transport === 'TLS' && 'encrypted' in socket
+        ? (socket as TLSSocket).getPeerX509Certificate()
+        : undefined;
     if (certificate) this.#aliases.add(connection, certificate);
     socket.once('close', () => {
       this.#aliases.delete(connection);

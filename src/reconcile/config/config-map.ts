@@ -101,7 +101,7 @@ function fitting(spec: StartSpec, copies: number): StartSpec {
   const shortened = listeners.map(({ proxyProtocol, sources, ...listener }) => ({
     ...listener,
     ...(sources && { sources: first(sources) }),
-    ...(proxyProtocol && { proxyProtocol: { from: first(proxyProtocol.from) } }),
+    ...(proxyProtocol && { proxyProtocol: { ...proxyProtocol, from: first(proxyProtocol.from) } }),
   }));
   return { ...spec, listeners: shortened, routes: [], targets: [] };
 }
@@ -212,6 +212,7 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
     advertise: advertised(advertise, pod),
     ...(formerNames && { formerNames }),
     ...(listener.contact !== undefined && { contact: listener.contact }),
+    ...(listener.contactTransports && { contactTransports: listener.contactTransports }),
     ...(listener.accounts && { accounts: accountsOfPods(listener.accounts) }),
     ...(listener.dialing && { dialing: listener.dialing }),
     ...(listener.proxyProtocol && { proxyProtocol: listener.proxyProtocol }),

@@ -32,7 +32,7 @@ export function withListenerContacts(world: World): SipClusterSpec {
   const listeners = spec.listeners.map((listener): ClusterListener => {
     if (listener.contact !== OWN_SERVICE) return listener;
     const host = clusterIpOf(cluster + (serviceSuffixOf(listener, spec) ?? ''), world);
-    if (host === undefined) return without(listener, 'contact');
+    if (host === undefined) return without(listener, 'contact', 'contactTransports');
     return { ...listener, contact: formatHostPort(host, listener.port) };
   });
   const contacts = listeners.map(({ contact }) => contact).join();

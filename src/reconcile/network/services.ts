@@ -11,7 +11,9 @@ import type { World } from '../views/world.ts';
 export type Service = Resource<'Service', V1Service, 'spec'>;
 
 /** What selects the SIP ports of a Service, and its metadata. */
-type Exposure = Partial<Pick<ServiceSettings, 'annotations' | 'labels' | 'listeners' | 'protocols'>>;
+type Exposure = Partial<
+  Pick<ServiceSettings, 'annotations' | 'labels' | 'listeners' | 'nodePorts' | 'protocols'>
+>;
 
 /** All Services that the spec asks for. */
 export function wantedServices(world: World): Service[] {
@@ -79,7 +81,15 @@ function sipService(world: World, name: string, exposure: Exposure, fields: Json
   const exposed = world.spec.listeners.filter(
     (each) => listeners.length === 0 || listeners.includes(each.name),
   );
-  const ports = sipPorts(exposed).map((port) => ({ ...port, targetPort: targetPortOf(world, name, port) }));
+  const nodePorts = new Map(Object.entries(exposure.nodePorts ?? {}));
+  const ports = exposed.flatMap((listener) => {
+    const nodePort = nodePorts.get(listener.name);
+    return sipPorts([listener]).map((port) => ({
+      ...port,
+      targetPort: targetPortOf(world, name, port),
+      ...(nodePort !== undefined && { nodePort }),
+    }));
+  });
   const owned = ownedMetadata(cluster, name);
   return {
     apiVersion: 'v1',

@@ -1,7 +1,8 @@
 import { hostPortKey } from '../../common/host-port.ts';
+import { TRANSPORTS, type Transport } from '../../common/transport.ts';
 import { isWildcard, parseHostPort } from '../base/address.ts';
-import type { Schema } from '../base/schema.ts';
-import { text } from '../base/schema-value.ts';
+import { list, type Schema } from '../base/schema.ts';
+import { choice, text } from '../base/schema-value.ts';
 import { withoutScheme } from '../base/sip-address.ts';
 
 /** The `contact` that stands for the Service of a SipCluster. */
@@ -11,7 +12,7 @@ export const OWN_SERVICE = 'Service';
 const MAX_LENGTH = 270;
 
 const LISTENER_PURPOSE =
-  'The UDP endpoints of the listener get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports.';
+  'Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports.';
 
 const TARGET_PURPOSE =
   'For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls.';
@@ -37,6 +38,23 @@ export const clusterListenerContact = {
   doc: `An address that outlives pods: host:port, or, for endpoints inside Kubernetes, ${OWN_SERVICE}: the cluster IP of the first Service that exposes the listener. ${LISTENER_PURPOSE}`,
   optional: true,
 } as const;
+
+/** Field `contactTransports` of a listener. */
+export const contactTransports = {
+  schema: list(choice(...TRANSPORTS), { minItems: 1, maxItems: TRANSPORTS.length }),
+  doc: 'The transports whose endpoints get the `contact`. Add TCP or TLS if endpoints cannot reach the pods, or keep sending to the first Contact of a call. The load balancer must then close the connections of a pod that fails. Default: UDP.',
+  optional: true,
+} as const;
+
+/** The transports over which the endpoints of a listener get its `contact`. */
+export function transportsWithContact(listener: {
+  readonly contact?: string | undefined;
+  readonly contactTransports?: readonly Transport[] | undefined;
+  readonly transports: readonly Transport[];
+}): Transport[] {
+  const { contact, contactTransports: chosen = ['UDP'], transports } = listener;
+  return contact === undefined ? [] : transports.filter((each) => chosen.includes(each));
+}
 
 /** Field `contact` of a target, as a pod gets it. */
 export const targetContact = {

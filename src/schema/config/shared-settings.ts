@@ -29,7 +29,7 @@ import {
   withoutRule,
 } from '../base/schema-value.ts';
 import { serverSettings } from '../routing/server-settings.ts';
-import { listenerContact, targetContact } from './contact-settings.ts';
+import { contactTransports, listenerContact, targetContact } from './contact-settings.ts';
 import { listenerTls } from './tls-settings.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
@@ -92,6 +92,11 @@ export const proxyProtocol = {
       schema: list(network, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
       doc: 'Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without one. Whoever is listed here can claim any address.',
     },
+    terminatesTls: {
+      schema: flag,
+      doc: 'Whether the load balancers terminate TLS, and pass on plain text. All their connections then count as TLS or WSS, and the listener needs no certificate. It cannot have TCP, WS or `tls.clients`. Default: false.',
+      optional: true,
+    },
   }),
   doc: 'Reads the address of each client from the header of the PROXY protocol, version 1 or 2, over TCP, TLS, WS and WSS. `sources`, bans, limits, CDRs and logs then see the client instead of the load balancer.',
   optional: true,
@@ -107,6 +112,7 @@ export const trusted = {
 /** The fields of a listener that running pods follow. */
 export const liveListenerFields = {
   contact: listenerContact,
+  contactTransports,
   sources,
   accounts: listenerAccounts,
   trusted,

@@ -11,11 +11,15 @@ type DraftSpec = Draft<SipClusterDocument>;
 
 /** Checks how a SipCluster is reached: its Services, its names in DNS, and the addresses that it may advertise. */
 export function checkExposure(spec: DraftSpec, at: DocumentPosition): void {
+  const nodePorts = new Set<number | undefined>();
   if (spec.service) checkService(spec, spec.service, at.key('service'));
+  if (spec.service && spec.service.enabled !== false)
+    checkNodePorts(spec, spec.service, nodePorts, at.key('service').key('nodePorts'));
   for (const [index, service] of (spec.services ?? []).entries()) {
     if (service === undefined) continue;
     const entry = at.key('services').index(index);
     checkService(spec, service, entry);
+    checkNodePorts(spec, service, nodePorts, entry.key('nodePorts'));
     if (Object.values(HEADLESS_SERVICES).some((name) => name === service.name))
       entry.key('name').problem('CONFIG_DUPLICATE', 'is taken by a headless Service of the operator');
   }
@@ -35,6 +39,26 @@ function checkService(spec: DraftSpec, service: Draft<ServiceSettings>, at: Docu
   }
   checkListenerNames(spec, service.listeners, at.key('listeners'));
   checkProtocols(spec, service, at.key('protocols'));
+}
+
+/** Adds the node ports of a Service to those that are `taken`. Two Services cannot share one, even with different protocols. */
+function checkNodePorts(
+  { listeners }: DraftSpec,
+  { listeners: exposed = [], nodePorts = {}, type }: Draft<ServiceSettings>,
+  taken: Set<number | undefined>,
+  all: DocumentPosition,
+): void {
+  for (const [name, port] of Object.entries(nodePorts)) {
+    const at = all.key(name);
+    if (listeners) checkReference(name, namesOf(listeners), 'listener', at);
+    if (at.hasProblem()) continue;
+    if (type === 'ClusterIP') at.conflict('is only for the types NodePort and LoadBalancer');
+    else if (exposed.length > 0 && !exposed.includes(name))
+      at.conflict('is for a listener that the Service does not expose');
+    else if (taken.has(port))
+      at.problem('CONFIG_DUPLICATE', 'is the node port of another listener or Service');
+    taken.add(port);
+  }
 }
 
 function checkProtocols(

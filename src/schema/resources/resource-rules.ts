@@ -171,7 +171,7 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['listeners'],
-    rule: `has(self.tls) ? ${lists('self.transports', 'TLS', 'WSS')} : !(${lists('self.transports', 'WSS')})`,
+    rule: `has(self.tls) ? ${lists('self.transports', 'TLS', 'WSS')} : !(${lists('self.transports', 'WSS')}) || (has(self.proxyProtocol) && has(self.proxyProtocol.terminatesTls) && self.proxyProtocol.terminatesTls)`,
     message: 'tls is required for WSS, and is only for TLS and WSS',
   },
   {

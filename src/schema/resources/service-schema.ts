@@ -8,6 +8,7 @@ import {
   listenerName,
   matching,
   metadataKey,
+  port,
 } from '../base/schema-value.ts';
 
 const MAX_SERVICES = 8;
@@ -52,6 +53,11 @@ const serviceFields = {
     schema: list(listenerName, { maxItems: MAX_ENTRIES }),
     doc: 'Names of the listeners that the Service exposes; all if empty.',
     default: [],
+  },
+  nodePorts: {
+    schema: record(port, MAX_ENTRIES),
+    doc: 'The port on the nodes for each listener, by its name, such as `{ public: 30060 }`; only for the types NodePort and LoadBalancer. It holds for UDP and TCP, and must be in the range of the Kubernetes cluster, usually 30000 to 32767. Default: Kubernetes chooses.',
+    optional: true,
   },
   protocols: {
     schema: list(choice('UDP', 'TCP'), { minItems: 1, maxItems: 2 }),

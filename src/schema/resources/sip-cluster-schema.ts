@@ -44,7 +44,11 @@ import {
 } from '../config/shared-settings.ts';
 import { AFTER_ADDRESS, BEFORE_ADDRESS, withoutScheme } from '../base/sip-address.ts';
 import { targetAddress, targetAddressDoc } from '../routing/target-address.ts';
-import { clusterListenerContact, clusterTargetContact } from '../config/contact-settings.ts';
+import {
+  clusterListenerContact,
+  clusterTargetContact,
+  contactTransports,
+} from '../config/contact-settings.ts';
 import { clusterListenerTls, clusterTargetTls } from '../config/tls-settings.ts';
 
 /** As that of a Deployment. */
@@ -142,6 +146,7 @@ const listener = object({
     default: {},
   },
   contact: clusterListenerContact,
+  contactTransports,
   reservedAddresses: {
     schema: list(network, { minItems: 1, maxItems: MAX_ENTRIES }),
     doc: 'The addresses or networks that the listener may advertise, such as those that a carrier allows; only for `advertise.from` NodeExternalIP and Annotation. A pod is unready until it has one of them. Default: any.',

@@ -13,8 +13,8 @@ export type DraftListener = Draft<{
   accounts: object;
   dialing: object;
   endpoints: { media: string };
-  proxyProtocol: object;
-  tls: object;
+  proxyProtocol: { terminatesTls: boolean };
+  tls: { clients: object };
   transports: readonly Transport[];
 }>;
 

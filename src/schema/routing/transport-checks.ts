@@ -71,29 +71,48 @@ function tlsSenders(document: DraftRouting): TlsSenders {
 
 /** TLS without a certificate only connects out, which is a mistake unless there is a target to connect to. */
 function checkCertificate(
-  { name, tls, transports = [] }: DraftListener,
+  { name, proxyProtocol, tls, transports = [] }: DraftListener,
   { always, byDns }: TlsSenders,
   at: DocumentPosition,
 ): void {
   if (tls !== undefined || at.hasProblem() || !transports.includes('TLS')) return;
+  if (proxyProtocol?.terminatesTls === true) return;
   const hasOnlyTls = !transports.includes('UDP') && !transports.includes('TCP');
   if (always.has(name) || (hasOnlyTls && byDns.has(name))) return;
   at.missing('TLS needs a certificate, unless the listener only connects to targets');
 }
 
 /** Reports a listener that lacks the certificate for WSS, or has one that none of its transports uses. */
-export function checkTls({ tls, transports = [] }: DraftListener, listener: DocumentPosition): void {
+export function checkTls(
+  { proxyProtocol, tls, transports = [] }: DraftListener,
+  listener: DocumentPosition,
+): void {
   const at = listener.key('tls');
   if (at.hasProblem() || listener.key('transports').hasProblem()) return;
-  if (tls === undefined && transports.includes('WSS')) at.missing('WSS needs a certificate');
+  if (tls === undefined && transports.includes('WSS') && proxyProtocol?.terminatesTls !== true)
+    at.missing('WSS needs a certificate');
   else if (tls !== undefined && !transports.some((each) => each !== undefined && isSecure(each)))
     at.conflict('is only for listeners with TLS or WSS in their transports');
 }
 
-/** Reports a listener that expects the PROXY protocol, but takes no connections. */
-export function checkProxyProtocol({ proxyProtocol, transports }: DraftListener, at: DocumentPosition): void {
-  if (proxyProtocol && !at.key('transports').hasProblem() && !protocolsOf(transports).has('TCP'))
+/** Reports a listener that expects the PROXY protocol, but does not take the connections of its load balancers. */
+export function checkProxyProtocol(listener: DraftListener, at: DocumentPosition): void {
+  const { proxyProtocol, transports } = listener;
+  if (!proxyProtocol || at.key('transports').hasProblem()) return;
+  if (!protocolsOf(transports).has('TCP'))
     at.key('proxyProtocol').conflict('is only for listeners with TCP, TLS, WS or WSS in their transports');
+  else if (proxyProtocol.terminatesTls === true)
+    checkTermination(listener, at.key('proxyProtocol').key('terminatesTls'));
+}
+
+function checkTermination({ tls, transports = [] }: DraftListener, at: DocumentPosition): void {
+  const plain = transports.find((each) => each === 'TCP' || each === 'WS');
+  if (plain !== undefined)
+    at.conflict(
+      `cannot be used with ${plain}: write TLS or WSS in transports, as the endpoints see it, and give unencrypted connections another listener`,
+    );
+  else if (tls?.clients)
+    at.conflict('cannot be used with tls.clients: only the load balancer sees the certificates of clients');
 }
 
 /** The protocols of the sockets that a listener needs. */

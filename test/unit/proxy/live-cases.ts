@@ -75,6 +75,12 @@ function listenerCases(): LiveCase[] {
       },
     },
     {
+      setting: 'listeners.contactTransports',
+      given: listener({ contact: '203.0.113.9:5060' }),
+      change: listener({ contact: '203.0.113.9:5060', contactTransports: ['TCP'] }),
+      observe: (pod) => pod.pod.listeners.contactOf('public', 'UDP'),
+    },
+    {
       setting: 'listeners.trusted',
       change: listener({ trusted: false }),
       observe: relayedHeader('P-Asserted-Identity', asserted),

@@ -9,8 +9,8 @@ const PBX = '10.0.0.9';
 
 let pod: TestPod;
 
-function listenersWith(outside: string | undefined): object[] {
-  const both = { transports: ['UDP', 'TCP'], sources: ['any'] };
+function listenersWith(outside: string | undefined, more: object = {}): object[] {
+  const both = { transports: ['UDP', 'TCP'], sources: ['any'], ...more };
   return [
     { ...both, name: 'public', bind: '203.0.113.1', contact: outside },
     { ...both, name: 'trunk', bind: '10.0.0.1', contact: INSIDE },
@@ -70,10 +70,20 @@ describe('the contact of a listener', () => {
     expect(contactAt(CALLER.address)).toBe(`sip:bob@${OUTSIDE}`);
   });
 
-  test('is not used over TCP, where it would keep an endpoint at a connection to a lost node', () => {
+  test('is by default not used over TCP, where it would keep an endpoint at a connection to a lost node', () => {
     pod.receive(requestText('INVITE', 'sip:bob@example.com'), { ...CALLER, transport: 'TCP' });
     pod.answer(pod.sentTo(PBX)[0], 200);
     expect(contactAt(CALLER.address)).toBe('sip:bob@203.0.113.1:5060;transport=tcp');
+  });
+
+  test('is used over the transports in contactTransports, and no others', () => {
+    start({}, { listeners: listenersWith(OUTSIDE, { contactTransports: ['TCP'] }) });
+    pod.receive(requestText('INVITE', 'sip:bob@example.com'), { ...CALLER, transport: 'TCP' });
+    pod.answer(pod.sentTo(PBX)[0], 200);
+    expect(contactAt(CALLER.address)).toBe(`sip:bob@${OUTSIDE};transport=tcp`);
+    expect(contactAt(PBX)).toBe('sip:a@10.0.0.1:5060');
+    const [{ record }] = pod.pod.calls.values();
+    expect(record.legs.map((leg) => leg.listenerContact)).toEqual([OUTSIDE, '']);
   });
 
   test('is in requests outside dialogs', () => {

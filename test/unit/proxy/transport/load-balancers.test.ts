@@ -105,6 +105,35 @@ describe.each(['TCP', 'TLS', 'WS', 'WSS'] as const)(
   },
 );
 
+describe('a listener whose load balancer terminates TLS', () => {
+  const terminated = (transports: string[]): Partial<BoundListener> => ({
+    transports,
+    tls: new ListenerTls(undefined, fakeRuntime(new ManualClock())),
+    proxyProtocol: { from: [BALANCER], terminatesTls: true },
+  });
+
+  it.each([
+    ['TCP', 'TLS', ['TLS']],
+    ['TCP', 'TLS', ['TLS', 'WSS']],
+    ['WS', 'WSS', ['WSS']],
+  ])('takes its %s for %s, with the transports %j', async (plain, transport, transports) => {
+    const pod = await startPod(terminated(transports));
+    const received = send(plain, await startBalancer(pod, true));
+    await until(() => pod.received.length === 1, 'the request');
+    expect(pod.flow).toEqual({ listener: 'public', transport, address: CLIENT, port: 40_000 });
+    pod.send(pod.flow, request('back'));
+    await until(() => received.length > 0, 'the answer');
+    expect(received).toEqual([request('back')]);
+  });
+
+  it('refuses plain text from anyone else', async () => {
+    const pod = await startPod(terminated(['TLS']));
+    const socket = dial(pod, request('one'), CLIENT);
+    await until(() => socket.closed, 'the refusal');
+    expect([pod.received, pod.drops]).toEqual([[], ['wrong_transport']]);
+  });
+});
+
 describe('a listener behind a load balancer', () => {
   it('reads a header that comes in pieces', async () => {
     const pod = await startPod();

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { plan } from '../../../../src/reconcile/plan.ts';
 import type { Service } from '../../../../src/reconcile/network/services.ts';
 import { conditionIn } from '../../../../src/reconcile/status/status.ts';
+import { parseSipClusterSpec } from '../../../../src/schema/resources/sip-cluster.ts';
 import { settled } from '../settled.ts';
 import { SimulatedCluster } from '../world.ts';
 
@@ -30,6 +31,34 @@ function balancers(cluster: SimulatedCluster): unknown {
   cluster.settle();
   return conditionIn(cluster.status?.conditions, 'LoadBalancersReady');
 }
+
+describe('the node port of a listener', () => {
+  const service = { type: 'NodePort', nodePorts: { public: 30060 } };
+
+  it('holds for both protocols, and follows the listener to another port', () => {
+    const cluster = settled({ shards: 3, listeners, service });
+    const fixed = (): unknown =>
+      servicesOf(cluster)
+        .edge.spec.ports.filter(({ nodePort }) => nodePort === 30060)
+        .map(({ port, protocol }) => `${protocol} ${port}`);
+    expect(fixed()).toEqual(['UDP 5060', 'TCP 5060']);
+    cluster.change({ listeners: [{ ...listeners[0], port: 5062 }, listeners[1]] });
+    cluster.run(1);
+    expect(fixed()).toEqual(['UDP 5062', 'TCP 5062']);
+  });
+
+  it.each([
+    [{ service: { ...service, type: 'ClusterIP' } }, 'is only for the types'],
+    [{ service: { ...service, listeners: ['internal'] } }, 'does not expose'],
+    [{ service: { ...service, nodePorts: { outside: 30060 } } }, 'outside'],
+    [{ service, services: [{ name: 'tcp', ...service }] }, 'of another listener or Service'],
+  ])('is refused with %j', (settings, problem) => {
+    const routes = [{ from: 'public', to: 'pbx', via: 'internal' }];
+    const targets = [{ name: 'pbx', addresses: ['10.0.0.9'] }];
+    const { problems } = parseSipClusterSpec({ listeners, routes, targets, ...settings });
+    expect(problems).toMatchObject([{ message: expect.stringContaining(problem) }]);
+  });
+});
 
 describe('further Services', () => {
   it('have the ports of their listeners and protocols', () => {

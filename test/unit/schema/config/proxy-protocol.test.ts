@@ -13,3 +13,15 @@ test.each([
     expect.stringContaining(problem),
   ]);
 });
+
+test.each([
+  [{ transports: ['TLS', 'WSS'] }, /^$/],
+  [{ transports: ['TCP', 'TLS'] }, /^cannot be used with TCP/],
+  [{ transports: ['WS'] }, /^cannot be used with WS/],
+  [{ transports: ['TLS'], tls: { directories: ['/tls'], clients: { directory: '/ca' } } }, /tls.clients/],
+])('a listener with %j whose load balancer terminates TLS has the problems %s', (settings, problems) => {
+  const proxyProtocol = { from: ['10.0.8.1'], terminatesTls: true };
+  const listeners = [{ name: 'public', bind: '10.0.0.1', proxyProtocol, ...settings }];
+  const parsed = parseProxyConfig(sampleDocument({ listeners, routes: [] }));
+  expect(parsed.ok ? '' : parsed.problems.map(({ message }) => message).join()).toMatch(problems);
+});
