@@ -34,6 +34,11 @@ function tableOf(names: readonly string[]): string {
   return ['username,password', ...names.map((name) => `${name},${PASSWORD}`)].join('\n');
 }
 
+/** Until then, the pod may not have read the answer, and a call that rings over a WebSocket ends with its pod. */
+function isAcknowledged(call: PhoneCall | undefined): boolean {
+  return call?.ledger.entries.some(({ text }) => text.startsWith('ACK ')) === true;
+}
+
 (chromium ? describe : describe.skip)('accounts of real clients', () => {
   const directory = mkdtempSync(join(tmpdir(), 'rehome-accounts-'));
   const file = join(directory, 'accounts.csv');
@@ -139,7 +144,7 @@ function tableOf(names: readonly string[]): string {
     await page.dial(`sip:page-${when}@${REALM}`);
     const outgoing = (): PhoneCall[] => NAMES.slice(0, 3).map((name) => carrier.named(`${name}-${when}`));
     for (const [position, name] of NAMES.slice(0, 3).entries())
-      await until(() => outgoing()[position]?.state === 'answered', WITHIN_MS, `the call of ${name}`);
+      await until(() => isAcknowledged(outgoing()[position]), WITHIN_MS, `the call of ${name}`);
     return [...incoming, ...outgoing()];
   }
 
