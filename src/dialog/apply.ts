@@ -38,10 +38,15 @@ export interface RequestContext extends ForwardingDetails {
   /** Transport of the request, if it came to the listener of its leg. */
   transport?: Transport | undefined;
   /** The pod with the connection that it came over, '' for none; left out if that is known already. */
-  connectedTo?: string;
+  connectedTo?: string | undefined;
+  /** The pod whose socket has received the request. */
+  receiver?: string | undefined;
   /** Set when the request proves that its endpoint sends to this pod. */
   home?: Home;
 }
+
+/** Where a request has come from. */
+export type RequestSource = Pick<RequestContext, 'connectedTo' | 'peer' | 'receiver' | 'transport'>;
 
 const NOTHING: Applied = { changed: false, completesOfferAnswer: false, ends: false };
 
@@ -306,7 +311,7 @@ function noteFirstContact(leg: EditableLeg, request: SipMessage, { peer }: Reque
 function noteFlow(
   leg: EditableLeg,
   request: SipMessage,
-  { connectedTo, home, peer, transport }: RequestContext,
+  { connectedTo, home, peer, receiver = '', transport }: RequestContext,
 ): void {
   leg.isDirect = request.vias.length === 1;
   if (leg.peer.address !== peer.address || leg.peer.port !== peer.port) {
@@ -315,6 +320,7 @@ function noteFlow(
   }
   leg.transport = transport ?? leg.transport;
   leg.connectedTo = connectedTo ?? leg.connectedTo;
+  leg.balancedTo = leg.transport === 'UDP' && (leg.stableContact || leg.listenerContact) ? receiver : '';
   if (home !== undefined) leg.home = { ...home };
 }
 

@@ -148,6 +148,7 @@ function reachAt(leg: EditableLeg, start: LegStart): void {
   leg.site = start.site ?? '';
   leg.gateway = '';
   leg.connectedTo = start.connectedTo ?? '';
+  leg.balancedTo = '';
   leg.account = start.account ?? '';
   leg.login = start.login ?? '';
   leg.isDirect = start.isDirect === true;

@@ -102,6 +102,7 @@ export function emptyLeg(): EditableLeg {
     gateway: '',
     listenerContact: '',
     connectedTo: '',
+    balancedTo: '',
     account: '',
     login: '',
     secret: '',

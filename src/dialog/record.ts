@@ -81,6 +81,8 @@ export interface Leg extends RecordPart {
   readonly gateway: string;
   /** The pod with the connection of the endpoint's last request, or with the flow of a registered phone over UDP; '' for none. */
   readonly connectedTo: string;
+  /** The pod to which a lasting Contact has led the endpoint's last datagram; '' for none. A load balancer may admit only that pod. */
+  readonly balancedTo: string;
   /** Address of record by which a phone was called that has registered through the pods; '' for all others. */
   readonly account: string;
   /** The account whose password the endpoint has proven, in its request or its REGISTER; '' for none. */

@@ -170,6 +170,7 @@ const legFields: Fields<Stored<Leg>> = {
   firstPeer: [29, optional(peer)],
   sdpOriginal: [30, text],
   connectedTo: [31, text],
+  balancedTo: [70, sharedText],
   account: [32, text],
   login: [59, text],
   secret: [33, text],

@@ -31,6 +31,11 @@ export class ProxyMetrics extends CallMetrics {
     'Requests of more than 1,300 bytes to peers that are reached over UDP, by the transport that they took: TCP, UDP (in fragments). One that was sent over both counts twice.',
     { transport: ['TCP', 'UDP'] },
   );
+  readonly otherPaths: Counter<'cause'> = this.counter(
+    'rehome_other_paths_total',
+    'In-dialog requests that took another path than the usual one, by cause: error or silence on the previous path, remembered (the usual path has failed before), ended (the leg has lost its flow).',
+    { cause: ['error', 'silence', 'remembered', 'ended'] },
+  );
   readonly drops: Counter<'reason'> = this.counter(
     'rehome_drops_total',
     'Messages, packets and connections dropped, by reason.',

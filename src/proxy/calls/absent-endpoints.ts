@@ -3,6 +3,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { EDIT, editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { PeerFlows } from '../cluster/peer-flows.ts';
 import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
 import { RECONNECT_CHECK_MS, ABSENT_MS } from '../cluster/shared-connections.ts';
 import type { NextHops } from '../routes/next-hop.ts';
@@ -42,6 +43,7 @@ export interface AbsentEndpointsParts {
   readonly connections: SipConnections;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
+  readonly peerFlows: PeerFlows;
   readonly reconnections: Reconnections;
 }
 
@@ -152,6 +154,7 @@ export class AbsentEndpoints {
   /** Whether an endpoint has another connection, or has opened the same one again: from the same port to the same pod. */
   #isBack(leg: EditableLeg, connection: string): boolean {
     this.#parts.reconnections.follow(leg);
+    if (this.#parts.peerFlows.of(leg).length > 0) return true;
     return connectionOf(leg) !== connection || this.#reopened.has(connection) || this.#isConnected(leg);
   }
 

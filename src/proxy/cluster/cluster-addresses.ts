@@ -38,6 +38,7 @@ export interface ClusterAddressesParts {
  */
 export class ClusterAddresses {
   readonly #parts: ClusterAddressesParts;
+  readonly #repeatOthers: (() => void) | undefined;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
   /** The same for private addresses that may mean any other host here. */
@@ -45,8 +46,10 @@ export class ClusterAddresses {
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
 
-  constructor(parts: ClusterAddressesParts) {
+  /** `repeatOthers` is called at each interval, for what else the pods tell each other at that pace. */
+  constructor(parts: ClusterAddressesParts, repeatOthers?: () => void) {
     this.#parts = parts;
+    this.#repeatOthers = repeatOthers;
   }
 
   /** Sends all known addresses to the other pods, now and at intervals. */
@@ -55,6 +58,7 @@ export class ClusterAddresses {
       this.start();
     });
     this.announce();
+    this.#repeatOthers?.();
   }
 
   /** Sends all known addresses to the other pods now, and the time, by which they convert this pod's records. */

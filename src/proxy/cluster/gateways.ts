@@ -4,6 +4,7 @@ import type { SipMessage } from '../../sip/index.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { Sites } from '../base/sites.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
+import { isBound } from '../transport/path.ts';
 import type { LeavingPods } from './leaving-pods.ts';
 import type { MeshView } from './mesh-view.ts';
 
@@ -51,7 +52,7 @@ export class Gateways {
     if (!this.isBeyondReach(flow)) return flow;
     const site = this.#siteOf(flow);
     // No other pod has that connection, or is let in by that NAT.
-    if (flow.otherwise !== undefined || this.#isIn(site, flow.via)) return flow;
+    if (isBound(flow) || this.#isIn(site, flow.via)) return flow;
     const via = this.#choose(site, leg);
     return via === undefined ? flow : { ...flow, site, via };
   }

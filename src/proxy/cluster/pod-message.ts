@@ -37,6 +37,8 @@ export const CDR_LEVEL = 3;
 export const JOIN_LEVEL = 4;
 /** Pods of a lower level answer no `reachQuestion`. */
 export const REACH_LEVEL = 5;
+/** From this level on, pods share the flows of trunks. */
+export const TRUNK_FLOWS_LEVEL = 5;
 
 /** What a pod without an operator announces about itself. */
 export interface AnnouncedStatus {
@@ -48,9 +50,7 @@ export interface AnnouncedStatus {
   doneMove: string;
 }
 
-export const flowType: FieldType<Flow> = struct<
-  Omit<Flow, 'orElse' | 'orTcp' | 'orUdp' | 'others' | 'otherwise' | 'site'>
->({
+export const flowType: FieldType<Flow> = struct<Omit<Flow, 'site'>>({
   listener: [1, ownText],
   transport: [2, oneOf(...TRANSPORTS)],
   address: [3, ownText],
@@ -174,6 +174,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  *   `ping` is the command that goes ahead of it, '' for none.
  * - `relayReply`: without `text` if the relay has not answered. `wasWorking`: it has answered the ping.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
+ * - `trunkFlows`: flows that trunks have opened to the sender, each with the name of its server. The sender repeats them while they live.
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
  * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with those that it has. `isOwner`: it acts for `shard`.
@@ -225,7 +226,10 @@ const podMessage = union({
   find: [10, { offerId: [1, uint], replaces: [2, text] }],
   unsent: [11, { key: [1, text] }],
   limitedCalls: [12, { counts: [1, list(callCount)] }],
-  reconnected: [13, { aor: [1, text], from: [2, flowType], to: [3, flowType] }],
+  reconnected: [
+    13,
+    { aor: [1, text], from: [2, flowType], to: [3, flowType], instance: [4, optional(ownText)] },
+  ],
   copied: [14, { key: [1, text] }],
   connected: [15, { flow: [1, flowType] }],
   moved: [16, { shard: [1, text], record: [2, bytes] }],
@@ -258,7 +262,17 @@ const podMessage = union({
   orders: [51, { orders: [1, list(order)] }],
   carried: [52, { record: [1, bytes], mayHaveEnded: [2, flag] }],
   carriedTaken: [53, { id: [1, text] }],
-  findPhone: [30, { aor: [1, text], contact: [2, text], flow: [3, flowType] }],
+  findPhone: [
+    30,
+    {
+      aor: [1, text],
+      contact: [2, text],
+      flow: [3, flowType],
+      instance: [4, optional(text)],
+      firstFlow: [5, optional(flowType)],
+    },
+  ],
+  trunkFlows: [123, { flows: [1, list(shape({ name: [1, ownText], flow: [2, flowType] }))] }],
   bindingsQuestion: [110, { question: [1, uint], account: [2, text], shard: [3, text] }],
   bindings: [111, { question: [1, uint], bindings: [2, list(bytes)], isOwner: [3, flag] }],
   digestUsed: [112, { response: [1, ownText], key: [2, uint], flow: [3, optional(flowType)] }],

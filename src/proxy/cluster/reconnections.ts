@@ -1,9 +1,11 @@
 import { Tally } from '../../common/tally.ts';
+import { isSecure } from '../../common/transport.ts';
 import type { EditableLeg, Leg } from '../../dialog/record.ts';
-import { uriOf, userAtHost } from '../../sip/index.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Gateways } from './gateways.ts';
 import type { MeshView } from './mesh-view.ts';
+import type { PeerFlows } from './peer-flows.ts';
+import { aorsOf, deviceName, flowMark } from './peer-names.ts';
 import type { Peers } from './peers.ts';
 
 /** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
@@ -18,11 +20,14 @@ export interface Reconnection {
   readonly aor: string;
   readonly from: Flow;
   readonly to: Flow;
+  /** Its `+sip.instance` in lower case, if it has one. */
+  readonly instance?: string | undefined;
 }
 
 export interface ReconnectionsParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
+  readonly peerFlows: PeerFlows;
   readonly peers: Peers;
 }
 
@@ -49,8 +54,11 @@ export class Reconnections {
     this.#parts.peers.broadcast({ kind: 'reconnected', ...reconnection });
   }
 
-  /** A phone has another connection, to whichever pod. */
-  learn({ aor, from, to }: Reconnection): void {
+  /** A phone has another connection, to whichever pod. For its legs on further connections, that is another flow of their peer. */
+  learn({ aor, from, instance, to }: Reconnection): void {
+    for (const device of to.transport === 'UDP' ? [] : [instance, flowMark(from)])
+      if (device !== undefined)
+        this.#parts.peerFlows.learn('device', deviceName(to.listener, aor, device), to);
     const nowMs = this.#parts.monotonicMs();
     for (const flow of [from, to]) this.#forget(keyOf(flow));
     this.#known.set(keyOf(from), { aor, from, to, untilMs: nowMs + TTL_MS });
@@ -71,12 +79,17 @@ export class Reconnections {
     for (let changes = 0; changes < MAX_CHANGES; changes++) {
       const next = this.#nextOf(leg);
       if (next === undefined) return changes > 0;
-      const { address, port, transport, via = '' } = next;
-      if (address !== leg.peer.address || port !== leg.peer.port) leg.firstPeer ??= leg.peer;
-      this.#gateways.locate(leg, next);
-      Object.assign(leg, { connectedTo: via, peer: { address, port }, transport } satisfies Partial<Leg>);
+      this.move(leg, next);
     }
     return true;
+  }
+
+  /** Makes another flow of its peer the flow of a leg. */
+  move(leg: EditableLeg, flow: Flow): void {
+    const { address, port, transport, via = '' } = flow;
+    if (address !== leg.peer.address || port !== leg.peer.port) leg.firstPeer ??= leg.peer;
+    this.#gateways.locate(leg, flow);
+    Object.assign(leg, { connectedTo: via, peer: { address, port }, transport } satisfies Partial<Leg>);
   }
 
   /** The connection that has replaced the one of a leg. Over UDP, that may be the same address at another pod. */
@@ -84,7 +97,7 @@ export class Reconnections {
     if (this.#known.size === 0 || this.#byAddress.countOf(leg.peer.address) === 0) return undefined;
     const key = keyOf(flowTo(leg));
     const next = this.#known.get(key);
-    if (next === undefined) return undefined;
+    if (next === undefined || isLessSecure(next.to, leg)) return undefined;
     // Behind a NAT, another phone may have got the port of the old connection.
     if (!aorsOf(leg).includes(next.aor) || next.to.listener !== leg.listener) return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
@@ -99,14 +112,11 @@ export class Reconnections {
   }
 }
 
+function isLessSecure({ transport }: Flow, leg: Leg): boolean {
+  return isSecure(leg.transport) && !isSecure(transport);
+}
+
 /** A connection, as it is known in the whole cluster; over UDP, the address of the phone. */
 export function keyOf({ address, port, transport, via = '' }: Flow): string {
   return [transport === 'UDP' ? '' : via, transport, address, port].join(' ');
-}
-
-/** The addresses of record under which the endpoint of a leg may be registered: at the pods, and at a registrar. */
-export function aorsOf({ account, login, remote }: Leg): string[] {
-  if (account !== '') return [account];
-  const atRegistrar = userAtHost(uriOf(remote)).toLowerCase();
-  return login === '' ? [atRegistrar] : [login.toLowerCase(), atRegistrar];
 }

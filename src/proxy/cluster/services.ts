@@ -6,6 +6,7 @@ import { Gateways } from './gateways.ts';
 import { LeavingPods } from './leaving-pods.ts';
 import type { MeshView } from './mesh-view.ts';
 import { MissingTables } from './missing-tables.ts';
+import { PeerFlows } from './peer-flows.ts';
 import { Peers } from './peers.ts';
 import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
@@ -16,6 +17,7 @@ import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
 import { StalledPods } from './stalled-pods.ts';
 import { Standings } from './standings.ts';
+import { TrunkFlows } from './trunk-flows.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
 import { Reachability } from './reachability.ts';
 
@@ -27,6 +29,7 @@ export interface ClusterServices {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
+  readonly peerFlows: PeerFlows;
   readonly peers: Peers;
   readonly placement: NewCallPlacement;
   readonly reachability: Reachability;
@@ -38,6 +41,7 @@ export interface ClusterServices {
   readonly sharedConnections: SharedConnections;
   readonly stalled: StalledPods;
   readonly standings: Standings;
+  readonly trunkFlows: TrunkFlows;
   readonly unwritable: UnwritablePods;
 }
 
@@ -58,21 +62,25 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
     missingTables.follow(routes);
   });
   const gateways = new Gateways({ ...given, leaving, mesh });
+  const peerFlows = new PeerFlows({ ...parts, gateways });
+  const trunkFlows = new TrunkFlows({ ...parts, peerFlows });
   const services: Given & ClusterServices = {
     ...parts,
-    addresses: new ClusterAddresses(parts),
+    addresses: new ClusterAddresses(parts, trunkFlows.repeat.bind(trunkFlows)),
     gateways,
     inbox: new PodInbox(runtime),
     leaving,
     missingTables,
+    peerFlows,
     placement: new NewCallPlacement({ mesh, missingTables, shards, reachability }, monotonicMs),
-    reconnections: new Reconnections(parts, gateways),
+    reconnections: new Reconnections({ ...parts, peerFlows }, gateways),
     records: new RecordKinds(),
     registered: new RegisteredServers(parts),
     remote: new RemoteTransactions(monotonicMs, mesh),
     shards,
     sharedConnections: new SharedConnections(parts),
     stalled: new StalledPods(parts),
+    trunkFlows,
     unwritable: new UnwritablePods(monotonicMs),
   };
   handlePodMessages(services);
@@ -122,6 +130,9 @@ function handlePodMessages(services: Given & ClusterServices): void {
   });
   inbox.on('leaving', (from, { hasCalls }) => {
     leaving.add(from, hasCalls);
+  });
+  inbox.on('trunkFlows', (from, { flows }) => {
+    services.trunkFlows.learn(from, flows);
   });
   inbox.on('reconnected', (_from, message) => {
     reconnections.learn(message);

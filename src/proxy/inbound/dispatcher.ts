@@ -187,7 +187,7 @@ export class Dispatcher {
     const { drops } = this.#runtime.metrics;
     // The transaction validates a 2xx to an INVITE, so that its call can be ended.
     if (!acceptsInvite(response) && !isValidResponse(response)) drops.inc({ reason: 'invalid_response' });
-    else if (!transactions.receiveResponse(response) && !misrouted.forward(response, flow))
+    else if (!transactions.receiveResponse(response, flow) && !misrouted.forward(response, flow))
       drops.inc({ reason: 'stray_response' });
   }
 

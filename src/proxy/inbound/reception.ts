@@ -4,6 +4,7 @@ import type { FloodGuard } from '../admission/flood-guard.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { SharedConnections } from '../cluster/shared-connections.ts';
+import type { TrunkFlows } from '../cluster/trunk-flows.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
@@ -22,6 +23,7 @@ export interface ReceptionParts {
   readonly runtime: Runtime;
   readonly sharedConnections: SharedConnections;
   readonly stun: StunKeepAlives;
+  readonly trunkFlows: TrunkFlows;
   readonly trustBoundary: TrustBoundary;
 }
 
@@ -65,9 +67,13 @@ export class Reception {
 
   /** A request that has come along `flow` as the pod handles it, with the flow for its responses. */
   accept(request: SipMessage, flow: Flow): PendingRequest {
-    const { listeners, logins } = this.#parts;
+    const { listeners, logins, trunkFlows } = this.#parts;
     const replyFlow = responseFlow(request, flow, listeners.reachOf(flow.listener));
-    return logins.isOfferedAt(flow.listener) ? logins.read(request, replyFlow) : { request, flow: replyFlow };
+    const accepted = logins.isOfferedAt(flow.listener)
+      ? logins.read(request, replyFlow)
+      : { request, flow: replyFlow };
+    trunkFlows.note(request, accepted.flow);
+    return accepted;
   }
 
   /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */

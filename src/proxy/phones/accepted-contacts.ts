@@ -2,7 +2,7 @@ import { isSameUri, uriOf } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { keyOf, type Reconnection, type Reconnections } from '../cluster/reconnections.ts';
 import { flowOf, isSamePhone, type Binding, type NewBinding } from './binding.ts';
-import { ALL_PHONES, isSameBinding } from './registered-contact.ts';
+import { ALL_PHONES, instanceOf, isSameBinding } from './registered-contact.ts';
 import { displaced, type RegistrationRoom } from './registration-room.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -60,7 +60,9 @@ function store(parts: AcceptedContactsParts, binding: NewBinding, accepted: Acce
   }
   // The phone has another token if two of its first requests were open at once.
   for (const each of ended) if (each.id !== binding.id) registrations.end(each);
-  registrations.save(binding);
+  // The REGISTER does not show a NAT that only a probe has found.
+  const wasBehindNat = ended.some((each) => each.isBehindNat && keyOf(each.flow) === keyOf(binding.flow));
+  registrations.save(wasBehindNat ? { ...binding, isBehindNat: true } : binding);
   return true;
 }
 
@@ -73,5 +75,5 @@ function reconnectionsOf(phone: NewBinding, before: readonly Binding[]): Reconne
     .filter((from) => (from.transport === 'UDP') === (to.transport === 'UDP'));
   // A call may outlast the binding of its phone. Over UDP, it knows the phone by its address.
   const isNew = to.transport === 'UDP' && former.length === 0;
-  return (isNew ? [to] : changes).map((from) => ({ aor: phone.aor, from, to }));
+  return (isNew ? [to] : changes).map((from) => ({ aor: phone.aor, from, to, instance: instanceOf(phone) }));
 }

@@ -12,8 +12,19 @@ import {
   type MessageType,
 } from '../../common/codec.ts';
 import { fnv1a } from '../../common/fnv.ts';
+import { canonicalHost } from '../../common/ip-address.ts';
 import { sortedBy } from '../../common/order.ts';
-import { digestIdentity, flat, H, uriOf, userAtHost, type SipMessage } from '../../sip/index.ts';
+import { defaultPort, isWebSocket } from '../../common/transport.ts';
+import {
+  digestIdentity,
+  flat,
+  H,
+  parseUri,
+  uriOf,
+  uriTransport,
+  userAtHost,
+  type SipMessage,
+} from '../../sip/index.ts';
 import { flowType } from '../cluster/pod-message.ts';
 import { keyOf } from '../cluster/reconnections.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -178,6 +189,18 @@ export function ownNewestFirst(bindings: readonly Binding[], nowMs: number): Bin
 /** The flow of a binding, as every pod can use it. */
 export function flowOf({ flow, pod }: NewBinding): Flow {
   return { ...flow, via: pod };
+}
+
+/**
+ * Where an endpoint that has registered over a connection may take a new one: at its Contact, if that has the host which has sent the
+ * REGISTER. The new connection is encrypted if the former one was, or if the Contact asks for it.
+ */
+export function contactFlowOf({ contact, flow, own }: Binding): Flow | undefined {
+  const uri = parseUri(contact);
+  if (!uri || own?.path || isWebSocket(flow.transport) || canonicalHost(uri.host) !== flow.address)
+    return undefined;
+  const transport = uriTransport(contact) === 'TLS' ? 'TLS' : flow.transport;
+  return { ...flow, transport, port: uri.port ?? defaultPort(transport) };
 }
 
 /** Whether a binding has this flow, whose `via` names its pod. */

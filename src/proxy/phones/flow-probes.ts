@@ -2,7 +2,8 @@ import { orderForCall } from '../../common/rendezvous.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
 import type { Reachability } from '../cluster/reachability.ts';
-import { flowOf, type Binding } from './binding.ts';
+import type { Flow } from '../transport/flow.ts';
+import { contactFlowOf, flowOf, type Binding } from './binding.ts';
 import { pingPhone, type PhonePingsParts } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -20,7 +21,7 @@ export interface FlowProbesParts extends PhonePingsParts {
 
 /**
  * Tries whether a phone over UDP whose flow has ended can be reached from this pod, or from its spare pod: a NAT or firewall may let
- * in neither. The first one that the phone answers has its flow from then on.
+ * in neither. The first one that the phone answers has its flow from then on. A phone whose connection has ended is tried at its Contact.
  */
 export class FlowProbes {
   readonly #parts: FlowProbesParts;
@@ -33,25 +34,27 @@ export class FlowProbes {
 
   /** Sends OPTIONS to a phone, unless it has just got them. */
   start(lost: Binding | undefined): void {
-    if (lost?.flow.transport !== 'UDP' || this.#probed.has(lost.id)) return;
+    const flow = lost?.flow.transport === 'UDP' ? lost.flow : lost && contactFlowOf(lost);
+    if (!lost || !flow || this.#probed.has(lost.id)) return;
     const { mesh, reachability } = this.#parts;
     this.#probed.add(lost.id);
     this.#parts.runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
-    const pods = [mesh.pod, sparePodOf(lost, this.#parts) ?? mesh.pod];
+    const spare = flow === lost.flow ? sparePodOf(lost, this.#parts) : undefined;
+    const pods = [mesh.pod, spare ?? mesh.pod];
     for (const via of new Set(
       pods.filter((pod) => reachability.isSameHost(lost.flow.address, lost.pod, pod)),
     ))
-      pingPhone(this.#parts, { contact: lost.contact, flow: { ...lost.flow, via } }, (isAnswered) => {
-        if (isAnswered) this.#move(lost, via);
+      pingPhone(this.#parts, { contact: lost.contact, flow: { ...flow, via } }, (isAnswered) => {
+        if (isAnswered) this.#move(lost, flow, via);
       });
   }
 
-  #move(lost: Binding, pod: string): void {
+  #move(lost: Binding, flow: Flow, pod: string): void {
     const { listeners, reconnections, registrations } = this.#parts;
     const known = registrations.get(lost.id);
     // The phone may have registered again meanwhile, or answered the other pod.
-    if (known?.flow !== lost.flow || known.pod === pod) return;
-    const moved = { ...known, flow: { ...known.flow, listener: listeners.nameOf(known.flow.listener) }, pod };
+    if (known?.flow !== lost.flow || (known.pod === pod && flow === lost.flow)) return;
+    const moved = { ...known, flow: { ...flow, listener: listeners.nameOf(flow.listener) }, pod };
     registrations.save(moved);
     reconnections.announce({ aor: known.aor, from: flowOf(known), to: flowOf(moved) });
   }

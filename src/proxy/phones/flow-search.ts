@@ -1,23 +1,34 @@
+import type { Leg } from '../../dialog/record.ts';
 import { isSameDestination } from '../../sip/index.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import { aorsOf, instanceAt } from '../cluster/peer-names.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
-import type { Flow } from '../transport/flow.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
 import type { FlowProbes } from './flow-probes.ts';
 import { instanceOf } from './registered-contact.ts';
 import type { Registrations } from './registrations.ts';
+
+/** The wait before the second question for one leg, in ms. Each further wait is twice as long. */
+const FIRST_WAIT_MS = 500;
 
 /** What a call knows of an endpoint that may be a registered phone. */
 export interface SoughtPhone {
   readonly aor: string;
   readonly contact: string;
   readonly flow: Flow;
+  readonly instance?: string | undefined;
+  /** The flow over which the call began, if the endpoint has used another one since. */
+  readonly firstFlow?: Flow | undefined;
 }
 
 export interface FlowSearchParts {
+  readonly connections: SipConnections;
   readonly flowProbes: FlowProbes;
   readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
   readonly peers: Peers;
   readonly reconnections: Reconnections;
   readonly registrations: Registrations;
@@ -26,13 +37,28 @@ export interface FlowSearchParts {
 /** Finds a living flow to the phone of a call. The owner of its binding announces that flow to all pods, as it does after a REGISTER. */
 export class FlowSearch {
   readonly #parts: FlowSearchParts;
+  /** The last question for each leg, and the pod that the leg had then. */
+  readonly #asked = new WeakMap<Leg, { connectedTo: string; atMs: number; waitMs: number }>();
 
   constructor(parts: FlowSearchParts) {
     this.#parts = parts;
   }
 
+  /** Asks for the flow of a leg's endpoint, unless that was done a moment ago. */
+  askFor(leg: Leg): void {
+    const { connectedTo, firstPeer, remoteTarget: contact } = leg;
+    const atMs = this.#parts.monotonicMs();
+    const known = this.#asked.get(leg);
+    const last = known?.connectedTo === connectedTo ? known : undefined;
+    if (last && atMs < last.atMs + last.waitMs) return;
+    this.#asked.set(leg, { connectedTo, atMs, waitMs: last ? 2 * last.waitMs : FIRST_WAIT_MS });
+    const flow = flowTo(leg);
+    const firstFlow = firstPeer && { ...flow, ...firstPeer };
+    for (const aor of aorsOf(leg)) this.#ask({ aor, contact, firstFlow, flow, instance: instanceAt(leg) });
+  }
+
   /** Asks all pods, because only the route of the phone's REGISTER tells which shard has its binding. */
-  ask(sought: SoughtPhone): void {
+  #ask(sought: SoughtPhone): void {
     const { mesh, peers } = this.#parts;
     for (const pod of mesh.alivePods())
       if (!peers.isOutdated(pod)) peers.send(pod, { kind: 'findPhone', ...sought });
@@ -41,19 +67,32 @@ export class FlowSearch {
 
   /** The pod `asker` looks for a phone. Does nothing unless this pod has its binding. */
   answer(asker: string, sought: SoughtPhone): void {
-    const { flowProbes, mesh, reconnections, registrations } = this.#parts;
+    const { flowProbes, reconnections, registrations } = this.#parts;
     const { aor, flow } = sought;
     // A phone that has restarted may have left a binding with the same address.
     const bindings = registrations.ofAor(aor).sort((one, other) => other.untilMs - one.untilMs);
     const found =
       bindings.find((each) => isAt(each, flow)) ??
-      bindings.find((each) => hasOtherPort(each, sought) && each.pod !== (flow.via ?? asker));
+      bindings.find((each) => hasOtherPort(each, sought) && each.pod !== (flow.via ?? asker)) ??
+      bindings.find((each) => isSameDevice(each, sought));
     if (!found) return;
     const flows = [found, ...bindings.filter((each) => isOtherFlowOf(found, each))];
-    const living = flows.find(({ pod }) => mesh.isUp(pod));
+    const living = flows.find((each) => this.#lives(each));
     if (!living) flowProbes.start(found);
     else if (!hasFlow(living, flow)) reconnections.announce({ aor, from: flow, to: flowOf(living) });
   }
+
+  #lives({ flow, pod }: Binding): boolean {
+    const { connections, mesh } = this.#parts;
+    return pod === mesh.pod ? flow.transport === 'UDP' || connections.hasConnection(flow) : mesh.isAlive(pod);
+  }
+}
+
+/** A phone may use further connections in a call, besides the one over which it has registered. */
+function isSameDevice(binding: Binding, { firstFlow, flow, instance }: SoughtPhone): boolean {
+  if ((binding.flow.transport === 'UDP') !== (flow.transport === 'UDP')) return false;
+  if (instance !== undefined && instance === instanceOf(binding)) return true;
+  return flow.transport !== 'UDP' && firstFlow !== undefined && isAt(binding, firstFlow);
 }
 
 function isAt({ flow }: Binding, { address, port, transport }: Flow): boolean {

@@ -22,7 +22,10 @@ const ADJUSTED_PER_STEP = 1_000;
 /** A phone counts as gone after this many keep-alives in a row without an answer. */
 const MAX_MISSES = 2;
 
-/** A phone behind NAT. */
+/** How long a phone may take to answer another pod than that of its flow, in ms. */
+const PROOF_MS = 1_000;
+
+/** A phone over UDP. */
 interface Watched {
   binding: Binding;
   timer: TimerEntry | undefined;
@@ -80,13 +83,13 @@ export class NatKeepAlive {
 
   #update(id: string, binding: Binding | undefined): void {
     const watched = this.#watched.get(id);
-    if (watched && binding?.isBehindNat && hasFlow(watched.binding, flowOf(binding))) {
+    if (watched && binding && isUnchanged(watched.binding, binding)) {
       if (binding.untilMs > watched.binding.untilMs) this.#setMisses(watched, 0);
       watched.binding = binding;
       return;
     }
     if (watched) this.#forget(watched);
-    if (!binding?.isBehindNat || this.#intervalMs === 0) return;
+    if (binding?.flow.transport !== 'UDP' || this.#intervalMs === 0) return;
     const added = { binding, timer: undefined, hasAnswered: watched?.hasAnswered ?? false, misses: 0 };
     this.#watched.set(id, added);
     this.#schedule(added, Math.min(FIRST_MS, this.#intervalMs));
@@ -116,8 +119,8 @@ export class NatKeepAlive {
     for (const watched of this.#due) {
       if (left-- === 0) return true;
       this.#due.delete(watched);
-      this.#schedule(watched, this.#intervalMs);
-      this.#ping(watched);
+      if (watched.binding.isBehindNat) this.#ping(watched);
+      else this.#lookForNat(watched);
     }
     return this.#outdated.length > 0;
   }
@@ -133,9 +136,31 @@ export class NatKeepAlive {
     }
   }
 
+  /**
+   * Many phones write the public address of their NAT into Via and Contact. So a phone that answers along its flow counts as behind NAT,
+   * unless another pod reaches it, too.
+   */
+  #lookForNat(watched: Watched): void {
+    const { binding } = watched;
+    const { contact, flow, id } = binding;
+    const via = sparePodOf(binding, this.#parts);
+    const alongFlow = (isAnswered: boolean): void => {
+      if (!isAnswered || this.#watched.get(id) !== watched) return;
+      this.#answered(watched);
+      this.#parts.registrations.save({ ...watched.binding, isBehindNat: true });
+    };
+    const fromSpare = (isAnswered: boolean): void => {
+      if (!isAnswered) pingPhone(this.#parts, { contact, flow: flowOf(binding) }, alongFlow);
+    };
+    // Without a second pod, the next REGISTER brings another attempt.
+    if (via === undefined) this.#forget(watched);
+    else pingPhone(this.#parts, { contact, flow: { ...flow, via } }, fromSpare, { limitMs: PROOF_MS });
+  }
+
   #ping(watched: Watched): void {
     const { flowProbes, mesh } = this.#parts;
     const { binding } = watched;
+    this.#schedule(watched, this.#intervalMs);
     if (!mesh.isUp(binding.pod)) {
       flowProbes.start(binding);
       return;
@@ -172,4 +197,8 @@ export class NatKeepAlive {
     else this.#gone.delete(watched.binding.id);
     this.#parts.runtime.metrics.silentPhones.set(this.#gone.size);
   }
+}
+
+function isUnchanged(known: Binding, binding: Binding): boolean {
+  return known.isBehindNat === binding.isBehindNat && hasFlow(known, flowOf(binding));
 }

@@ -15,19 +15,19 @@ export interface PhonePingsParts {
   readonly transactions: Transactions;
 }
 
-/** Sends OPTIONS to a phone over UDP, through whichever pod its flow names. Calls `done` once, with whether any response has come. */
+/** Sends OPTIONS to a phone, through whichever pod its flow names. Calls `done` once, with whether any response has come. */
 export function pingPhone(
   { listeners, runtime, transactions }: PhonePingsParts,
   phone: Pick<Binding, 'contact' | 'flow'>,
   done: (isAnswered: boolean) => void,
-  change = (options: string): string => options,
+  { change = (options: string): string => options, limitMs = ANSWER_MS } = {},
 ): void {
   const { lag, random, wheel } = runtime;
   const flow = { ...phone.flow, listener: listeners.nameOf(phone.flow.listener) };
   const hop = listeners.newHop(flow.listener, flow.transport);
   if (!hop) return;
   const text = change(writeOptions(phone.contact, hop, random));
-  const timer = wheel.set(ANSWER_MS, () => {
+  const timer = wheel.set(limitMs, () => {
     lag.afterInput(transactions.giveUp.bind(transactions, client));
   });
   const finish = (isAnswered: boolean): void => {
@@ -47,7 +47,7 @@ export function pingPhone(
 
 /** Has a phone send its response to this pod instead of the one with its flow. Its NAT then lets this pod in, too. */
 export function openNat(parts: PhonePingsParts, phone: Pick<Binding, 'contact' | 'flow'>): void {
-  pingPhone(parts, phone, () => undefined, withMaddr);
+  pingPhone(parts, phone, () => undefined, { change: withMaddr });
 }
 
 /** RFC 3261 §18.2.2: the response to a request with `maddr` in its Via goes there, wherever the request came from. */

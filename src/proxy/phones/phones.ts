@@ -4,7 +4,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { SipConnections } from '../transport/sockets.ts';
-import { flowOf, ownNewestFirst, decodeBinding, type Binding } from './binding.ts';
+import { contactFlowOf, flowOf, ownNewestFirst, decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
 import type { PasswordStamps } from './password-stamps.ts';
 import type { Registrations } from './registrations.ts';
@@ -68,12 +68,14 @@ export class Phones {
     );
   }
 
-  /** A binding with the flow over which this pod reaches it; undefined if its connection has ended. Over UDP, any pod may try. */
+  /** A binding with the flow over which this pod reaches it; undefined if its connection has ended and its Contact takes none. Over UDP, any pod may try. */
   reach(binding: Binding): Binding | undefined {
     const { mesh } = this.#parts;
     if (binding.pod !== mesh.pod && mesh.isAlive(binding.pod)) return { ...binding, flow: flowOf(binding) };
     const isOpen = binding.pod === mesh.pod ? this.#isOpen(binding) : binding.flow.transport === 'UDP';
-    return isOpen ? binding : undefined;
+    if (isOpen) return binding;
+    const flow = contactFlowOf(binding);
+    return flow && { ...binding, flow, pod: mesh.pod };
   }
 
   #findAsOwner(id: string, shard: string): PhoneLocation {

@@ -25,7 +25,7 @@ import type { Credentials } from '../routes/credentials.ts';
 import { LogIn, type LogInStep } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
 import { firstLimit, shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
-import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
+import { SILENCE_LIMIT_MS } from '../transactions/path-walk.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Listeners } from '../transport/listeners.ts';

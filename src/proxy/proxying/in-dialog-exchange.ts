@@ -20,7 +20,6 @@ import type { OwedAnswers } from '../calls/owed-answers.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import type { Gateways } from '../cluster/gateways.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
@@ -116,7 +115,6 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly responder: Responder;
   readonly runtime: Runtime;
   readonly sites: Sites;
-  readonly stalled: StalledPods;
   readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
@@ -149,15 +147,8 @@ export class InDialogExchange implements WaitingRequest {
 
   #withNextHop(use: (onward: Flow) => void): void {
     const { call, from } = this.#start;
-    const { nextHops, stalled, transactions } = this.#parts;
-    const { connectedTo } = call.record.legs[otherLeg(from)];
-    const find = nextHops.ofCall.bind(nextHops, call, otherLeg(from));
-    // Over a new connection, this request would overtake one that waits at the pod with the old one.
-    if (stalled.has(connectedTo) && transactions.waitsAt(connectedTo, call.transactions))
-      call.outbox.after<Flow>((done) => {
-        stalled.wait(connectedTo, find.bind(undefined, done));
-      }, use);
-    else call.outbox.after(find, use);
+    const { nextHops } = this.#parts;
+    call.outbox.after(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), use);
   }
 
   interrupt(): void {
@@ -201,8 +192,8 @@ export class InDialogExchange implements WaitingRequest {
     const forwarded = forwardRequest(record, from, request, hop);
     if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
     gateways.noteRequest(sender, server.flow);
-    const { connectedTo, peer, transport } = sourceOf(server.flow, sender, mesh);
-    const context = { ...forwarded, vias: request.vias, connectedTo, peer, transport };
+    const { connectedTo, peer, receiver, transport } = sourceOf(server.flow, sender, mesh);
+    const context = { ...forwarded, vias: request.vias, connectedTo, peer, receiver, transport };
     return { applied: applyRequest(record, from, request, context), forwarded };
   }
 
@@ -232,7 +223,9 @@ export class InDialogExchange implements WaitingRequest {
         if (!this.#isInterrupted) this.#endUnusable(success);
       },
     };
-    this.#send(sent, flow, user);
+    this.#parts.transactions.legs.inTurn(call.record.legs[otherLeg(this.#start.from)], flow, () => {
+      if (!this.#isInterrupted) this.#send(sent, flow, user);
+    });
   }
 
   #send(sent: Written, flow: Flow, user: ClientUser): void {
@@ -249,6 +242,7 @@ export class InDialogExchange implements WaitingRequest {
       branch: sent.branch,
       flow,
       account: call.transactions,
+      leg: call.record.legs[otherLeg(from)],
       mayRetransmit,
     };
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);

@@ -158,8 +158,8 @@ export class InDialogRequests {
         const { applied, text } = writer.edit(call, (record) => {
           const forwarded = forwardRequest(record, from, ack, withBranch(hop, branch));
           this.#parts.gateways.noteRequest(record.legs[from], flow);
-          const { connectedTo, peer, transport } = sourceOf(flow, record.legs[from], mesh);
-          const context = { ...forwarded, vias: [], connectedTo, peer, transport };
+          const { connectedTo, peer, receiver, transport } = sourceOf(flow, record.legs[from], mesh);
+          const context = { ...forwarded, vias: [], connectedTo, peer, receiver, transport };
           return { applied: applyRequest(record, from, ack, context), text: forwarded.text };
         });
         call.slot.offers?.reached(from, ack);

@@ -60,6 +60,7 @@ function dialogState(leg: Leg): Partial<Leg> {
     serverName: leg.serverName,
     isDirect: leg.isDirect,
     connectedTo: leg.connectedTo,
+    balancedTo: leg.balancedTo,
     account: leg.account,
     login: leg.login,
     rehomeResult: leg.rehomeResult,

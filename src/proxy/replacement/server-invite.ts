@@ -17,7 +17,7 @@ import { handlesTransfers } from '../calls/transfers.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Credentials } from '../routes/credentials.ts';
 import { LogIn, type LogInStep } from '../routes/log-in.ts';
-import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
+import { SILENCE_LIMIT_MS } from '../transactions/path-walk.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';

@@ -9,6 +9,7 @@ import { H, isSips, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
+import { isBound } from '../transport/path.ts';
 import { hopsAtBindings, hopAtBinding } from './account-targets.ts';
 import { dependsOnCalls, ownKeyOf, sharedKeyOf } from './balance-key.ts';
 import { reasonText } from './balance-reasons.ts';
@@ -17,6 +18,7 @@ import { blockOf } from './blocked-targets.ts';
 import { hasRule } from './bound-rewrites.ts';
 import { termsOfRoute } from './call-terms.ts';
 import { uriSentTo } from './called-endpoint.ts';
+import { pathsOfNewRequest } from './leg-paths.ts';
 import type { Balancing, Destination, NextHops } from './next-hop.ts';
 import { serversNamedBy } from './redirect-contacts.ts';
 import { uriAtPhone, uriAtServer } from './request-uris.ts';
@@ -88,7 +90,7 @@ function mayCarry({ transport }: RoutedServer, { requestUri }: SipMessage): bool
 export interface DestinationParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
   readonly balancer: Pick<Balancer, 'callsAt' | 'rank'>;
-  readonly nextHops: Pick<NextHops, 'ofLeg'>;
+  readonly nextHops: Pick<NextHops, 'allOf'>;
   readonly paused: Pick<PausedServers, 'has'>;
   readonly targets: Pick<Targets, 'inOrder' | 'isClosed' | 'isDown'>;
 }
@@ -248,20 +250,18 @@ export class Destinations {
     const requestUri = uriSentTo(addressee, request.requestUri);
     const replaces = request.get(H.Replaces);
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
-    this.#parts.nextHops.ofLeg(record, leg, ({ address, others = [], port, via = '', ...flow }) => {
-      const { listener, serverName, site, target = '', transport } = flow;
-      const last = flow.orElse?.transport === transport ? [peerOf(flow.orElse)] : [];
-      const hops = [{ address, port }, ...others, ...last].map((peer): CalleeStart => ({
-        listener,
-        transport,
-        peer,
-        target,
+    this.#parts.nextHops.allOf(record, leg, (paths) => {
+      const hops = pathsOfNewRequest(record.legs[leg], paths).map((path): CalleeStart => ({
+        listener: path.listener,
+        transport: path.transport,
+        peer: peerOf(path),
+        target: path.target ?? '',
         server,
         // A gateway has no flow that the endpoint depends on.
-        connectedTo: via === record.legs[leg].connectedTo ? via : '',
-        site,
+        connectedTo: isBound(path) ? (path.via ?? '') : '',
+        site: path.site,
         requestUri,
-        ...(serverName !== undefined && { serverName }),
+        serverName: path.serverName,
       }));
       use({
         target: '',

@@ -1,8 +1,6 @@
-import { isIP, isIPv6 } from 'node:net';
-import type { HostPort } from '../../common/host-port.ts';
-import { canonicalHost, isPrivateAddress, scopeOf } from '../../common/ip-address.ts';
-import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
+import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart, TargetStart } from '../../dialog/call-start.ts';
+import { hasStableContact } from '../../dialog/hop.ts';
 import type {
   DialogRecord,
   EditableLeg,
@@ -11,32 +9,25 @@ import type {
   LegIndex,
   PeerAddress,
 } from '../../dialog/record.ts';
-import { nextHopUri } from '../../dialog/route-set.ts';
-import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
-import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { EDIT, type RecordHolder } from '../base/edit-key.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { Gateways } from '../cluster/gateways.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { PeerFlows } from '../cluster/peer-flows.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
-import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
-import type { TargetHosts } from '../transport/dns/target-hosts.ts';
+import type { FlowSearch } from '../phones/flow-search.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import { usesTransport, type KnownTargets } from '../transport/known-targets.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { NamedSources } from '../transport/named-sources.ts';
+import { isBound, pathKey, type Path, type PathList } from '../transport/path.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { RankReason } from './balancer.ts';
+import { lacksTls, LegAddresses, type LegAddressesParts } from './leg-addresses.ts';
+import { listPaths, nowhere, type PathFacts } from './leg-paths.ts';
+import { PathMemory } from './path-memory.ts';
+import { notePath } from './path-notes.ts';
 import type { RouteAnswer } from './route-answer.ts';
-import { asksForTls } from './tls-demands.ts';
 
-/** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
-const INVALID = /(?:^|\.)invalid$/;
-
-/** Port of an endpoint that nobody can connect to, such as a browser: sending there fails. */
-const NOWHERE = 0;
+/** After this time, a datagram is also sent to the same host through another pod, in ms. That is no more than a retransmission. */
+const OTHER_POD_AFTER_MS = 1_000;
 
 /** The next address of a call and why it is that one, or why there is none. */
 export type BalancedHop =
@@ -74,119 +65,75 @@ export interface Destination extends TargetStart {
 /** A record whose legs follow their endpoints to other connections. */
 type Addressed = Omit<DialogRecord, 'legs'> & Pick<EditableRecord, 'legs'>;
 
-export interface NextHopsParts {
-  readonly addresses: ClusterAddresses;
-  readonly connections: SipConnections;
-  readonly gateways: Gateways;
-  readonly knownTargets: KnownTargets;
-  readonly limitReports: LimitReports;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly named: NamedSources;
-  readonly names: EndpointNames;
-  readonly reconnections: Reconnections;
-  readonly targetHosts: TargetHosts;
+/** The receiver of a request. Its call may get another leg while the request is under way. */
+interface Receiver {
+  readonly record: DialogRecord;
+  readonly index: LegIndex;
+  readonly leg: EditableLeg;
 }
 
-/** Finds where a request to a leg's endpoint is sent (design §5). */
+export interface NextHopsParts extends LegAddressesParts {
+  readonly connections: SipConnections;
+  readonly flowSearch: FlowSearch;
+  readonly mesh: MeshView;
+  readonly peerFlows: PeerFlows;
+  readonly reconnections: Reconnections;
+  readonly runtime: Runtime;
+}
+
+/** Gathers the facts from which `listPaths` lists the paths to a leg's endpoint, and learns from each request (design §5). */
 export class NextHops {
   readonly #parts: NextHopsParts;
+  readonly #addresses: LegAddresses;
+  readonly #memory: PathMemory;
 
   constructor(parts: NextHopsParts) {
     this.#parts = parts;
+    this.#addresses = new LegAddresses(parts);
+    this.#memory = new PathMemory(parts.mesh.pod, parts.runtime.monotonicMs);
   }
 
-  /**
-   * Calls `use` with the flow to a leg's endpoint, at once unless a name has to be resolved. That is, in this order, the
-   * connection that the endpoint opened, to whichever pod, the first Route, the source of its requests, or its remote
-   * target. A pod of this cluster is a next hop only for another call; otherwise the flow leads nowhere, and sending fails.
-   */
-  ofLeg(record: Addressed, index: LegIndex, use: (flow: Flow) => void): void {
-    const { mesh, reconnections } = this.#parts;
-    const { legs, target } = record;
-    const leg = legs[index];
-    // Pods of release 0.2 write the target of the callee only into the record itself.
-    if (index === 1) leg.target ||= target;
-    reconnections.follow(leg);
-    const connection = flowTo(leg);
-    const { via = mesh.pod } = connection;
-    const isBound = keepsFlow(leg);
-    if (isBound && via === mesh.pod && this.#isOpenHere(connection)) {
-      use(connection);
+  /** Calls `use` with the best path to a leg's endpoint, at once unless a name has to be resolved. The path has the list of the others. */
+  ofLeg(record: Addressed, index: LegIndex, use: (path: Path) => void): void {
+    const receiver = receiverAt(record, index);
+    const { leg } = receiver;
+    this.#parts.reconnections.follow(leg);
+    const own = keepsFlow(leg) ? this.#ownPath(leg) : undefined;
+    // No name is resolved while the flow works.
+    if (own && !this.#memory.hasFailed(leg, own)) {
+      own.list = this.#newList(receiver, undefined);
+      use(own);
       return;
     }
-    this.#findByUri(leg, (flow) => {
-      const otherwise = this.#withoutFlow(flow, record, leg);
-      use(isBound && mesh.isAlive(via) ? { ...connection, otherwise } : otherwise);
+    this.#list(receiver, (paths) => {
+      const [only] = paths;
+      use(only && paths.length === 1 && isPlain(leg) ? only : this.#firstOf(receiver, paths));
     });
   }
 
   /** The same for a call of this pod. */
-  ofCall(call: RecordHolder, index: LegIndex, use: (flow: Flow) => void): void {
+  ofCall(call: RecordHolder, index: LegIndex, use: (path: Path) => void): void {
     this.ofLeg(call[EDIT], index, use);
   }
 
-  /** The way to the next hop that an endpoint has named, if its own flow cannot be used. */
-  #withoutFlow(named: Flow, record: DialogRecord, leg: Leg): Flow {
-    if (lacksTls(leg))
-      return isSecure(named.transport) ? this.#wayTo(named, record, leg) : { ...named, address: '' };
-    if (leg.transport !== 'UDP') return this.#withListed(named, record, leg);
-    return this.isAwaited(leg) ? { ...named, address: '' } : this.#wayTo(named, record, leg);
-  }
-
-  /** A connection of this pod to an address that is beyond its reach leads to another host. */
-  #isOpenHere(flow: Flow): boolean {
-    const { connections, gateways } = this.#parts;
-    return !gateways.isBeyondReach(flow) && (flow.transport === 'UDP' || connections.hasConnection(flow));
+  /** Calls `use` with all paths to a leg's endpoint, best first. */
+  allOf(record: Addressed, index: LegIndex, use: (paths: readonly Path[]) => void): void {
+    const receiver = receiverAt(record, index);
+    this.#parts.reconnections.follow(receiver.leg);
+    this.#list(receiver, (paths) => {
+      use(this.#memory.workingFirst(receiver.leg, paths));
+    });
   }
 
   /**
-   * The way to a next hop that the endpoint has named. Some servers name a port at which they take no connections, and rely on the one
-   * that a pod has opened. So their address in the target comes next, or first if they have last sent from there and are reached at their source.
+   * Whether a request that no path has taken waits until the endpoint connects again, or its NAT lets in another pod. A device, and a trunk
+   * behind a load balancer, count as needing their connection until a pod has reached them without it.
    */
-  #withListed(named: Flow, record: DialogRecord, leg: Leg): Flow {
-    const flow = this.#wayTo(named, record, leg);
-    const server = this.#listedFlow(leg);
-    if (!server || isSamePlace(server, named)) return flow;
-    const listed = this.#wayTo(server, record, leg);
-    const isFirst =
-      isSamePlace(server, flowTo(leg)) &&
-      (this.#isOpenHere(listed) || this.#isAtSource(leg, hostPortOf(leg.remoteTarget).host));
-    if (isFirst) return { ...listed, orElse: flow };
-    return { ...flow, orElse: flow.orUdp ? { ...listed, orUdp: true } : listed };
-  }
-
-  /** The flow to the server of a leg as its target lists it, if the target takes connections over the leg's transport. */
-  #listedFlow(leg: Leg): Flow | undefined {
-    const { listener, serverName, target, transport } = leg;
-    if (target === '') return undefined;
-    const config = this.#parts.knownTargets.named(target);
-    // A target that the config has lost keeps its calls.
-    if (config !== undefined && !usesTransport(config, transport)) return undefined;
-    const peer = leg.server ?? (config && this.#callingServer(leg, config));
-    return peer && flowTo({ listener, transport, peer, target, serverName });
-  }
-
-  /** A caller that shares its host with other servers. Behind a NAT, it may be any device. */
-  #callingServer({ peer, remoteTarget, transport }: Leg, config: TargetConfig): PeerAddress | undefined {
-    const { address } = peer;
-    if (hostPortOf(remoteTarget).host !== address) return undefined;
-    const [port, ...others] = this.#parts.knownTargets.portsAt(config, address, transport);
-    return port === undefined || others.length > 0 ? undefined : { address, port };
-  }
-
-  #wayTo(found: Flow, { formerPods: [first], id }: DialogRecord, leg: Leg): Flow {
-    const { addresses, gateways } = this.#parts;
-    const flow = gateways.toNextHop(leg, found, first);
-    if (gateways.isBeyondReach(flow)) return gateways.route(flow, leg);
-    const isLoop = addresses.has(flow.address, flow.port) && !addresses.isOtherCall(leg.remoteTarget, id);
-    return isLoop ? { ...flow, address: '' } : flow;
-  }
-
-  /** Whether a request that could not be sent to an endpoint has to wait until the endpoint connects again, or its NAT lets in another pod. */
   isAwaited(leg: Leg): boolean {
-    const hasFlow = leg.transport !== 'UDP' || leg.connectedTo !== '';
-    return hasFlow && this.#isAtSource(leg, hostPortOf(leg.remoteTarget).host);
+    const { account, connectedTo, login, transport } = leg;
+    if (transport === 'UDP') return connectedTo !== '' && this.#addresses.isAtSource(leg);
+    const mayReconnect = account !== '' || login !== '' || hasStableContact(leg);
+    return (connectedTo !== '' && mayReconnect) || this.#addresses.isAtSource(leg);
   }
 
   /** Whether an endpoint has to connect again because the pod with its connection has died. */
@@ -201,117 +148,144 @@ export class NextHops {
     if (leg.transport !== 'UDP' && this.hasLostPod(leg)) leg.connectedTo = '';
   }
 
-  #findByUri(leg: Leg, use: (flow: Flow) => void): void {
-    const uri = nextHopUri(leg);
-    const { host, port: named } = hostPortOf(uri);
-    if (host === '' || this.#isAtSource(leg, host)) {
-      use(sourceFlow(leg, named));
-      return;
-    }
+  #firstOf(receiver: Receiver, paths: readonly Path[]): Path {
+    const { leg } = receiver;
+    const [first = nowhere(leg), second] = this.#memory.workingFirst(leg, paths);
+    const hasLostFlow = leg.connectedTo !== '' || first.kind === 'peer';
+    if (second && first !== paths[0]) notePath(this.#parts.runtime, receiver, first, 'remembered');
+    else if (hasLostFlow && paths.length > 0 && first.kind !== 'own')
+      notePath(this.#parts.runtime, receiver, first, 'ended');
+    return { ...first, list: this.#newList(receiver, paths, patienceBefore(first, second)) };
+  }
+
+  /** The paths are listed anew at each step, because the peer may have opened a flow meanwhile. */
+  #newList(receiver: Receiver, known: readonly Path[] | undefined, patienceMs?: number): PathList {
+    const { flowSearch, mesh, peerFlows, reconnections, runtime } = this.#parts;
+    const { leg } = receiver;
     const { peer } = leg;
-    const isAddress = isIP(host) !== 0;
-    const transport = this.#transportTo(leg, uri, isAddress);
-    const serverName = isAddress ? nameAt(leg, host) : host;
-    // The name of a target may be in /etc/hosts only.
-    if (isAddress || this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
-      const server = { address: isAddress ? host : peer.address, port: named ?? defaultPort(transport) };
-      const isUsable = this.#admits(leg, server) && isSameFamily(server, peer);
-      use(isUsable ? this.#flow(leg, transport, server, serverName) : sourceFlow(leg, named));
-      return;
-    }
-    // In this site, the name may stand for another host or for none.
-    if (this.#parts.gateways.isBeyondReach(flowTo(leg))) {
-      use(this.#flow(leg, transport, { address: peer.address, port: named ?? peer.port }, serverName));
-      return;
-    }
-    const lookup = { callId: leg.callId, family: familyOf(leg), port: named, transport };
-    this.#parts.names.find(host, lookup, (found) => {
-      const [first, ...others] = this.#usable(found, leg);
-      const flow = first && this.#flow(leg, transport, first, serverName);
-      use(flow && others.length > 0 ? { ...flow, others } : (flow ?? sourceFlow(leg, named)));
+    let listed = known;
+    return {
+      patienceMs,
+      next: (tried, failure, use) => {
+        reconnections.follow(leg);
+        this.#list(receiver, (paths) => {
+          const keys = tried.map((each) => pathKey(each, mesh.pod));
+          const next = this.#memory
+            .workingFirst(leg, paths)
+            .find(
+              (each) =>
+                !keys.includes(pathKey(each, mesh.pod)) && (failure === 'error' || each.kind !== 'datagram'),
+            );
+          listed = paths;
+          if (next) notePath(runtime, receiver, next, failure);
+          use(next);
+        });
+      },
+      failed: (path) => {
+        if (path.kind === 'peer') peerFlows.forget(leg, path);
+        if (leg.transport !== 'UDP' && leg.isDirect && this.isAwaited(leg)) flowSearch.askFor(leg);
+      },
+      answered: (path, tried) => {
+        if (listed) this.#memory.note(leg, path, tried, listed);
+        // Unless the endpoint has sent over yet another connection since, this one is the flow of the leg from now on.
+        if (path.kind === 'peer' && path.transport !== 'UDP' && leg.peer === peer)
+          reconnections.move(leg, path);
+      },
+    };
+  }
+
+  #list(receiver: Receiver, use: (paths: readonly Path[]) => void): void {
+    const { leg } = receiver;
+    this.#addresses.named(leg, (found) => {
+      const [only] = found;
+      const isListed =
+        only && (!leg.server || (only.address === leg.server.address && only.port === leg.server.port));
+      // Most calls have one path, and need no list.
+      if (isListed && found.length === 1 && only.transport === 'UDP' && isPlain(leg) && !lacksTls(leg))
+        use([this.#wayTo(only, receiver)]);
+      else use(listPaths(leg, this.#factsOf(receiver, found)));
     });
   }
 
-  /** Only the first address may be a pod. */
-  #usable(found: readonly PeerAddress[], leg: Leg): PeerAddress[] {
-    const { addresses } = this.#parts;
-    return found
-      .filter((server) => this.#admits(leg, server))
-      .filter(({ address, port }, at) => at === 0 || !addresses.has(address, port));
+  #factsOf(receiver: Receiver, found: readonly Path[]): PathFacts {
+    const { listeners, mesh, peerFlows } = this.#parts;
+    const { leg } = receiver;
+    const isAtSource = this.#addresses.isAtSource(leg);
+    const named = this.#usable(leg, found).map((path) => this.#wayTo(path, receiver));
+    const listed = this.#listed(receiver, found);
+    const wasListed = listed !== undefined && leg.transport !== 'UDP' && isSamePlace(listed, flowTo(leg));
+    const namesListed =
+      listed !== undefined && named.some((each) => each.kind !== 'source' && isSamePlace(each, listed));
+    return {
+      self: mesh.pod,
+      own: this.#ownPath(leg),
+      ofPeer: peerFlows.of(leg).map((flow) => ({ ...flowTo(leg), ...flow, kind: 'peer' })),
+      named,
+      listed,
+      prefersListed: wasListed && !namesListed && (isAtSource || this.#isOpenHere(listed)),
+      isTranslated: isAtSource && !namesListed,
+      hasUdp: listeners.has(leg.listener, 'UDP'),
+    };
   }
 
-  /** Whether the endpoint of a leg may direct requests to this server. A refusal is reported. */
-  #admits(leg: Leg, server: PeerAddress): boolean {
-    if (this.#mayDirect(leg, server)) return true;
-    this.#parts.limitReports.refuseNextHop(leg.peer.address, server.address);
-    return false;
+  /** A phone behind NAT is tried by probes instead, whose response moves all its calls. */
+  #usable(leg: Leg, named: readonly Path[]): readonly Path[] {
+    if (lacksTls(leg)) return named.filter(({ transport }) => isSecure(transport));
+    return leg.transport === 'UDP' && this.isAwaited(leg) ? [] : named;
   }
 
-  /** An endpoint must not reach services through the pod that it cannot reach itself: those of this machine, or of a private network. */
-  #mayDirect(leg: Leg, server: PeerAddress): boolean {
-    const { address } = leg.peer;
-    const scope = server.address === address ? 'public' : scopeOf(server.address);
-    if (scope === 'public') return true;
-    // A target may be known by its name only.
-    const ownScope = isIP(address) === 0 ? 'private' : scopeOf(address);
-    if (ownScope === 'local' || ownScope === scope) return true;
-    return scope === 'private' && this.#isConfigured(leg, server);
+  /** Over UDP, only silence leads there. If the dialog names another host, the listed one may not know the call, and its 481 would end it. */
+  #listed(receiver: Receiver, named: readonly Path[]): Path | undefined {
+    const listed = this.#addresses.listed(receiver.leg);
+    if (!listed) return undefined;
+    const isSameServer = named.some(({ address, kind }) => kind === 'source' || address === listed.address);
+    return listed.transport !== 'UDP' || isSameServer ? this.#wayTo(listed, receiver) : undefined;
   }
 
-  /** Whether the config allows an endpoint with a public address this private next hop. It allows a stranger none. */
-  #isConfigured({ listener, peer, routeSet }: Leg, { address, port }: PeerAddress): boolean {
-    const { addresses, listeners, named, targetHosts } = this.#parts;
-    if (!named.has({ listener, address: peer.address })) return false;
-    if (named.lists(listener, address)) return true;
-    if (routeSet.length === 0 && listeners.reachOf(listener) === 'Contact') return true;
-    return targetHosts.has(peer.address) && (targetHosts.has(address) || addresses.has(address, port));
+  #ownPath(leg: Leg): Path | undefined {
+    const { mesh } = this.#parts;
+    const own: Path = flowTo(leg);
+    own.kind = 'own';
+    if (!keepsFlow(leg)) {
+      if (leg.balancedTo === '' || lacksTls(leg)) return undefined;
+      if (leg.balancedTo !== mesh.pod) own.via = leg.balancedTo;
+    }
+    const { via = mesh.pod } = own;
+    return (via === mesh.pod ? this.#isOpenHere(own) : mesh.isAlive(via)) ? own : undefined;
   }
 
-  /** The transport that the URI names, if the listener has it. That of a target holds unless the URI names one, and TLS even then. */
-  #transportTo(leg: Leg, uri: string, isAddress: boolean): Transport {
-    const { listener, target, transport } = leg;
-    const config = this.#parts.knownTargets.named(target);
-    const isConfigured = config !== undefined && usesTransport(config, transport);
-    if (isConfigured && isSecure(transport)) return transport;
-    // RFC 3263 §4.1: UDP for a literal address. But what came encrypted is not answered in the clear.
-    const implied = !isAddress || isSecure(transport) || isConfigured ? transport : 'UDP';
-    const named = uriTransport(uri) ?? implied;
-    // RFC 7118 §5.2: WS stands for both.
-    const isWss = named === 'WS' && isSecure(transport);
-    const toTransport = isWss ? 'WSS' : (TRANSPORTS.find((each) => each === named) ?? transport);
-    return this.#parts.listeners.has(listener, toTransport) ? toTransport : ownTransport(leg);
+  /** A connection of this pod to an address that is beyond its reach leads to another host. */
+  #isOpenHere(flow: Flow): boolean {
+    const { connections, gateways } = this.#parts;
+    return !gateways.isBeyondReach(flow) && (flow.transport === 'UDP' || connections.hasConnection(flow));
   }
 
-  #flow(leg: Leg, transport: Transport, peer: PeerAddress, serverName: string): Flow {
-    const { listener, target } = leg;
-    const flow = flowTo({ listener, transport, peer, target, serverName });
-    if (transport === 'TCP' && this.#parts.listeners.has(listener, 'UDP')) flow.orUdp = true;
-    if (transport === 'UDP' && this.#leadsToServer(leg)) flow.orTcp = true;
-    return flow;
-  }
-
-  /** Whether the URI of the next hop is surely not that of a phone, which may have put the address of its NAT there (RFC 5626 §5.4). */
-  #leadsToServer({ account, listener, login, peer, remoteTarget, routeSet, target }: Leg): boolean {
-    if (routeSet.length > 0) return true;
-    const isPhone = account !== '' || login !== '' || uriParam(remoteTarget, 'ob') !== undefined;
-    return !isPhone && (target !== '' || this.#parts.named.has({ listener, address: peer.address }));
-  }
-
-  /** Whether an endpoint is reached by the source of its requests instead of the host in its Contact. */
-  #isAtSource({ isDirect, listener, peer, routeSet }: Leg, host: string): boolean {
-    if (routeSet.length > 0) return false;
-    const reach = this.#parts.listeners.reachOf(listener);
-    if (reach !== 'Auto') return reach === 'Source';
-    if (host === peer.address) return false;
-    // A target may be known by its name only.
-    const isHidden = isPrivateAddress(host) && isIP(peer.address) !== 0 && !isPrivateAddress(peer.address);
-    return isDirect || isHidden || INVALID.test(host);
+  /** A pod of this cluster is a next hop only for another call. */
+  #wayTo(found: Path, { leg, record }: Receiver): Path {
+    const { addresses, gateways } = this.#parts;
+    const path = gateways.toNextHop(leg, found, record.formerPods[0]);
+    if (gateways.isBeyondReach(path)) return gateways.route(path, leg);
+    const isLoop =
+      addresses.has(path.address, path.port) && !addresses.isOtherCall(leg.remoteTarget, record.id);
+    return isLoop ? { ...path, address: '' } : path;
   }
 }
 
-/** Whether the next hop of a leg asks for TLS, although the leg is not encrypted at the pod. */
-function lacksTls(leg: Leg): boolean {
-  return !isSecure(leg.transport) && asksForTls(nextHopUri(leg));
+function receiverAt(record: Addressed, index: LegIndex): Receiver {
+  const leg = record.legs[index];
+  // Pods of release 0.2 write the target of the callee only into the record itself.
+  if (index === 1) leg.target ||= record.target;
+  return { index, leg, record };
+}
+
+/** Whether the endpoint of a leg has no flow that is tied to a pod, and will get none. */
+function isPlain({ balancedTo, connectedTo, listenerContact, stableContact, transport }: Leg): boolean {
+  return transport === 'UDP' && !(balancedTo || connectedTo || listenerContact || stableContact);
+}
+
+function patienceBefore(first: Path, second: Path | undefined): number | undefined {
+  const isRepeat = second && first.transport === 'UDP' && isBound(second) && second.address === first.address;
+  return isRepeat ? OTHER_POD_AFTER_MS : undefined;
 }
 
 /**
@@ -323,43 +297,6 @@ function keepsFlow(leg: Leg): boolean {
   return (isStream && isConnected) || ((isStream || isConnected) && !lacksTls(leg));
 }
 
-/** The transport of a leg, or TLS if its next hop asks for it. Every listener can open TLS connections. */
-function ownTransport(leg: Leg): Transport {
-  return !isWebSocket(leg.transport) && uriTransport(nextHopUri(leg)) === 'TLS' ? 'TLS' : leg.transport;
-}
-
-/** The host of a URI as sockets report it, '' for none, and its port. */
-function hostPortOf(uri: string): HostPort {
-  const { host = '', port } = parseUri(uri) ?? {};
-  return { host: canonicalHost(host), port };
-}
-
 function isSamePlace(one: Flow, other: Flow): boolean {
   return one.address === other.address && one.port === other.port && one.transport === other.transport;
-}
-
-/** A listener has one IP version, but an endpoint with both, or behind NAT64, may name an address of the other one. */
-function isSameFamily(server: PeerAddress, peer: PeerAddress): boolean {
-  return isIP(peer.address) === 0 || isIP(peer.address) === isIP(server.address);
-}
-
-/** The name by which the endpoint of a leg is known at this address; '' for none. */
-function nameAt({ peer, serverName }: Leg, address: string): string {
-  return address === peer.address ? serverName : '';
-}
-
-function familyOf({ peer }: Leg): 4 | 6 {
-  return isIPv6(peer.address) ? 6 : 4;
-}
-
-/**
- * Where an endpoint is reached as far as the source of its requests says. It takes new connections, if any, at the port of its
- * Contact, `named`.
- */
-function sourceFlow(leg: Leg, named: number | undefined): Flow {
-  const { listener, peer, serverName, target } = leg;
-  const transport = ownTransport(leg);
-  const flow = flowTo({ listener, transport, peer, target, serverName });
-  if (transport !== 'UDP') flow.port = isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport));
-  return flow;
 }

@@ -175,7 +175,7 @@ function newDestinations(routing: PreviewedRouting): Destinations {
     // A tel URI names no host.
     addresses: { isNamedBy: (uri) => uri?.scheme !== 'tel' },
     balancer: { callsAt: () => 0, rank: (_call, servers) => ({ servers, reason: 'order' }) },
-    nextHops: { ofLeg: () => undefined },
+    nextHops: { allOf: () => undefined },
     paused: { has: () => false },
     targets: {
       isClosed: () => false,

@@ -3,6 +3,7 @@ import { TimeSlices } from '../../runtime/time-slices.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { BaseServices } from '../base/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
+import type { PhonesServices } from '../phones/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { Balancer } from './balancer.ts';
@@ -30,7 +31,7 @@ export interface RoutesServices {
   readonly targets: Targets;
 }
 
-type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices;
+type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices & PhonesServices;
 
 export function buildRoutes(given: Given): RoutesServices {
   const { config, inbox, monotonicMs, peers, runtime, targetHosts } = given;

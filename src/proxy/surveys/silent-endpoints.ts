@@ -2,8 +2,11 @@ import { BoundedMap } from '../../common/bounded-map.ts';
 import { withOwnLegs } from '../../dialog/either-leg.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { isMissedHere } from '../../reach/comparison.ts';
+import { localFlow } from '../cluster/peers.ts';
 import type { Reachability } from '../cluster/reachability.ts';
+import { nowhere } from '../routes/leg-paths.ts';
 import type { NextHops } from '../routes/next-hop.ts';
+import { isBound } from '../transport/path.ts';
 import type { Surveys } from './surveys.ts';
 import type { TargetPaths } from './target-paths.ts';
 
@@ -54,7 +57,9 @@ export class SilentEndpoints {
     const { monotonicMs, nextHops, surveys } = this.#parts;
     if (this.#open.has(key) || this.#open.size >= MAX_OPEN) return;
     this.#open.add(key);
-    nextHops.ofLeg(withOwnLegs(record), index, (flow) => {
+    nextHops.allOf(withOwnLegs(record), index, (paths) => {
+      // A flow belongs to one pod, so the pods compare the path that remains without it.
+      const flow = localFlow(paths.find((each) => !isBound(each)) ?? nowhere(record.legs[index]));
       surveys.take({ kind: 'peer', name: key, flow }, surveys.neighbours.slice(0, OPINIONS), (survey) => {
         this.#open.delete(key);
         if (!survey.reaches && survey.opinions.length === 0) return;

@@ -2,7 +2,7 @@ import type { Opinion, Survey } from '../../reach/comparison.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { lacksTable } from '../../schema/routing/number-settings.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import { localFlow, type Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import { REACH_LEVEL, type Path, type PodMessage } from '../cluster/pod-message.ts';
@@ -51,11 +51,8 @@ export class Surveys {
   take(path: Path, pods: readonly string[], use: (survey: Survey) => void): void {
     const question = ++this.#lastQuestion;
     const opinions: Opinion[] = [];
-    const { flow } = path;
-    // A connection belongs to one pod. The others try the way that remains without it.
-    const forOthers = flow ? { ...path, flow: localFlow(flow.otherwise ?? flow) } : path;
     this.#open.set(question, opinions);
-    for (const pod of pods) this.#parts.peers.send(pod, { kind: 'reachQuestion', question, path: forOthers });
+    for (const pod of pods) this.#parts.peers.send(pod, { kind: 'reachQuestion', question, path });
     this.#parts.trials.try(path, SURVEY_MS, (reaches) => {
       this.#open.delete(question);
       use({ reaches, opinions });

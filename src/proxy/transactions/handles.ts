@@ -1,5 +1,7 @@
+import type { Leg } from '../../dialog/record.ts';
 import type { ClientTransaction, ServerTransaction, SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Path } from '../transport/path.ts';
 import type { TransactionAccount } from './transaction-bytes.ts';
 
 /** After this time the sender of a request other than INVITE has given up, in ms (timer F, RFC 3261 §17.1.2.2). */
@@ -37,7 +39,7 @@ export interface ClientHandle {
   /** Replaced, with the flow, if the request is sent again another way. */
   tx: ClientTransaction;
   readonly key: string;
-  flow: Flow;
+  flow: Path;
 }
 
 /** A request to send. */
@@ -47,7 +49,9 @@ export interface ClientRequest {
   text: string;
   method: string;
   branch: string;
-  flow: Flow;
+  flow: Path;
+  /** The leg to whose endpoint the request is passed on, in the order of `LegQueues`. */
+  leg?: Leg;
   /**
    * Checked before each retransmission of a request. Without the lease, the pod sends none of its own (protocol §4);
    * a response still counts, and so does a timeout.

@@ -6,6 +6,7 @@ import type { Gateways } from '../cluster/gateways.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import { inOrder, type Path } from '../transport/path.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { ClientHandle } from './handles.ts';
 import { acceptsInvite } from './responses.ts';
@@ -81,14 +82,14 @@ export class LargeRequests {
   }
 
   /** The same way over TCP; undefined unless it leads to a server. The port of a phone behind NAT is open only for its datagrams. */
-  #tcpBeside(flow: Flow): Flow | undefined {
+  #tcpBeside(flow: Path): Path | undefined {
     const { gateways, knownTargets, listeners } = this.#parts;
     if (gateways.isBeyondReach(flow)) return undefined;
     const target = knownTargets.named(flow.target);
     if (flow.via !== undefined || target?.largeRequests === 'UDP' || !listeners.has(flow.listener, 'TCP'))
       return undefined;
-    const isServer = flow.orTcp ?? (target !== undefined && knownTargets.lists(target, flow));
-    return isServer ? overTcp(flow) : undefined;
+    const isServer = flow.kind === 'server' || (target !== undefined && knownTargets.lists(target, flow));
+    return isServer ? inOrder(overTcp(flow), { ...overTcp(flow), transport: 'UDP' }) : undefined;
   }
 
   #count(request: string, { transport }: Flow): void {
@@ -191,7 +192,7 @@ function cancelsOverTcp(request: string): boolean {
 }
 
 function overTcp({ address, listener, port }: Flow): Flow {
-  return { listener, transport: 'TCP', address, port, orUdp: true };
+  return { listener, transport: 'TCP', address, port };
 }
 
 function inviteKey({ callId, cseq }: SipMessage, { address, port }: Flow): string {

@@ -1,8 +1,10 @@
 import type { TransientMap } from '../../common/transient-map.ts';
+import type { Leg } from '../../dialog/record.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { SipMessage, TimerName } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ClientHandle, ClientUser, ServerHandle } from './handles.ts';
+import type { PathWalk } from './path-walk.ts';
 import type { TransactionAccount } from './transaction-bytes.ts';
 
 /** Chooses the way of a request each time that its transaction sends it. */
@@ -38,6 +40,10 @@ export interface Running {
   isOver: boolean;
   /** Set if the sender of a received request has another flow by now. */
   newFlow?: Flow;
+  /** Until the first response, for a request with several paths. */
+  walk?: PathWalk | undefined;
+  /** The leg in whose queue the request is. */
+  leg?: Leg | undefined;
 }
 
 /** A transaction that has no user and no timers yet. */

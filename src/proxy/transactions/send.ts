@@ -9,8 +9,8 @@ import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Standings } from '../cluster/standings.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import { isBound } from '../transport/path.ts';
 import type { Wire } from '../transport/wire.ts';
-import { fallbackOf, hasFallback } from './fallback.ts';
 
 export interface SendParts {
   readonly gateways: Gateways;
@@ -25,8 +25,8 @@ export interface SendParts {
 
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
 export function newSend(parts: SendParts): Send {
-  const { gateways, standings, wire } = parts;
-  const send: Send = (flow, text, failed) => {
+  const { gateways, mesh, standings, wire } = parts;
+  return (flow, text, failed) => {
     const via = standings.detours.size === 0 ? flow.via : (flow.via ?? detourOf(standings, flow, text));
     const isBeyondReach = gateways.isBeyondReach(flow);
 
@@ -36,16 +36,11 @@ export function newSend(parts: SendParts): Send {
         : via !== undefined && sendThroughPod(parts, via, flow, text)
     )
       return;
-    // An ACK has no transaction that would repeat it.
-    const repeat = (): void => {
-      const again = fallbackOf(flow, text);
-      if (again) send(again.flow, again.text);
-    };
-    if (flow.otherwise || isBeyondReach) process.nextTick(failed ?? repeat);
+    const needsOtherPod = isBeyondReach || (flow.via !== undefined && flow.via !== mesh.pod && isBound(flow));
     // If the pod with that socket is gone, a socket of this pod may still reach the receiver of a response.
-    else wire.send(flow, text, failed ?? (hasFallback(flow) ? repeat : undefined));
+    if (!needsOtherPod) wire.send(flow, text, failed);
+    else if (failed) process.nextTick(failed);
   };
-  return send;
 }
 
 /** The exchanges that were open when the pod stepped back end through another pod. Probes stay here, to find out about the repair. */
@@ -68,15 +63,15 @@ function sendThroughGateway(
   flow: Flow,
   text: string,
 ): boolean {
-  const { listener, otherwise, transport, via = '' } = gateways.route(flow);
+  const { listener, transport, via = '' } = gateways.route(flow);
   const hop = listeners.hop(listener, transport);
   const written = hop?.sentBy ?? '';
-  const mayConnect = otherwise === undefined && flow.site !== undefined;
+  const mayConnect = !isBound(flow) && flow.site !== undefined;
   const isAlive = mesh.isAlive(via);
   if (isAlive && peers.emit(via, flow, forGateway(text, hop), { written, mayConnect })) return true;
-  if (otherwise === undefined) runtime.metrics.drops.inc({ reason: 'other_site' });
+  if (!isBound(flow)) runtime.metrics.drops.inc({ reason: 'other_site' });
   // A datagram is repeated, and the stream to that pod may be back by then.
-  return isAlive && transport === 'UDP' && otherwise === undefined;
+  return isAlive && transport === 'UDP' && !isBound(flow);
 }
 
 function forGateway(text: string, hop: LegHop | undefined): string {

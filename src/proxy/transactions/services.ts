@@ -5,8 +5,8 @@ import type { ClusterServices } from '../cluster/services.ts';
 import type { Send } from '../transport/flow.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { ConfirmedSources } from './confirmed-sources.ts';
-import { EmittedAcks } from './emitted-acks.ts';
 import { LargeRequests } from './large-requests.ts';
+import { LoneRequests } from './lone-requests.ts';
 import { PausedServers } from './paused-servers.ts';
 import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
@@ -23,8 +23,8 @@ type Given = BaseServices & TransportServices & ClusterServices;
 
 export function buildTransactions(given: Given): TransactionsServices {
   const { backlog, config, inbox, live, named, names, runtime, stalled, targetHosts } = given;
-  const send = newSend(given);
-  const acks = new EmittedAcks(send);
+  const lone = new LoneRequests(newSend(given));
+  const { send } = lone;
   const paused = new PausedServers(runtime, targetHosts);
   const largeRequests = new LargeRequests(given, send);
   const transactions = new Transactions(runtime, {
@@ -35,25 +35,24 @@ export function buildTransactions(given: Given): TransactionsServices {
       names.noteFailure(flow);
       if (unavailable) paused.note(flow, unavailable);
     },
+    pod: given.mesh.pod,
     send,
     timers: timersOf(config),
   });
   live.onChange(['sip'], (changed) => {
     transactions.timers = timersOf(changed);
   });
-  inbox.on('unsent', (_from, { key }) => {
+  inbox.on('unsent', (from, { key }) => {
     // Messages of that pod may wait in the backlog, and this must not overtake them.
     backlog.append(() => {
-      transactions.unsent(key);
-      acks.unsent(key);
+      transactions.unsent(key, from);
+      lone.unsent(key);
     });
   });
   return {
     paused,
     send: (flow, text, failed) => {
-      const isAck = text.startsWith('ACK ');
-      if (isAck && (flow.otherwise ?? (flow.via && flow.orElse))) acks.add(flow, text);
-      if (isAck && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
+      if (text.startsWith('ACK ') && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
       else send(flow, text, failed);
     },
     transactions,

@@ -1,4 +1,5 @@
 import { TransientMap } from '../../common/transient-map.ts';
+import { viaOver } from '../../dialog/hop.ts';
 import {
   cancelKey,
   clientKey,
@@ -20,11 +21,13 @@ import {
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { isOtherWay, sentByFlow, type Flow, type Send } from '../transport/flow.ts';
+import type { Path } from '../transport/path.ts';
 import type { ConfirmedSources } from './confirmed-sources.ts';
-import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import { FinishedTransactions, type Finished } from './finished.ts';
 import type { ClientHandle, ClientRequest, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import type { LargeRequests } from './large-requests.ts';
+import { LegQueues, type LegQueuesParts } from './leg-queues.ts';
+import { PathWalk, SILENCE_LIMIT_MS, type WalkedRequest } from './path-walk.ts';
 import { acceptsInvite, report } from './responses.ts';
 import { isWithoutResponse, newRunning, type Running } from './running.ts';
 import { SilentRequests } from './silent-requests.ts';
@@ -34,9 +37,8 @@ import { TransactionTimers } from './transaction-timers.ts';
 /** The server asks to be left alone for a while (RFC 3261 §21.5.4). */
 const UNAVAILABLE = 503;
 
-export interface TransactionParts {
+export interface TransactionParts extends LegQueuesParts {
   readonly confirmed: ConfirmedSources;
-  readonly isStalled: (pod: string) => boolean;
   readonly largeRequests: LargeRequests;
   /** Called with the destination of each request that got no answer, or this 503. */
   readonly noteFailure: (flow: Flow, unavailable?: SipMessage) => void;
@@ -54,6 +56,7 @@ type FinishedClient = Finished & Pick<Running, 'user'>;
 
 /** All transactions of the pod: matches messages to them and performs their effects. */
 export class Transactions {
+  readonly legs: LegQueues;
   readonly silent: SilentRequests;
   readonly #servers = new TransientMap<Running>();
   readonly #clients = new TransientMap<Running>();
@@ -69,6 +72,7 @@ export class Transactions {
 
   constructor(runtime: Runtime, parts: TransactionParts) {
     this.#runtime = runtime;
+    this.legs = new LegQueues(runtime.wheel, parts);
     this.silent = new SilentRequests(runtime.wheel, this.#clients);
     this.#finishedServers = new FinishedTransactions(runtime);
     this.#finishedClients = new FinishedTransactions(runtime);
@@ -205,21 +209,13 @@ export class Transactions {
     this.#forget(running);
     this.silent.report(running);
     running.user?.failed('timeout');
+    if (running.leg) this.legs.review(running.leg, running);
   }
 
   /** The pod with the connection for a request could not send it; see `SharedConnections`. */
-  unsent(key: string): void {
+  unsent(key: string, pod: string): void {
     const running = this.#clients.get(key);
-    if (running) this.#notSent(running);
-  }
-
-  /** Whether a request of a call has gone to the connection of another pod, and has had no response. Only those ahead of `beforeKey` count. */
-  waitsAt(pod: string, call: TransactionAccount, beforeKey?: string): boolean {
-    for (const { account, handle } of this.#overOtherPods.keys()) {
-      if (handle.key === beforeKey) return false;
-      if (account === call && handle.flow.via === pod && isWithoutResponse(handle)) return true;
-    }
-    return false;
+    if (running) this.#notSentBy(pod, running);
   }
 
   /** A pod has died, and its connections with it. Requests that were sent after `untilMs` have gone through its next process. */
@@ -231,14 +227,14 @@ export class Transactions {
     }
     for (const [running, sentMs] of [...this.#overOtherPods]) {
       const { handle } = running;
-      if (handle.flow.via !== pod || sentMs > untilMs) continue;
-      if (isWithoutResponse(handle)) this.#notSent(running);
-      else if (handle.tx.state === 'proceeding') this.giveUp(handle);
+      if (sentMs > untilMs) continue;
+      if (isWithoutResponse(handle)) this.#notSentBy(pod, running);
+      else if (handle.flow.via === pod && handle.tx.state === 'proceeding') this.giveUp(handle);
     }
   }
 
   /** Gives a response to its client transaction; false if there is none. A 2xx to an INVITE may be malformed. */
-  receiveResponse(response: SipMessage): boolean {
+  receiveResponse(response: SipMessage, from?: Flow): boolean {
     const key = clientKey(response) ?? '';
     const running = this.#clients.get(key);
     if (!running) {
@@ -246,6 +242,7 @@ export class Transactions {
       if (acceptsInvite(response)) report(response, finished?.user);
       return finished !== undefined;
     }
+    if (running.walk) this.#endWalk(running, from);
     this.#parts.confirmed.noteAnswer(running.handle.flow);
     running.transmitter?.receive(response);
     if (response.status >= 200) running.transmitter = undefined;
@@ -265,24 +262,59 @@ export class Transactions {
     running.mayRetransmit = request.mayRetransmit;
     this.#clients.set(handle.key, running);
     this.silent.watch(running, request);
-    if (request.flow.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
+    const { flow, leg } = request;
+    if (flow.list) running.walk = new PathWalk(this.#runtime, flow, flow.list, this.#walked(running, handle));
+    if (leg && (flow.list ?? flow.via)) this.legs.add(leg, running);
     this.#startClient(running, handle);
-    if (request.hasNext === true || hasFurtherServers(request.flow)) this.#limitSilence(running, handle);
+    if (request.hasNext === true) this.#limitSilence(running, handle);
     return handle;
   }
 
+  #walked(running: Running, handle: ClientHandle): WalkedRequest {
+    const { isStalled, noteFailure, send } = this.#parts;
+    const isInvite = handle.tx.kind === 'invite-client';
+    return {
+      isInvite,
+      silenceCounts: ({ via = '' }) => !isStalled(via) && running.mayRetransmit?.() !== false,
+      restart: (flow) => {
+        const text = viaOver(handle.tx.request, flow.transport);
+        this.#timers.stopAll(running);
+        handle.flow = flow;
+        handle.tx = this.#newClient({ flow, method: isInvite ? 'INVITE' : '', text });
+        this.#startClient(running, handle);
+      },
+      sendCopy: (path) => {
+        if (path.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
+        send(path, viaOver(handle.tx.request, path.transport), () => running.walk?.failed(path));
+      },
+      noteSilence: noteFailure,
+      fail: this.#apply.bind(this, running, { type: 'transportError' }),
+    };
+  }
+
+  /** A CANCEL, and the ACK of a rejection, take the path of the response. */
+  #endWalk(running: Running, from: Flow | undefined): void {
+    const { handle, walk } = running;
+    const path = walk?.answered(from, this.#parts.pod);
+    running.walk = undefined;
+    if (!path || !isWithoutResponse(handle)) return;
+    running.transmitter = undefined;
+    handle.flow = path;
+    handle.tx.request = viaOver(handle.tx.request, path.transport);
+  }
+
   #startClient(running: Running, handle: ClientHandle): void {
+    if (handle.flow.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
     running.transmitter = this.#parts.largeRequests.transmitterOf(running, handle);
     this.#apply(running, { type: 'start' });
   }
 
   /** Tries the next server if this one has not answered at all (RFC 3263 §4.3). */
   #limitSilence(running: Running, handle: ClientHandle): void {
-    const { tx } = handle;
     new SilenceTimer(this.#runtime, SILENCE_LIMIT_MS, () => {
-      if (running.isOver || handle.tx !== tx || !isWithoutResponse(handle)) return;
+      if (running.isOver || !isWithoutResponse(handle)) return;
       if (running.mayRetransmit?.() === false) this.#limitSilence(running, handle);
-      else this.#notSent(running);
+      else this.#notSent(running, handle.flow);
     });
   }
 
@@ -311,6 +343,7 @@ export class Transactions {
     const effects = step(running.handle.tx, input, this.#runtime.monotonicMs());
     for (const effect of effects) this.#perform(running, effect);
     this.#measure(running);
+    if (running.leg) this.legs.review(running.leg, running);
   }
 
   #measure(running: Running): void {
@@ -366,19 +399,15 @@ export class Transactions {
       if (running.handle.tx.kind === 'invite-server') this.#repeatToSentBy(running, text);
       return;
     }
-    if (this.#wouldOvertake(running)) return;
+    const { handle, transmitter, walk } = running;
+    const path = walk?.inUse[0] ?? handle.flow;
     const failed = (): void => {
-      this.#notSent(running);
+      // The failure of a path counts no more once another one has brought a response.
+      if (walk === running.walk) this.#notSent(running, path);
     };
-    if (running.transmitter) running.transmitter.transmit(failed);
-    else this.#parts.send(running.handle.flow, text, failed);
-  }
-
-  /** A datagram goes around a stalled pod. While an earlier request of its call waits there, it is left to its next retransmission. */
-  #wouldOvertake({ account, handle: { flow, key } }: Running): boolean {
-    const { transport, via } = flow;
-    if (via === undefined || transport !== 'UDP' || !account) return false;
-    return this.#parts.isStalled(via) && this.waitsAt(via, account, key);
+    if (transmitter) transmitter.transmit(failed);
+    else this.#parts.send(handle.flow, text, failed);
+    walk?.repeat();
   }
 
   /** Sends a repeated final response to the port of the Via, too. After a provisional response, nothing tells the pod that `rport` is stale. */
@@ -389,25 +418,21 @@ export class Transactions {
     if (sentBy) this.#parts.send(sentBy, response);
   }
 
-  #notSent(running: Running): void {
-    this.silent.report(running);
-    this.#parts.noteFailure(running.handle.flow);
-    if (!this.#repeatElsewhere(running)) this.#apply(running, { type: 'transportError' });
+  #notSentBy(pod: string, running: Running): void {
+    const { handle, walk } = running;
+    const path = walk ? walk.inUse.find(({ via }) => via === pod) : handle.flow;
+    if (path && (path.via ?? pod) === pod) this.#notSent(running, path);
   }
 
-  /** Sends a request by another way after it could not be sent; false if there is none. */
-  #repeatElsewhere(running: Running): boolean {
-    const { handle } = running;
-    if (!isWithoutResponse(handle)) return false;
-    const again = fallbackOf(handle.flow, handle.tx.request);
-    if (!again) return false;
-    const method = handle.tx.kind === 'invite-client' ? 'INVITE' : '';
-    this.#timers.stopAll(running);
-    handle.flow = again.flow;
-    handle.tx = this.#newClient({ ...again, method });
-    this.#startClient(running, handle);
-    if (hasFurtherServers(again.flow)) this.#limitSilence(running, handle);
-    return true;
+  #notSent(running: Running, path: Path): void {
+    const { transport, via } = path;
+    // Datagrams go around a stalled pod at their next retransmission, which may come first for a later request.
+    const earlier = transport === 'UDP' && via !== undefined ? this.legs.before(running).at(-1) : undefined;
+    if (earlier && via !== undefined && earlier.handle.flow.via === via) this.#notSentBy(via, earlier);
+    this.silent.report(running);
+    this.#parts.noteFailure(path);
+    if (running.walk) running.walk.failed(path);
+    else this.#apply(running, { type: 'transportError' });
   }
 
   /** Keeps only what retransmissions need, until the last timer would fire. */
@@ -431,6 +456,7 @@ export class Transactions {
   #forget(running: Running): void {
     const { handle, table } = running;
     running.isOver = true;
+    running.walk?.stop();
     this.#timers.stopAll(running);
     if (table.get(handle.key) === running) table.delete(handle.key);
     if (this.#overOtherPods.size > 0) this.#overOtherPods.delete(running);

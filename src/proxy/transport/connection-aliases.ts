@@ -13,10 +13,18 @@ interface Alias {
 /** Connections by which trunks that have opened them want to get requests, too (RFC 5923). */
 export class ConnectionAliases {
   readonly #aliases = new Map<MessageConnection, Alias>();
+  readonly #certificates = new WeakMap<MessageConnection, X509Certificate>();
 
   /** A client has opened a connection with this certificate, which was verified. */
   add(connection: MessageConnection, certificate: X509Certificate): void {
     this.#aliases.set(connection, { certificate, port: undefined });
+    this.#certificates.set(connection, certificate);
+  }
+
+  /** Whether the client of a connection has a certificate for this domain, with or without an alias. */
+  isFor(connection: MessageConnection, domain: string): boolean {
+    const certificate = this.#certificates.get(connection);
+    return certificate !== undefined && isForDomain(certificate, domain);
   }
 
   /** The first message of a client says whether it wants requests here (RFC 5923 §5). */

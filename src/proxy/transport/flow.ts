@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
 import { isPrivateAddress, plainAddress, subscriberOf } from '../../common/ip-address.ts';
 import { SIP_PORT, type Transport } from '../../common/transport.ts';
+import type { RequestSource } from '../../dialog/apply.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
-import type { Leg, PeerAddress } from '../../dialog/record.ts';
+import type { Leg } from '../../dialog/record.ts';
 import type { Reach } from '../../schema/config/proxy-config.ts';
 import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 
@@ -28,16 +29,6 @@ export interface Flow {
   login?: string;
   /** Stands for the password that a REGISTER has proven, so that its binding ends with that password. */
   passwordStamp?: string;
-  /** Set for a new TCP connection: if it is refused, a request may go there over UDP. */
-  orUdp?: true;
-  /** Set over UDP for a server that a dialog names: a large request may go there over TCP. */
-  orTcp?: true;
-  /** Further servers of the same domain, for a request that cannot be sent there or has no answer (RFC 3263 §4.3). */
-  others?: readonly PeerAddress[];
-  /** Where a request goes if no connection can be made there: another address of the same endpoint. */
-  orElse?: Flow;
-  /** Where a request goes if that pod has no such connection any more. */
-  otherwise?: Flow;
 }
 
 /** Sends one message along a flow; `failed` is called at most once, if a transport reports that it could not be sent. */
@@ -120,11 +111,12 @@ export function sourceOf(
   flow: Flow,
   leg: Leg,
   mesh: { readonly pod: string; isUp(pod: string): boolean },
-): Pick<LegStart, 'peer'> & { connectedTo: string; transport?: Transport } {
+): RequestSource {
   const { connectedTo, listener, peer, transport } = legAt(flow, mesh.pod);
   if (listener !== leg.listener) return { connectedTo: '', peer };
-  const staysBound = mesh.isUp(leg.connectedTo) && isOverSameFlow(flow, leg, flow.via ?? mesh.pod);
-  return { connectedTo: staysBound ? leg.connectedTo : connectedTo, peer, transport };
+  const receiver = flow.via ?? mesh.pod;
+  const staysBound = mesh.isUp(leg.connectedTo) && isOverSameFlow(flow, leg, receiver);
+  return { connectedTo: staysBound ? leg.connectedTo : connectedTo, peer, receiver, transport };
 }
 
 /** A phone over UDP sends to any pod, while its NAT is kept open only for one. That one is the first to see a new port. */

@@ -24,7 +24,8 @@ export class KnownTargets {
   #byHost = new SetMap<TargetConfig>();
   /** The listeners that send to each target. */
   #senders = new SetMap<string>();
-  #contacts: ReadonlySet<string> = new Set();
+  /** The lasting Contacts of all targets. */
+  contacts: ReadonlySet<string> = new Set();
   /** By the key of their account; of several, the first. */
   #byAccount: ReadonlyMap<string, TargetConfig> = new Map();
 
@@ -36,7 +37,7 @@ export class KnownTargets {
   replace({ routes = [], targets: all }: Routing): void {
     const targets = all.filter(({ mediaRelays }) => mediaRelays === undefined);
     this.#byName = byName(targets);
-    this.#contacts = new Set(targets.flatMap(({ contact }) => contact ?? []));
+    this.contacts = new Set(targets.flatMap(({ contact }) => contact ?? []));
     this.#byHost = new SetMap();
     this.#byAccount = new Map(
       targets
@@ -55,7 +56,7 @@ export class KnownTargets {
 
   /** Whether a target gets this `host:port` as a Contact that outlives pods (design §7). */
   hasContact(address: string): boolean {
-    return this.#contacts.has(address);
+    return this.contacts.has(address);
   }
 
   /**
@@ -66,6 +67,11 @@ export class KnownTargets {
     const contact = this.named(target)?.contact ?? '';
     const senders = this.#senders.get(target);
     return senders.size === 0 || senders.has(listener) ? contact : '';
+  }
+
+  /** Whether this name or IP address is written in the addresses of a target. */
+  hasHost(host: string): boolean {
+    return this.#byHost.get(plainAddress(host)).size > 0;
   }
 
   named(name: string | undefined): TargetConfig | undefined {

@@ -15,6 +15,8 @@ export interface SipConnections {
   open(flow: Flow, settled: (isOpen: boolean) => void): void;
   /** Whether the far end of a flow has a live connection that it opened itself. */
   isConnected(flow: Flow): boolean;
+  /** Whether the client of that connection has shown a verified certificate for a host. Sockets without TLS leave it out. */
+  isCertifiedFor?(flow: Flow, host: string): boolean;
   /** Whether datagrams arrive at a listener faster than the pod reads them. */
   isCongested(): boolean;
   /** Why a request along a flow to a target has got no answer, if TLS is the cause. */

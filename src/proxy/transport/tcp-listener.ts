@@ -50,7 +50,7 @@ export class TcpListener {
   readonly #byFarEnd = new Map<string, MessageConnection>();
   /** Connections that were replaced by others to the same far end, one for each, and may still bring late responses. */
   readonly #replaced = new Map<string, MessageConnection>();
-  /** The unanswered requests on each connection that the pod has made. */
+  /** The unanswered requests on each connection. An accepted connection has an entry only while it has such requests. */
   readonly #unanswered = new Map<MessageConnection, UnansweredRequests>();
   readonly #aliases = new ConnectionAliases();
   #isClosed = false;
@@ -106,13 +106,18 @@ export class TcpListener {
     return connection !== undefined && this.#accepted.has(connection);
   }
 
+  isCertifiedFor(from: FarEnd, host: string): boolean {
+    const connection = this.connectionTo(from);
+    return connection !== undefined && this.#aliases.isFor(connection, host);
+  }
+
   /** Sends on the connection to that far end, or makes one; `failed` is called, later, when the message did not leave. */
   send(text: string, to: FarEnd, failed: (() => void) | undefined): void {
     const connection = this.#connectionFor(to, text);
     if (!connection) {
       if (failed) process.nextTick(failed);
     } else if (failed) {
-      this.#transmit(connection, { text, to, failed, isSettled: false }, this.#unanswered.get(connection));
+      this.#transmit(connection, { text, to, failed, isSettled: false }, this.#watch(connection));
     } else this.#write(connection, text);
   }
 
@@ -147,6 +152,20 @@ export class TcpListener {
     return identified ?? { transport, address, port };
   }
 
+  /** Only its client can replace an accepted connection, so its silence is left to the sender of each request. */
+  #watch(connection: MessageConnection): UnansweredRequests | undefined {
+    if (this.#accepted.has(connection) && !this.#unanswered.has(connection)) {
+      const forget = this.#heard.bind(this, connection);
+      this.#unanswered.set(connection, new UnansweredRequests(this.#room.limits, forget));
+    }
+    return this.#unanswered.get(connection);
+  }
+
+  #heard(connection: MessageConnection): void {
+    this.#unanswered.get(connection)?.heard();
+    if (this.#accepted.has(connection)) this.#unanswered.delete(connection);
+  }
+
   /** A firewall or the far end has forgotten the connection without closing it, so the next request opens another one. */
   #replaceSilent(connection: MessageConnection, to: FarEnd): void {
     this.#events.drop('tcp_silent');
@@ -170,7 +189,8 @@ export class TcpListener {
     for (const request of requests) {
       if (request.isSettled) continue;
       request.isSettled = true;
-      const next = this.#connectionFor(request.to, request.text);
+      // Nothing listens at the port of a client, so the sender has to find another path.
+      const next = this.#accepted.has(connection) ? undefined : this.#connectionFor(request.to, request.text);
       if (next) this.#transmit(next, { ...request, isSettled: false });
       else request.failed();
     }
@@ -306,7 +326,7 @@ export class TcpListener {
     const key = keyOf(to);
     const events: ConnectionEvents = {
       message: (text) => {
-        this.#unanswered.get(connection)?.heard();
+        this.#heard(connection);
         if (slot.group === this.#forRequests) this.#room.markInUse(slot);
         if (to.transport === 'TLS') this.#aliases.note(connection, text);
         this.#batches.add(text, { listener: this.#binding.name, ...to });

@@ -122,6 +122,10 @@ export class Transports implements Sockets {
     return isStream(flow) && this.#tcp.get(flow.listener)?.isConnected(flow) === true;
   }
 
+  isCertifiedFor(flow: Flow, host: string): boolean {
+    return isStream(flow) && this.#tcp.get(flow.listener)?.isCertifiedFor(flow, host) === true;
+  }
+
   connectionTo(flow: Flow): object | undefined {
     return isStream(flow) ? this.#tcp.get(flow.listener)?.connectionTo(flow) : undefined;
   }

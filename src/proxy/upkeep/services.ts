@@ -12,7 +12,7 @@ export interface UpkeepServices {
 type Given = Core & RehomingServices;
 
 export function buildUpkeep(given: Given): UpkeepServices {
-  const phoneLegs = new PhoneLegs(given, given.monotonicMs);
+  const phoneLegs = new PhoneLegs(given);
   const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
   return { timers: new CallTimers(given.runtime, { ...given, mediaWatch, phoneLegs }) };
 }

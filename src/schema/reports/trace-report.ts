@@ -30,6 +30,8 @@ export type DecisionCode =
   | 'home'
   /** An endpoint could not be re-homed. */
   | 'away'
+  /** A request takes another path to an endpoint than the usual one. */
+  | 'path'
   | 'relay'
   /** A step by which the call gets another server. */
   | 'replace'

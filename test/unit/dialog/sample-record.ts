@@ -21,6 +21,7 @@ const caller: Leg = {
   gateway: '',
   site: '',
   connectedTo: '',
+  balancedTo: '',
   account: '',
   login: '',
   isDirect: false,

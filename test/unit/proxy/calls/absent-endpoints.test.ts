@@ -254,7 +254,7 @@ describe('a request to a phone that has lost its connection', () => {
     expect(pod.sentTo(FIRST.address, 'BYE')).toHaveLength(1);
   });
 
-  test('is repeated for five minutes at most if it is a BYE that has the phone connect again each time', () => {
+  test('follows the phone only until its timeout if it is a BYE that has the phone connect again each time', () => {
     pod.refusing.clear();
     pod.connections.add(`${FIRST.address}:${String(FIRST.port)}`);
     send('BYE');
@@ -264,8 +264,7 @@ describe('a request to a phone that has lost its connection', () => {
       pod.registered({ ...FIRST, port });
       pod.clock.advance(20_000);
     }
-    const { length } = pod.sentTo(FIRST.address, 'BYE');
-    expect(length).toBeGreaterThan(5);
-    expect(length).toBeLessThan(12);
+    const byes = pod.sent.filter(({ text }) => text.startsWith('BYE '));
+    expect(byes.map(({ flow }) => flow.port)).toEqual([FIRST.port, FIRST.port + 1, FIRST.port + 2, 5062]);
   });
 });

@@ -29,7 +29,8 @@ test.each<[string, Partial<Leg>]>([
   late.response(fork);
 
   expect(pod.lines.map((line) => line.slice(0, 3))).toEqual(['ACK', 'ACK', 'BYE']);
-  expect(pod.sent).toEqual(expected);
+  // Each request has its own functions in the list of its paths.
+  expect(JSON.stringify(pod.sent)).toBe(JSON.stringify(expected));
 });
 
 test('keeps what leases, credentials, rewrites and reconnections need', () => {

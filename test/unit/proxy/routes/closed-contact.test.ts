@@ -81,7 +81,10 @@ describe.each(['Auto', 'Source', 'Contact'])(
 describe('the next hop of a server', () => {
   function ports(call: Call): (number | undefined)[] {
     let found: (number | undefined)[] = [];
-    pod.pod.nextHops.ofLeg(call.record, 1, ({ orElse, port }) => (found = [port, orElse?.port]));
+    pod.pod.nextHops.allOf(call.record, 1, (paths) => {
+      const [first, second] = paths.filter(({ kind }) => kind !== 'datagram');
+      found = [first.port, second?.port];
+    });
     return found;
   }
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { emptyLeg } from '../../../../src/dialog/empty-record.ts';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
-import { NextHops, type NextHopParts } from '../../../../src/proxy/routes/next-hop.ts';
+import { NextHops, type NextHopsParts } from '../../../../src/proxy/routes/next-hop.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { Reach } from '../../../../src/schema/config/proxy-config.ts';
-import { withoutGateways } from '../fakes.ts';
+import { fakeRuntime, ManualClock, withoutGateways } from '../fakes.ts';
 
 const CONTACT = { address: '192.0.2.7', port: 5070 };
 /** Address of a pod. */
@@ -13,6 +14,7 @@ const SOURCE = { address: '127.0.0.9', port: 5099 };
 function legTo(remoteTarget: string, more: Partial<Leg> = {}): Leg {
   const peer = { address: '127.0.0.9', port: 5099 };
   return {
+    ...emptyLeg(),
     listener: 'public',
     transport: 'UDP',
     peer,
@@ -24,7 +26,7 @@ function legTo(remoteTarget: string, more: Partial<Leg> = {}): Leg {
 }
 
 /** Knows a phone by one IPv4 address, and the servers of a carrier. */
-const NAMES: NextHopParts['names'] = {
+const NAMES: NextHopsParts['names'] = {
   find: (host, { family, port = 5060 }, use) => {
     const isPhone = host === 'phone.example' && family === 4;
     const servers = host === 'carrier.example' ? ['192.0.2.41', OWN, '192.0.2.42'] : [];
@@ -51,7 +53,9 @@ function newHops(live = false, reach: Reach = 'Auto', has = () => true): NextHop
     mesh: MESH,
     named: { has: () => false },
     names: NAMES,
+    peerFlows: { of: () => [] },
     reconnections,
+    runtime: fakeRuntime(new ManualClock()),
     targetHosts: { hostsAt: (address) => [address] },
   });
 }
@@ -62,6 +66,12 @@ function atOnce(hops: NextHops, leg: Leg): Flow | undefined {
   hops.ofLeg(callTo(leg), 0, (flow) => {
     found = flow;
   });
+  return found;
+}
+
+function pathsOf(hops: NextHops, leg: Leg): readonly Flow[] {
+  let found: readonly Flow[] = [];
+  hops.allOf(callTo(leg), 0, (paths) => (found = paths));
   return found;
 }
 
@@ -76,6 +86,7 @@ describe('the next hop of a leg', () => {
       transport: 'UDP',
       address,
       port,
+      kind: 'contact',
     });
   });
 
@@ -111,7 +122,7 @@ describe('the next hop of a leg', () => {
     const otherwise = { address: '127.0.0.1', port: 5070 };
     // The endpoint may be behind a NAT, and another one have the same port towards this pod.
     for (const live of [true, false])
-      expect(atOnce(newHops(live), leg)).toMatchObject({ ...SOURCE, via: 'b', otherwise });
+      expect(pathsOf(newHops(live), leg)).toMatchObject([{ ...SOURCE, via: 'b' }, otherwise]);
     expect(atOnce(newHops(true), { ...leg, connectedTo: 'c' })).toMatchObject(otherwise);
   });
 
@@ -128,12 +139,10 @@ describe('the next hop of a leg', () => {
 
   it('is a server of its domain if it names no port, and then the next one (RFC 3263 §4)', () => {
     const routeSet = ['<sip:carrier.example;lr>'];
-    expect(atOnce(newHops(), legTo('sip:a@192.0.2.7', { routeSet, transport: 'TLS' }))).toMatchObject({
-      address: '192.0.2.41',
-      port: 5071,
-      serverName: 'carrier.example',
-      others: [{ address: '192.0.2.42', port: 5071 }],
-    });
+    expect(pathsOf(newHops(), legTo('sip:a@192.0.2.7', { routeSet, transport: 'TLS' }))).toMatchObject([
+      { address: '192.0.2.41', port: 5071, serverName: 'carrier.example' },
+      { address: '192.0.2.42', port: 5071, serverName: 'carrier.example' },
+    ]);
     const hop = { address: '192.0.2.30', port: 5060 };
     expect(atOnce(newHops(), legTo('sip:a@phone.example'))).toMatchObject(hop);
   });
@@ -204,31 +213,25 @@ describe('the transport of a request', () => {
     ['TCP', 'sip:a@192.0.2.7;ob', 'UDP'],
     ['UDP', 'sip:a@192.0.2.7;transport=sctp', 'UDP'],
     ['TCP', 'sip:a@phone.example', 'TCP'],
+    ['TLS', 'sip:a@192.0.2.7', 'TLS'],
+    ['TLS', 'sip:a@192.0.2.7;transport=tcp', 'TLS'],
+    ['TLS', 'sip:a@192.0.2.7;transport=udp', 'TLS'],
   ] as const)('of a leg that began over %s is, for %s, %s', (transport, target, expected) => {
     expect(atOnce(newHops(), legTo(target, { transport }))?.transport).toBe(expected);
   });
 
   it('is that of the leg if its listener has no other', () => {
-    const listeners = { has: () => false, reachOf: () => 'Auto' as const };
-    const connections = { hasConnection: (): boolean => false };
-    const hops = new NextHops({
-      gateways: withoutGateways(),
-      addresses: PODS,
-      connections,
-      knownTargets,
-      listeners,
-      mesh: MESH,
-      names: NAMES,
-      reconnections,
-      targetHosts: { hostsAt: (address) => [address] },
-    });
+    const hops = newHops(false, 'Auto', () => false);
     expect(atOnce(hops, legTo('sip:a@192.0.2.7;transport=tcp'))).toMatchObject({ transport: 'UDP' });
   });
 
-  it('may become UDP if a new connection is refused, not if an open one breaks', () => {
+  it('becomes UDP only after the open connection and a new one have failed', () => {
     const leg = legTo('sip:a@192.0.2.7;transport=tcp', { transport: 'TCP' });
-    expect(atOnce(newHops(false), leg)).toMatchObject({ orUdp: true });
-    expect(atOnce(newHops(true), leg)).not.toHaveProperty('orUdp');
+    expect(pathsOf(newHops(true), leg)).toMatchObject([
+      { ...SOURCE, transport: 'TCP' },
+      { address: '192.0.2.7', transport: 'TCP' },
+      { address: '192.0.2.7', transport: 'UDP' },
+    ]);
   });
 });
 
@@ -246,9 +249,8 @@ describe.each(['UDP', 'TCP'])('a next hop that asks for TLS on a leg over %s', (
     [SECURE, { isDirect: true, connectedTo: 'dead' }, SOURCE.address],
     [SECURE, { target: 'carrier', server: SOURCE }, '192.0.2.7'],
   ])('gets TLS and no other way for %s with %j', (uri, more, address) => {
-    const flow = atOnce(newHops(true, 'Auto', plain), legTo(uri, { transport, ...more }));
-    expect(flow).toMatchObject({ transport: 'TLS', address, port: 5061 });
-    expect(flow.orElse ?? flow.orUdp ?? flow.otherwise).toBeUndefined();
+    const paths = pathsOf(newHops(true, 'Auto', plain), legTo(uri, { transport, ...more }));
+    expect(paths).toMatchObject([{ transport: 'TLS', address, port: 5061 }]);
   });
 
   it.each(['sip:a@192.0.2.7;transport=wss', 'sips:a@192.0.2.7;transport=ws'])(

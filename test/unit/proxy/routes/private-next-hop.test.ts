@@ -50,6 +50,8 @@ function nextHop({
         );
       },
     },
+    peerFlows: { of: () => [] },
+    runtime: { monotonicMs: () => 0 },
     reconnections: { follow: () => false },
     targetHosts,
   });

@@ -54,7 +54,7 @@ describe('while the backlog waits for its next slice', () => {
     receive('b', { kind: 'unsent', key: 'k' });
     expect(unsent).not.toHaveBeenCalled();
     pod.clock.advance(20);
-    expect(unsent).toHaveBeenCalledWith('k');
+    expect(unsent).toHaveBeenCalledWith('k', 'b');
   });
 });
 

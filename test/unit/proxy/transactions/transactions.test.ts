@@ -1,6 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { Transactions, type ClientRequest } from '../../../../src/proxy/transactions/transactions.ts';
+import type { ClientRequest } from '../../../../src/proxy/transactions/handles.ts';
+import { Transactions } from '../../../../src/proxy/transactions/transactions.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
+import { inOrder } from '../../../../src/proxy/transport/path.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
@@ -24,7 +26,15 @@ function newTransactions(): Transactions {
   };
   const confirmed = { has: () => true, noteAck: () => undefined, noteAnswer: () => undefined };
   const largeRequests = { transmitterOf: () => undefined };
-  return new Transactions(fakeRuntime(clock), { confirmed, largeRequests, noteFailure, send, timers });
+  return new Transactions(fakeRuntime(clock), {
+    confirmed,
+    isStalled: () => false,
+    largeRequests,
+    noteFailure,
+    pod: 'a',
+    send,
+    timers,
+  });
 }
 
 function text(start: string, method: string): string {
@@ -116,10 +126,15 @@ describe('a request whose connection is refused', () => {
   const overTcp = (body = ''): string =>
     text('BYE sip:c@d SIP/2.0', 'BYE').replace('SIP/2.0/UDP', 'SIP/2.0/TCP') + body;
 
-  function send(message: string, flow: Partial<Flow> = {}): string[] {
+  function send(message: string, ...others: Flow[]): string[] {
     const heard: string[] = [];
     newTransactions().openClient(
-      { text: message, method: 'BYE', branch: BRANCH, flow: { ...FLOW, transport: 'TCP', ...flow } },
+      {
+        text: message,
+        method: 'BYE',
+        branch: BRANCH,
+        flow: inOrder({ ...FLOW, transport: 'TCP' }, ...others),
+      },
       { response: () => undefined, failed: (cause) => heard.push(cause) },
     );
     failSend?.();
@@ -127,7 +142,7 @@ describe('a request whose connection is refused', () => {
   }
 
   it('is sent and repeated over UDP, with UDP in its Via', () => {
-    const heard = send(overTcp(), { orUdp: true });
+    const heard = send(overTcp(), FLOW);
     clock.advance(600);
     expect(sent).toEqual([overTcp(), text('BYE sip:c@d SIP/2.0', 'BYE'), text('BYE sip:c@d SIP/2.0', 'BYE')]);
     expect(heard).toEqual([]);
@@ -136,21 +151,16 @@ describe('a request whose connection is refused', () => {
   });
 
   it('goes on to the next server of the domain', () => {
-    const others = [{ address: '192.0.2.2', port: 5071 }];
-    expect(send(overTcp(), { others })).toEqual([]);
+    const other: Flow = { ...FLOW, transport: 'TCP', address: '192.0.2.2', port: 5071 };
+    expect(send(overTcp(), other)).toEqual([]);
     expect(sent).toEqual([overTcp(), overTcp()]);
     expect(failures).toEqual([FLOW.address]);
     failSend?.();
     expect(failures).toEqual([FLOW.address, '192.0.2.2']);
   });
 
-  it('goes where its flow says', () => {
-    expect(send(overTcp(), { otherwise: FLOW })).toEqual([]);
-    expect(sent).toEqual([overTcp(), text('BYE sip:c@d SIP/2.0', 'BYE')]);
-  });
-
   it('goes over UDP even if it is large', () => {
-    expect(send(overTcp('x'.repeat(1300)), { orUdp: true })).toEqual([]);
+    expect(send(overTcp('x'.repeat(1300)), FLOW)).toEqual([]);
     expect(sent.at(-1)).toContain('SIP/2.0/UDP');
   });
 
@@ -171,7 +181,7 @@ describe('a request to a server that stays silent', () => {
   ): { transactions: Transactions; heard: string[] } {
     const heard: string[] = [];
     const transactions = newTransactions();
-    const flow = { ...FLOW, others: OTHERS };
+    const flow = inOrder(FLOW, ...OTHERS.map((server) => ({ ...FLOW, ...server })));
     transactions.openClient(
       { text: text(`${method} sip:c@d SIP/2.0`, method), method, branch: BRANCH, flow, ...more },
       { response: ({ status }) => heard.push(String(status)), failed: (cause) => heard.push(cause) },
@@ -180,7 +190,7 @@ describe('a request to a server that stays silent', () => {
   }
 
   it.each(['INVITE', 'BYE'])(
-    'goes on to the next one every 4 s, and then waits for the last: %s',
+    'goes on to the next one every 4 s, and waits for all until its timeout: %s',
     (method) => {
       const { heard, transactions } = send(method);
       clock.advance(3_900);
@@ -189,7 +199,7 @@ describe('a request to a server that stays silent', () => {
       expect(failures).toEqual([FLOW.address]);
       clock.advance(4_050);
       expect(failures).toEqual([FLOW.address, '192.0.2.2']);
-      clock.advance(31_800);
+      clock.advance(23_800);
       expect(heard).toEqual([]);
       clock.advance(500);
       expect(heard).toEqual(['timeout']);
@@ -297,10 +307,10 @@ describe('a request that was received', () => {
 });
 
 describe('a request over the connection of a pod that dies', () => {
-  function send(method: string, otherwise?: Flow): { transactions: Transactions; heard: string[] } {
+  function send(method: string, ...others: Flow[]): { transactions: Transactions; heard: string[] } {
     const transactions = newTransactions();
     const heard: string[] = [];
-    const flow: Flow = { ...FLOW, transport: 'TCP', via: 'b', ...(otherwise && { otherwise }) };
+    const flow = inOrder({ ...FLOW, transport: 'TCP', via: 'b' }, ...others);
     transactions.openClient(
       { text: text(`${method} sip:c@d SIP/2.0`, method), method, branch: BRANCH, flow },
       { response: ({ status }) => heard.push(String(status)), failed: (cause) => heard.push(cause) },

@@ -1,0 +1,50 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
+import { viaOver } from '../../dialog/hop.ts';
+import { clientKey, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Send } from '../transport/flow.ts';
+import type { Path, PathList } from '../transport/path.ts';
+import { MAX_PATHS } from './path-walk.ts';
+
+const MAX_BYTES = 2 * 1024 * 1024;
+/** The list of paths keeps the record of a call in memory. */
+const LIST_BYTES = 2_000;
+
+/** Sends requests whose failure no transaction waits for, such as ACKs. Nothing answers them, so only an error leads to the next path. */
+export class LoneRequests {
+  readonly #send: Send;
+  /** The last requests that other pods were to send. */
+  readonly #emitted = new BoundedMap<string, { bytes: number; failed: () => void }>({
+    bytes: { max: MAX_BYTES, of: ({ bytes }) => bytes },
+  });
+
+  constructor(send: Send) {
+    this.#send = send;
+  }
+
+  /** Sends any message. A sender that passes `failed` walks the paths itself. */
+  readonly send = (path: Path, text: string, failed?: () => void): void => {
+    if (failed || !path.list) this.#send(path, text, failed);
+    else this.#try(path.list, [path], path, text);
+  };
+
+  /** Another pod could not send a request. */
+  unsent(key: string): void {
+    const request = this.#emitted.get(key);
+    this.#emitted.delete(key);
+    request?.failed();
+  }
+
+  #try(list: PathList, tried: readonly Path[], path: Path, text: string): void {
+    const failed = (): void => {
+      list.failed?.(path);
+      list.next(tried, 'error', (next) => {
+        if (next && tried.length < MAX_PATHS)
+          this.#try(list, [...tried, next], next, viaOver(text, next.transport));
+      });
+    };
+    const request = path.via === undefined ? undefined : parseMessage(text);
+    if (request instanceof SipMessage)
+      this.#emitted.set(clientKey(request) ?? '', { bytes: text.length + LIST_BYTES, failed });
+    this.#send(path, text, failed);
+  }
+}

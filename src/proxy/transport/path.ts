@@ -1,0 +1,60 @@
+import type { Flow } from './flow.ts';
+
+/** Why a flow leads to the endpoint of a leg (design §5). */
+export type PathKind =
+  /** The flow of the leg's last request or of its registration. */
+  | 'own'
+  /** Another flow that the same trunk or device has opened. */
+  | 'peer'
+  /** The first Route, or the Contact of a server. */
+  | 'server'
+  /** The Contact of an endpoint that may be a phone. */
+  | 'contact'
+  /** The host from which the endpoint sends. */
+  | 'source'
+  /** The address of the server in its target. */
+  | 'listed'
+  /** UDP to an address that has refused a connection. */
+  | 'datagram';
+
+/** `error`: the request could not be sent, or its connection has ended. */
+export type PathFailure = 'error' | 'silence';
+
+/** The flow of a request, and its place among the paths to the same receiver. */
+export interface Path extends Flow {
+  kind?: PathKind;
+  /** Left out if this is the only path. */
+  list?: PathList;
+}
+
+/** The paths to one receiver, best first. */
+export interface PathList {
+  /** How long the first path may stay silent, in ms, if that is shorter than usual. */
+  readonly patienceMs?: number | undefined;
+  /** Gives `use` the best path that a request has not tried, at once unless a name has to be resolved. */
+  next(tried: readonly Path[], failure: PathFailure, use: (path: Path | undefined) => void): void;
+  /** A request could not be sent along a path. */
+  failed?(path: Path): void;
+  /** The first response to a request has come along one of the paths that it has tried. */
+  answered?(path: Path, tried: readonly Path[]): void;
+}
+
+/** Whether a path exists only at the pod that has its connection, or that a NAT admits. */
+export function isBound({ kind }: Path): boolean {
+  return kind === 'own' || kind === 'peer';
+}
+
+/** The same for all flows that lead from one pod to one socket. `self` is the pod of a flow without `via`. */
+export function pathKey({ address, listener, port, transport, via }: Flow, self: string): string {
+  return `${via ?? self} ${listener} ${transport} ${address} ${String(port)}`;
+}
+
+/** The first path of a list that does not change. */
+export function inOrder(first: Path, ...rest: readonly Path[]): Path {
+  const list: PathList = {
+    next: (tried, _failure, use) => {
+      use(rest[tried.length - 1]);
+    },
+  };
+  return { ...first, list };
+}
