@@ -335,7 +335,7 @@ spec:
                             - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS', 'WS', 'WSS']
                               message: must be one of UDP, TCP, TLS, WS, WSS
                       sources:
-                        description: "Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
+                        description: "Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
                         minItems: 1
                         maxItems: 10000
                         type: array
@@ -1985,6 +1985,13 @@ spec:
                                 message: must be a name of letters, digits, ".", "-" and "_"
                             maxLength: 63
                             type: string
+                          contact:
+                            description: "The address that is registered. Pod: that of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not get it, that of the pod. Default: Pod. Values: Pod, Listener."
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['POD', 'LISTENER']
+                                message: must be one of Pod, Listener
                           expiresSeconds:
                             description: "Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it. A duration from 1m to 24h. Default: 600."
                             default: 600

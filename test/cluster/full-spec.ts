@@ -215,7 +215,12 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         dtmf: 'RFC4733',
         replacement: { calls: 'All', keepHeaders: ['X-Tenant'], giveUpAfter: '20s', maxPerCall: 2 },
         credentials: { secretName: 'trunk', realm: 'carrier.example' },
-        register: { address: 'account@carrier.example', via: 'public', expiresSeconds: 600 },
+        register: {
+          address: 'account@carrier.example',
+          via: 'public',
+          contact: 'Listener',
+          expiresSeconds: 600,
+        },
         rewrite: rewriteOf({
           prefixes: [{ strip: '0', add: '+49', length: 10 }],
           copyFrom: 'From',

@@ -1,5 +1,5 @@
 import { transportsWithContact } from '../../schema/config/contact-settings.ts';
-import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
+import type { ListenerConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
 
 /** The settings of a listener that decide which Contact its endpoints get. */
 export type ListenerContact = Pick<
@@ -12,6 +12,16 @@ export function contactWarnings(listener: ListenerContact): string[] {
   return [unusedSetting(listener), unusableAddress(listener)].flatMap((warning) =>
     warning === undefined ? [] : `listener ${listener.name}: ${warning}`,
   );
+}
+
+/** A line if a target is to register the `contact` of a listener that has none. */
+export function registerWarnings(
+  { name, register }: Pick<TargetConfig, 'name' | 'register'>,
+  listeners: readonly ListenerContact[],
+): string[] {
+  if (register?.contact !== 'Listener') return [];
+  if (listeners.some((each) => each.name === register.via && each.contact !== undefined)) return [];
+  return [`target ${name}: register.contact has no effect, because listener ${register.via} has no contact`];
 }
 
 function unusedSetting({ contact, contactTransports, transports }: ListenerContact): string | undefined {

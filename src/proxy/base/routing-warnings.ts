@@ -3,13 +3,13 @@ import { unknownPlaceholders } from '../../dialog/placeholders.ts';
 import { openListeners, type ListenerAccess } from './open-listeners.ts';
 import type { RouteConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
 import { blockedRewrites } from './blocked-rewrites.ts';
-import { contactWarnings, type ListenerContact } from './contact-warnings.ts';
+import { contactWarnings, registerWarnings, type ListenerContact } from './contact-warnings.ts';
 
 /** What a config file and a SipCluster have in common. */
 interface Routing {
   readonly listeners: readonly (ListenerAccess & ListenerContact)[];
   readonly routes: readonly RouteConfig[];
-  readonly targets: readonly Pick<TargetConfig, 'name' | 'rewrite'>[];
+  readonly targets: readonly Pick<TargetConfig, 'name' | 'register' | 'rewrite'>[];
 }
 
 /** One line for each valid setting that probably treats calls otherwise than its author expects. */
@@ -19,6 +19,7 @@ export function routingWarnings({ listeners, routes, targets }: Routing): string
       ({ what }) => `${what}: remove that entry, since accounts can log in from anywhere without it`,
     ),
     ...listeners.flatMap(contactWarnings),
+    ...targets.flatMap((target) => registerWarnings(target, listeners)),
     ...blockedRewrites(routes, targets),
     ...routes.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `routes[${index}]`)),
     ...targets.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `targets[${index}]`)),

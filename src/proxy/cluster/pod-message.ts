@@ -289,6 +289,8 @@ const podMessage = union({
       port: [4, uint],
       serviceRoute: [5, list(ownText)],
       leftMs: [6, uint],
+      domain: [7, optional(ownText)],
+      nonces: [8, optional(list(struct({ key: [1, ownText], cnonce: [2, ownText], nonceCount: [3, uint] })))],
     },
   ],
 });

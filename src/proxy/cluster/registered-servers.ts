@@ -11,10 +11,23 @@ export interface TargetAccount {
   readonly account: string;
 }
 
+/** How far a nonce has been used (RFC 7616 §3.4). */
+export interface NonceUse {
+  /** A hash of realm and nonce. */
+  readonly key: string;
+  /** It stays, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616 §3.4.2). */
+  readonly cnonce: string;
+  readonly nonceCount: number;
+}
+
 /** Where an account is registered. */
 export interface RegisteredServer extends PeerAddress {
   /** Values of Route for its requests (RFC 3608). */
   readonly serviceRoute: string[];
+  /** The name and transport by which DNS has led to the server. */
+  readonly domain?: string | undefined;
+  /** The nonces of the last REGISTER. A registrar may give the next pod the same ones. */
+  readonly nonces?: NonceUse[] | undefined;
 }
 
 /** A registration, and when it expires on the monotonic clock. */
@@ -77,9 +90,10 @@ export class RegisteredServers {
   }
 
   /** Takes the report of another pod. */
-  learn({ account, address, leftMs, port, serviceRoute, target }: PodMessage & { kind: 'registered' }): void {
+  learn(message: PodMessage & { kind: 'registered' }): void {
+    const { account, address, domain, leftMs, nonces, port, serviceRoute, target } = message;
     const untilMs = this.#parts.monotonicMs() + leftMs;
-    this.#heard.set(target, { target, account, address, port, serviceRoute, untilMs });
+    this.#heard.set(target, { target, account, address, port, serviceRoute, domain, nonces, untilMs });
   }
 
   #send(pod: string, { untilMs, ...registration }: Registration): void {

@@ -13,6 +13,7 @@ import {
 } from '../../sip/index.ts';
 import { LOG_INTERVAL_MS } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { NonceUse } from '../cluster/registered-servers.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
 import { CredentialFiles, problemsOf } from './credential-files.ts';
@@ -108,6 +109,16 @@ export class Credentials {
       header,
       this.#digests.answer(challenge, identity, message),
     ]);
+  }
+
+  /** How far the nonces in the credentials of a request have been used. */
+  noncesIn(credentials: readonly HeaderLine[]): NonceUse[] {
+    return this.#answeredBy(credentials).flatMap(({ challenge }) => this.#digests.useOf(challenge) ?? []);
+  }
+
+  /** Counts on from the nonces of another pod, since a server takes each count only once. */
+  resume(nonces: readonly NonceUse[]): void {
+    for (const use of nonces) this.#digests.resume(use);
   }
 
   #answeredBy(credentials: readonly HeaderLine[]): Asked[] {

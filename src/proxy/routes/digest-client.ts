@@ -8,6 +8,7 @@ import {
   type SipMessage,
 } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
+import type { NonceUse } from '../cluster/registered-servers.ts';
 import type { DigestIdentity } from './credential-files.ts';
 
 /** Servers choose the nonces, so the number of those that are counted is bounded. */
@@ -21,11 +22,9 @@ export const HASHES: DigestHashes = {
 };
 
 /** A challenge that has been answered. */
-interface UsedNonce {
-  readonly challenge: DigestChallenge;
-  /** It stays, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616 §3.4.2). */
-  readonly cnonce: string;
-  readonly nonceCount: number;
+interface UsedNonce extends NonceUse {
+  /** Missing if another pod has answered it. */
+  readonly challenge?: DigestChallenge;
 }
 
 /** Computes the answers to digest challenges, and counts the uses of each nonce (RFC 7616 §3.4). */
@@ -52,18 +51,29 @@ export class DigestClient {
     return this.#used.get(keyOf(answered))?.challenge ?? answered;
   }
 
+  /** How far the nonce of a challenge has been used. */
+  useOf(challenge: DigestChallenge): NonceUse | undefined {
+    const used = this.#used.get(keyOf(challenge));
+    return used && { key: used.key, cnonce: used.cnonce, nonceCount: used.nonceCount };
+  }
+
+  /** Counts on from the use of another pod. */
+  resume(use: NonceUse): void {
+    if (use.nonceCount > (this.#used.get(use.key)?.nonceCount ?? 0)) this.#used.set(use.key, use);
+  }
+
   #use(challenge: DigestChallenge): UsedNonce {
     const key = keyOf(challenge);
     const former = this.#used.get(key);
     const cnonce = former?.cnonce ?? this.#random.hex(CNONCE_DIGITS);
-    const used = { challenge, cnonce, nonceCount: (former?.nonceCount ?? 0) + 1 };
+    const used = { key, challenge, cnonce, nonceCount: (former?.nonceCount ?? 0) + 1 };
     this.#used.set(key, used);
     return used;
   }
 }
 
 function keyOf({ nonce, realm }: DigestChallenge): string {
-  return `${realm}\n${nonce}`;
+  return hash('sha256', `${realm}\n${nonce}`, 'base64');
 }
 
 function hashOfBytes(algorithm: string): HexHash {

@@ -57,6 +57,9 @@ export function buildRoutes(given: Given): RoutesServices {
   inbox.on('challenged', (_from, { key, tried }) => {
     services.challenges.learn(key, tried);
   });
+  servers.onChange(({ target }) => {
+    services.targetRegistrations.followServers(target);
+  });
   followConfig(services);
   return services;
 }

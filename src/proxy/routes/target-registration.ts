@@ -30,7 +30,8 @@ import type { SipConnections } from '../transport/sockets.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { registeredContacts } from './registered-contacts.ts';
-import { beginningWith } from './server-order.ts';
+import { beginningWith, domainOf, isSameServer } from './server-order.ts';
+import type { Targets } from './targets.ts';
 
 /** Each call to the target carries the route, and each pod gets it. */
 const MAX_SERVICE_ROUTE_BYTES = 2_000;
@@ -59,6 +60,7 @@ export interface TargetRegistrationParts {
   readonly listeners: Listeners;
   readonly registered: RegisteredServers;
   readonly targetHosts: TargetHosts;
+  readonly targets: Targets;
   readonly transactions: Transactions;
 }
 
@@ -79,7 +81,7 @@ const MAX_DELAY_MS = 300_000;
 /** Interval at which a pod without a lease checks whether it has one again, in ms. */
 const LEASE_RETRY_MS = 1_000;
 const UNAVAILABLE: ReadonlySet<number> = new Set([408, 480, 500, 502, 503, 504]);
-/** How often the connection to a registrar is checked, in ms. */
+/** How often the choice of a registrar and the connection to it are checked, in ms. */
 const CONNECTION_CHECK_MS = 5_000;
 /** Bounds for what a registrar chooses, in seconds. */
 const SHORTEST_S = 10;
@@ -122,6 +124,8 @@ export class TargetRegistration {
   #expiresSeconds: number;
   /** The server that last had the registration of the cluster. It is tried first. */
   #server: PeerAddress | undefined;
+  /** The first choice when the pod last registered. It differs from `#server` if it did not accept the REGISTER. */
+  #firstChoice: PeerAddress | undefined;
   #cseq = 0;
   #failures = 0;
   #untilMs = -Infinity;
@@ -162,6 +166,11 @@ export class TargetRegistration {
     else this.#wait(LEASE_RETRY_MS, this.start);
   };
 
+  /** Registers at once if calls are to go to another server now. */
+  followServers(): void {
+    if (this.#client === undefined && this.#why === '' && this.#hasOtherChoice()) this.start();
+  }
+
   /** Leaves the registration to the next owner of the shard, which removes this pod's Contact. */
   stop(): void {
     this.#isStopped = true;
@@ -173,7 +182,9 @@ export class TargetRegistration {
 
   /** Without the credentials of an earlier request, which a registrar would take for a replay. */
   #begin(removed: readonly string[], isLonger = false): void {
-    this.#send({ logIn: new LogIn(this.#parts.credentials), removed, isLonger });
+    const { credentials, registered } = this.#parts;
+    credentials.resume(registered.of(this.#account)?.nonces ?? []);
+    this.#send({ logIn: new LogIn(credentials), removed, isLonger });
   }
 
   #send(attempt: Attempt): void {
@@ -215,21 +226,31 @@ export class TargetRegistration {
     return failure === undefined ? `it does not answer at ${where}` : `TLS to ${where} fails: ${failure}`;
   }
 
+  #hasOtherChoice(): boolean {
+    const [first] = this.#servers();
+    return (
+      first !== undefined && !isSameServer(first, this.#server) && !isSameServer(first, this.#firstChoice)
+    );
+  }
+
+  /** As for calls, servers that are down or drain come last. */
   #servers(): readonly TargetServer[] {
-    const { listeners, targetHosts } = this.#parts;
-    const { addresses, register } = this.#target;
+    const { listeners, targetHosts, targets } = this.#parts;
+    const { addresses, name, register } = this.#target;
     const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
     const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
-    return beginningWith(
+    const all = beginningWith(
       this.#server,
       addresses.flatMap((each) => targetHosts.serversAt(each, choice)),
     );
+    const avoided = all.filter((server) => targets.isDown(name, server) || targets.isClosed(name, server));
+    return [...all.filter((server) => !avoided.includes(server)), ...avoided];
   }
 
   #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
     const { register, rewrite } = this.#target;
     const { address } = register;
-    const contact = this.#user.mark(contactOfPod(address, hop));
+    const contact = this.#user.mark(contactOfPod(register, hop));
     const expiresSeconds = this.#expiresSeconds;
     const request = { ...this.#ids, address, contact, cseq: ++this.#cseq, expiresSeconds, removed };
     const text = writeRegister({ ...hop, credentials: logIn.credentials }, request);
@@ -286,7 +307,7 @@ export class TargetRegistration {
       log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
     this.#untilMs = monotonicMs() + grantedMs;
     this.#failures = 0;
-    this.#share(response, flow, grantedMs);
+    this.#share(response, flow, attempt, grantedMs);
     this.#settle('');
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
     if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0)
@@ -294,7 +315,8 @@ export class TargetRegistration {
   }
 
   /** Lets all pods send their requests to this server, along its Service-Route. */
-  #share(response: SipMessage, { address, port }: Flow, grantedMs: number): void {
+  #share(response: SipMessage, flow: Flow, { logIn }: Attempt, grantedMs: number): void {
+    const { credentials, registered } = this.#parts;
     const { target } = this.#account;
     const serviceRoute = serviceRouteIn(response);
     if (!serviceRoute)
@@ -302,8 +324,11 @@ export class TargetRegistration {
         code: 'SERVICE_ROUTE_IGNORED',
         target,
       });
-    this.#server = { address, port };
-    this.#parts.registered.set(this.#account, { address, port, serviceRoute: serviceRoute ?? [] }, grantedMs);
+    this.#server = { address: flow.address, port: flow.port };
+    [this.#firstChoice] = this.#servers();
+    const nonces = credentials.noncesIn(logIn.headers);
+    const server = { ...this.#server, serviceRoute: serviceRoute ?? [], domain: domainOf(flow), nonces };
+    registered.set(this.#account, server, grantedMs);
   }
 
   /** A 2xx lists all bindings (RFC 3261 §10.3), so the pod has none. */
@@ -335,7 +360,7 @@ export class TargetRegistration {
   #check(flow: Flow, atMs: number, connection: object | undefined): void {
     const leftMs = atMs - this.#runtime.monotonicMs();
     const current = this.#parts.connections.connectionTo(flow);
-    if (leftMs <= 0 || (connection && current !== connection)) {
+    if (leftMs <= 0 || (connection && current !== connection) || this.#hasOtherChoice()) {
       this.start();
       return;
     }
@@ -389,9 +414,9 @@ function isRoute(value: string): boolean {
 }
 
 /** The URI at which this pod takes the calls for an address of record. */
-function contactOfPod(address: string, { sentBy, transport }: Hop): string {
+function contactOfPod({ address, contact }: RegisteringTarget['register'], hop: Hop): string {
   const user = address.slice(0, address.lastIndexOf('@'));
-  return `sip:${user}@${sentBy}${transportParameter(transport)}`;
+  return `sip:${user}@${contact === 'Listener' ? hop.contact : hop.sentBy}${transportParameter(hop.transport)}`;
 }
 
 /** Writes a REGISTER (RFC 3261 §10.2). */

@@ -88,6 +88,12 @@ export class TargetRegistrations {
     }
   }
 
+  /** A server of this target has changed its state. */
+  followServers(name: string): void {
+    for (const { registration, target } of this.#active.values())
+      if (target === name) registration.followServers();
+  }
+
   stop(): void {
     this.#isStarted = false;
     this.update();

@@ -17,7 +17,7 @@ import type { RegisteredServers } from '../cluster/registered-servers.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
 import type { ServerChoice, TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, type Server } from './server.ts';
-import { beginningWith, byHash, isHashed } from './server-order.ts';
+import { byHash, isHashed, registeredFirst } from './server-order.ts';
 import { Servers, type ListedServer, type ServersParts } from './servers.ts';
 import { serversAllowedBy } from './tls-demands.ts';
 
@@ -129,7 +129,7 @@ export class Targets {
     const account = this.servers.settingsOf(target)?.register?.address;
     const registered = account === undefined ? undefined : this.#parts.registered.of({ target, account });
     if (!registered) return servers;
-    return beginningWith(registered, servers).map((server) => ({
+    return registeredFirst(registered, servers).map((server) => ({
       ...server,
       routeSet: registered.serviceRoute,
     }));

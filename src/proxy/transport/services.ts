@@ -38,11 +38,7 @@ export function buildTransport(
     targetHosts.replace(targets.filter(({ mediaRelays }) => mediaRelays === undefined));
   });
   const listeners = new Listeners(config.listeners, runtime.random);
-  const named = new NamedSources(
-    config.listeners,
-    targetHosts,
-    new SourceHosts(runtime, targetHosts.resolve),
-  );
+  const named = new NamedSources(config.listeners, targetHosts, new SourceHosts(runtime, targetHosts));
   const slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   live.onChange(['listeners'], (changed) => {
     listeners.replace(changed.listeners);

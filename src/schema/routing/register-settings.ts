@@ -1,7 +1,7 @@
 import { DAY_SECONDS, MINUTE_SECONDS } from '../../common/time-units.ts';
 import { seconds } from '../base/duration-schema.ts';
 import { Invalid, object, type Schema } from '../base/schema.ts';
-import { name, text } from '../base/schema-value.ts';
+import { choice, name, text } from '../base/schema-value.ts';
 import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from '../base/sip-address.ts';
 
 const RECORD = "[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\\[\\]-]{1,255}";
@@ -28,6 +28,11 @@ export const register = {
     via: {
       schema: name,
       doc: 'Name of the listener that sends the REGISTER, and that receives the calls of the target.',
+    },
+    contact: {
+      schema: choice('Pod', 'Listener'),
+      doc: 'The address that is registered. Pod: that of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not get it, that of the pod. Default: Pod.',
+      optional: true,
     },
     expiresSeconds: {
       schema: seconds(MINUTE_SECONDS, DAY_SECONDS),

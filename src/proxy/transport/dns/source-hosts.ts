@@ -2,25 +2,34 @@ import { canonicalHost } from '../../../common/ip-address.ts';
 import { SetMap } from '../../../common/set-map.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { whyFailed } from './lookup.ts';
-import type { ResolveAll } from './target-hosts.ts';
+import { isNoRecord, Lookup, whyFailed } from './lookup.ts';
+import type { TargetHosts } from './target-hosts.ts';
 
 /** How often the names are resolved, in ms. */
 const REFRESH_MS = 30_000;
 /** Each query takes a thread of the process, which the names of targets need too. */
 const MAX_QUERIES = 2;
 
-interface Host {
+type Resolver = Pick<TargetHosts, 'resolve' | 'serverAddresses'>;
+
+/** The last answers for a name. */
+interface Answers {
+  own: readonly string[];
+  /** The addresses of the servers in its SRV records. */
+  ofServers: readonly string[];
+}
+
+interface Host extends Answers {
   readonly listeners: Set<string>;
-  /** Those in the last answer. */
-  addresses: ReadonlySet<string>;
+  lookup: Lookup;
+  isSearching: boolean;
   isFailing: boolean;
 }
 
-/** The addresses of the host names in `sources`. A name keeps its last answer while DNS fails. */
+/** The addresses of the host names in `sources`, and of their SIP servers. A name keeps its last answer while DNS fails. */
 export class SourceHosts {
   readonly #runtime: Runtime;
-  readonly #resolve: ResolveAll;
+  readonly #resolver: Resolver;
   readonly #refreshes: RepeatedTask;
   #hosts = new Map<string, Host>();
   readonly #namesAt = new SetMap<string>();
@@ -28,9 +37,9 @@ export class SourceHosts {
   #due = new Set<string>();
   readonly #asked = new Set<string>();
 
-  constructor(runtime: Runtime, resolve: ResolveAll) {
+  constructor(runtime: Runtime, resolver: Resolver) {
     this.#runtime = runtime;
-    this.#resolve = resolve;
+    this.#resolver = resolver;
     this.#refreshes = new RepeatedTask(runtime.wheel, REFRESH_MS, () => {
       this.#enqueue([...this.#due, ...this.#hosts.keys()]);
       return this.#hosts.size > 0;
@@ -48,14 +57,14 @@ export class SourceHosts {
   replace(byListener: ReadonlyMap<string, readonly string[]>): void {
     const former = this.#hosts;
     this.#hosts = new Map();
+    for (const { listeners } of former.values()) listeners.clear();
     for (const [listener, names] of byListener)
       for (const name of names) {
-        const { addresses = new Set<string>(), isFailing = false } = former.get(name) ?? {};
-        const host = this.#hosts.get(name) ?? { listeners: new Set<string>(), addresses, isFailing };
+        const host = this.#hosts.get(name) ?? former.get(name) ?? newHost();
         host.listeners.add(listener);
         this.#hosts.set(name, host);
       }
-    for (const [name, host] of former) if (!this.#hosts.has(name)) this.#store(name, host, []);
+    for (const [name, host] of former) if (!this.#hosts.has(name)) this.#unlist(name, host);
     this.#enqueue([...[...this.#hosts.keys()].filter((name) => !former.has(name)), ...this.#due]);
     if (this.#hosts.size > 0) this.#refreshes.wake();
   }
@@ -75,19 +84,42 @@ export class SourceHosts {
   }
 
   async #ask(name: string): Promise<void> {
-    const answer = await this.#resolve(name).catch(whyFailed);
-    const host = this.#hosts.get(name);
-    if (host && typeof answer === 'string') this.#failed(name, host, answer);
-    else if (host && typeof answer !== 'string') this.#store(name, host, answer);
+    const host = this.#hosts.get(name) ?? newHost();
+    const search = this.#search(name, host);
+    const [answer] = await Promise.allSettled([this.#resolver.resolve(name)]);
     this.#asked.delete(name);
     this.#askNext();
+    if (answer.status === 'fulfilled') {
+      this.#store(name, 'own', answer.value);
+      host.isFailing = false;
+      return;
+    }
+    await search;
+    // A domain with servers needs no address of its own.
+    if (host.ofServers.length > 0 && isNoRecord(answer.reason)) this.#store(name, 'own', []);
+    else this.#failed(name, host, whyFailed(answer.reason));
   }
 
-  #store(name: string, host: Host, addresses: readonly string[]): void {
-    for (const address of host.addresses) this.#namesAt.delete(address, name);
-    host.addresses = new Set(addresses.map(canonicalHost));
-    host.isFailing = false;
-    for (const address of host.addresses) this.#namesAt.add(address, name);
+  /** These queries take no thread. No other name waits for them, since that name may be in /etc/hosts. */
+  async #search(name: string, host: Host): Promise<void> {
+    if (host.isSearching) return;
+    host.isSearching = true;
+    host.lookup = new Lookup(host.lookup);
+    const found = await this.#resolver.serverAddresses(name, host.lookup).catch(() => host.ofServers);
+    this.#store(name, 'ofServers', found);
+    host.isSearching = false;
+  }
+
+  #store(name: string, kind: keyof Answers, addresses: readonly string[]): void {
+    const host = this.#hosts.get(name);
+    if (!host) return;
+    this.#unlist(name, host);
+    host[kind] = addresses.map(canonicalHost);
+    for (const address of [...host.own, ...host.ofServers]) this.#namesAt.add(address, name);
+  }
+
+  #unlist(name: string, { ofServers, own }: Answers): void {
+    for (const address of [...own, ...ofServers]) this.#namesAt.delete(address, name);
   }
 
   /** A failure that lasts is logged once. */
@@ -99,4 +131,15 @@ export class SourceHosts {
       log.warn('DNS lookup failed; keeping the last answer', { code: 'DNS_FAILED', name, question, why });
     host.isFailing = true;
   }
+}
+
+function newHost(): Host {
+  return {
+    listeners: new Set(),
+    own: [],
+    ofServers: [],
+    lookup: new Lookup(),
+    isSearching: false,
+    isFailing: false,
+  };
 }

@@ -26,6 +26,7 @@ const REFRESH_MS = 30_000;
 const TTL_MS = 3_600_000;
 /** Servers of a domain, and addresses of each: far more than a request is tried at, since all of them may send calls. */
 const MAX_KNOWN = 64;
+const KNOWN = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
 const NO_SERVERS: DomainServers = new Map();
 
 /** Resolves to all addresses of a name, or rejects. */
@@ -106,6 +107,11 @@ export class TargetHosts {
     this.#runtime = runtime;
     this.resolve = resolve;
     this.#findServers = find;
+  }
+
+  /** The addresses of all servers that the NAPTR and SRV records of a domain name. */
+  async serverAddresses(domain: string, lookup: Lookup): Promise<string[]> {
+    return addressesOf(await this.#findServers(domain, { lookup, only: undefined, bounds: KNOWN }));
   }
 
   /** Sets the function that is called when DNS names other servers. */
@@ -268,19 +274,15 @@ export class TargetHosts {
   ): Promise<void> {
     const { lookup: former, servers: before } = domain;
     const lookup = new Lookup(former);
-    const bounds = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
     try {
-      domain.servers = await this.#findServers(name, { lookup, only, bounds });
+      domain.servers = await this.#findServers(name, { lookup, only, bounds: KNOWN });
       domain.lookup = lookup;
     } catch (error) {
       lookup.failures.set(`${name} SRV`, whyFailed(error));
     }
     for (const [question, why] of lookup.failures)
       this.#failed(name, question, why, former.failures.has(question));
-    this.#learn(
-      known,
-      [...domain.servers.values()].flat().flatMap(({ addresses }) => addresses),
-    );
+    this.#learn(known, addressesOf(domain.servers));
     // The order of the transports is their preference.
     if (!isDeepStrictEqual([...before], [...domain.servers])) this.#changed();
   }
@@ -300,6 +302,10 @@ export class TargetHosts {
     for (const [address, answeredMs] of known) if (nowMs - answeredMs > TTL_MS) known.delete(address);
     if (!isDeepStrictEqual(before, new Set(known.keys()))) this.#byAddress = undefined;
   }
+}
+
+function addressesOf(servers: DomainServers): string[] {
+  return [...servers.values()].flat().flatMap(({ addresses }) => addresses);
 }
 
 function byAddress(names: ReadonlyMap<string, KnownName>, reached: ReachedSites): SetMap<string> {

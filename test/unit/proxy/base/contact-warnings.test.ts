@@ -25,3 +25,9 @@ test.each([
 ])('a listener with %j gets no warning', (settings) => {
   expect(warningsOf(settings)).toEqual([]);
 });
+
+test('a target that is to register the contact of a listener without one gets a warning', () => {
+  const register = { address: 'a@carrier.example', via: 'trunk', contact: 'Listener' };
+  const config = proxyConfig({ targets: [{ name: 'pbx', addresses: ['10.0.0.9'], register }] });
+  expect(warningsAbout(config)).toEqual([expect.stringContaining('register.contact has no effect')]);
+});

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ROOT } from '../../../../scripts/repository.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
@@ -19,13 +20,24 @@ const GRANTED_MS = 60_000;
 /** It registers. */
 let owner: TestPod;
 
-function newPod(account = 'account@carrier.example'): TestPod {
+function newPod(
+  account = 'account@carrier.example',
+  target: object = {},
+  resolve?: () => Promise<string[]>,
+): TestPod {
   const methods = ['INVITE', 'MESSAGE', 'OPTIONS', 'SUBSCRIBE', 'REGISTER'];
   const config = proxyConfig({
     routes: [{ from: 'public', match: { methods }, to: 'carrier', via: 'trunk' }],
-    targets: [{ name: 'carrier', addresses: [FIRST, SECOND], register: { address: account, via: 'trunk' } }],
+    targets: [
+      {
+        name: 'carrier',
+        addresses: [FIRST, SECOND],
+        register: { address: account, via: 'trunk' },
+        ...target,
+      },
+    ],
   });
-  const pod = new TestPod(config);
+  const pod = new TestPod(config, undefined, resolve);
   pod.mesh.setAlive('b');
   pod.pod.targets.start(config);
   return pod;
@@ -175,4 +187,57 @@ describe('another pod', () => {
       [FIRST, []],
     ]);
   });
+});
+
+describe('calls and the registration share one choice of server', () => {
+  async function wait(pod: TestPod, ms: number): Promise<void> {
+    pod.clock.advance(ms);
+    await new Promise(setImmediate);
+  }
+
+  test('when DNS replaces it, which each pod learns at another time', async () => {
+    let listed = FIRST;
+    const named = { addresses: ['carrier.example:5060'] };
+    owner = newPod(undefined, named, () => Promise.resolve([listed]));
+    const late = newPod(undefined, named, () => Promise.resolve([FIRST]));
+    await wait(owner, 25_000);
+    owner.pod.targetRegistrations.start();
+    answerRegister(FIRST, 200);
+    listed = SECOND;
+    await wait(owner, 5_100);
+    await wait(owner, 5_100);
+    const [register] = owner.sentTo(SECOND, 'REGISTER');
+    expect(wayOf(owner)).toEqual([FIRST, []]);
+    owner.receive(buildResponse(register, 200, { toTag: 'r' }));
+    expect([wayOf(owner)?.[0], wayOf(hear(late))?.[0]]).toEqual([SECOND, SECOND]);
+  });
+
+  test('when it drains', () => {
+    owner.pod.servers.setCordoned([`${SECOND}:5060`]);
+    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(2);
+    answerRegister(FIRST, 200);
+    expect(wayOf(hear(newPod()))).toEqual([FIRST, []]);
+  });
+
+  test('without asking again and again at a server that does not accept the REGISTER', () => {
+    owner.pod.servers.setCordoned([`${SECOND}:5060`]);
+    answerRegister(FIRST, 503);
+    owner.clock.advance(1_000);
+    answerRegister(SECOND, 200);
+    owner.clock.advance(25_000);
+    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(2);
+  });
+});
+
+test('each next pod counts on if the registrar repeats its nonce', () => {
+  const credentials = { directory: `${ROOT}examples/recipes/carrier` };
+  owner.mesh.sent.length = 0;
+  const counts = [1, 2, 3].map(() => {
+    owner = hear(newPod(undefined, { credentials }));
+    owner.pod.targetRegistrations.start();
+    answerRegister(FIRST, 401, [[H.WWWAuthenticate, 'Digest realm="r", nonce="same", qop="auth"']]);
+    answerRegister(FIRST, 200);
+    return /nc=(\w+)/.exec(owner.sentTo(FIRST, 'REGISTER').at(-1).text)?.[1];
+  });
+  expect(counts).toEqual(['00000001', '00000002', '00000003']);
 });

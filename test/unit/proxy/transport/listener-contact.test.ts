@@ -102,6 +102,15 @@ describe('the contact of a listener', () => {
     expect(pod.sentTo(PBX)[0]?.text).toMatch(new RegExp(`\r\nPath: <sip:[^>]*${path}`));
   });
 
+  test.each([
+    [undefined, '10.0.0.1:5060'],
+    ['Listener', INSIDE],
+  ])('is registered at a carrier only on request: register.contact %s', (contact, address) => {
+    start({ register: { address: 'account@carrier.example', via: 'trunk', contact } });
+    pod.pod.targetRegistrations.start();
+    expect(contactAt(PBX)).toBe(`sip:account@${address}`);
+  });
+
   test('gives way to that of a target', () => {
     start({ contact: 'agents.example:5080' });
     pod.receive(requestText('INVITE', 'sip:bob@example.com'));

@@ -54,6 +54,21 @@ test('a name follows DNS, and keeps its last answer while DNS fails', async () =
   expect(await pod.metric('rehome_dns_failures_total{of="source"}')).toBe(1);
 });
 
+test('a name with only SRV records admits its servers, and follows them', async () => {
+  let addresses = [ONE];
+  pod = new TestPod(
+    configWith(['carrier.example']),
+    () => Promise.resolve(new Map([['UDP', [{ addresses }]]])),
+    () => Promise.reject(Object.assign(new Error('no address'), { code: 'ENOTFOUND' })),
+  );
+  await wait(0);
+  expect(admitted()).toEqual([ONE]);
+  addresses = [OTHER];
+  await wait(30_100);
+  expect(admitted()).toEqual([OTHER]);
+  expect(await pod.metric('rehome_dns_failures_total{of="source"}')).toBeFalsy();
+});
+
 test('a change of sources removes a name at once, and keeps the addresses of those that stay', () => {
   pod.pod.live.replace(configWith(['pbx.example']));
   expect(admitted()).toEqual([THIRD]);
