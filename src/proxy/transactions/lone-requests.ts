@@ -1,10 +1,14 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { viaOver } from '../../dialog/hop.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Send } from '../transport/flow.ts';
 import type { Path, PathList } from '../transport/path.ts';
 import { MAX_PATHS } from './path-walk.ts';
 
+/** How long another pod may take to report a failure, in ms. */
+const REPORT_MS = 6_000;
 const MAX_BYTES = 2 * 1024 * 1024;
 /** The list of paths keeps the record of a call in memory. */
 const LIST_BYTES = 2_000;
@@ -13,12 +17,17 @@ const LIST_BYTES = 2_000;
 export class LoneRequests {
   readonly #send: Send;
   /** The last requests that other pods were to send. */
-  readonly #emitted = new BoundedMap<string, { bytes: number; failed: () => void }>({
-    bytes: { max: MAX_BYTES, of: ({ bytes }) => bytes },
-  });
+  readonly #emitted: BoundedMap<string, { bytes: number; failed: () => void }>;
+  readonly #expiry: RepeatedTask;
 
-  constructor(send: Send) {
+  constructor({ monotonicMs, wheel }: Runtime, send: Send) {
     this.#send = send;
+    this.#emitted = new BoundedMap({
+      age: { ms: REPORT_MS, nowMs: monotonicMs },
+      bytes: { max: MAX_BYTES, of: ({ bytes }) => bytes },
+    });
+    // Reading the size drops what has expired.
+    this.#expiry = new RepeatedTask(wheel, REPORT_MS, () => this.#emitted.size > 0);
   }
 
   /** Sends any message. A sender that passes `failed` walks the paths itself. */
@@ -43,8 +52,10 @@ export class LoneRequests {
       });
     };
     const request = path.via === undefined ? undefined : parseMessage(text);
-    if (request instanceof SipMessage)
+    if (request instanceof SipMessage) {
       this.#emitted.set(clientKey(request) ?? '', { bytes: text.length + LIST_BYTES, failed });
+      this.#expiry.wake();
+    }
     this.#send(path, text, failed);
   }
 }

@@ -23,7 +23,7 @@ type Given = BaseServices & TransportServices & ClusterServices;
 
 export function buildTransactions(given: Given): TransactionsServices {
   const { backlog, config, inbox, live, named, names, runtime, stalled, targetHosts } = given;
-  const lone = new LoneRequests(newSend(given));
+  const lone = new LoneRequests(runtime, newSend(given));
   const { send } = lone;
   const paused = new PausedServers(runtime, targetHosts);
   const largeRequests = new LargeRequests(given, send);

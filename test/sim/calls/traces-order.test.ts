@@ -44,21 +44,42 @@ describe('Trace 84: a digit does not overtake one that waits at a stalled pod', 
     expect(await harmIn(run)).toEqual([]);
   });
 
+  /** The callee has registered at A, and B owns the call. */
+  async function callToPhone(run: CallWorld): Promise<CallEnds> {
+    const { people } = run;
+    people.phones.register('alice', addressOf('A', PHONES));
+    await run.run(1_000);
+    const wishes = { ...alongPath(people.pbx.paths.get('alice')), isQuiet: true, ringMs: 0, status: 200 };
+    const call = people.call(wishes, people.pbx);
+    await run.run(1_000);
+    run.move(call, 'B');
+    await run.run(1_000);
+    return call;
+  }
+
   it.each([100, 300, 500, 700])(
     'if its receiver has registered at that pod, and it follows after %d ms',
     async (gapMs) => {
       const run = await start();
-      const { people } = run;
-      people.phones.register('alice', addressOf('A', PHONES));
-      await run.run(1_000);
-      const wishes = { ...alongPath(people.pbx.paths.get('alice')), isQuiet: true, ringMs: 0, status: 200 };
-      const call = people.call(wishes, people.pbx);
-      await run.run(1_000);
-      run.move(call, 'B');
-      await run.run(1_000);
+      const call = await callToPhone(run);
       run.proxy('A').loop.stop(4_000);
       call.caller.send('INFO');
       await run.run(gapMs);
+      call.caller.send('INFO');
+      expect(await harmIn(run)).toEqual([]);
+    },
+  );
+
+  it.each([1_100, 1_200, 1_300])(
+    'if its receiver sends to the owner after %d ms, and so gets another flow',
+    async (gapMs) => {
+      const run = await start();
+      const call = await callToPhone(run);
+      run.proxy('A').loop.stop(1_800);
+      call.caller.send('INFO');
+      await run.run(gapMs);
+      call.callee.send('INFO');
+      await run.run(100);
       call.caller.send('INFO');
       expect(await harmIn(run)).toEqual([]);
     },

@@ -244,6 +244,21 @@ describe('a lost connection', () => {
     );
   });
 
+  it('that a client has opened and closes fails only the requests without an answer', async () => {
+    const pod = await startPod();
+    const { socket, peer } = await dial(pod.port);
+    socket.write(request('hello'));
+    await until(() => pod.received.length === 1, 'the first message');
+    const answered = pod.send(pod.flow, request('one'));
+    socket.write(request('answer'));
+    await until(() => pod.received.length === 2, 'the answer');
+    const unanswered = pod.send(pod.flow, request('two'));
+    await until(() => peer.received.endsWith(request('two')), 'the second request');
+    socket.destroy();
+    await until(() => unanswered.failures > 0, 'the failure');
+    expect([answered.failures, unanswered.failures]).toEqual([0, 1]);
+  });
+
   it('of a peer that closes it without an answer is replaced at once', async () => {
     const pod = await startPod();
     const peer = await startPeer();
