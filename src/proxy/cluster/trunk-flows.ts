@@ -60,7 +60,7 @@ export class TrunkFlows {
     if (!matters || request.method === 'REGISTER' || flow.login !== undefined) return;
     const isTarget = targetHosts.has(flow.address);
     if (!isTarget && flow.transport !== 'TLS') return;
-    for (const place of placesIn(request, flow)) {
+    for (const place of this.#placesOf(request, flow)) {
       if (isTarget) this.#add(serverName(flow, flow.address, place), flow);
       else if (this.#isCertified(flow, place)) this.#add(serverName(flow, CERTIFIED, place), flow);
     }
@@ -82,6 +82,19 @@ export class TrunkFlows {
       if (isOver) this.#here.delete(key);
     }
     this.#announce([...this.#here].map(([, each]) => each));
+  }
+
+  /** The ping of some servers names only the port of its connection. It stands for the server at that address, if the config has only one. */
+  #placesOf(request: SipMessage, flow: Flow): ServerPlace[] {
+    const { knownTargets } = this.#parts;
+    const places = placesIn(request, flow);
+    const [only, ...others] = places;
+    const isPing = request.method === 'OPTIONS' && request.toTag === '' && flow.transport !== 'UDP';
+    if (!isPing || !only || others.length > 0 || flowMark(only) !== flowMark(flow)) return places;
+    const ports = knownTargets
+      .at(flow.address)
+      .flatMap((target) => knownTargets.portsAt(target, flow.address, flow.transport));
+    return ports.length === 1 ? ports.map((port) => ({ ...only, port })) : places;
   }
 
   #isCertified(flow: Flow, { address }: ServerPlace): boolean {

@@ -51,9 +51,10 @@ function flowFrom(port, more = {}) {
 }
 
 /** Somebody opens a flow, and sends a request in which it calls itself `sentBy`. */
-function open(flow, { at = pod, method = 'OPTIONS', sentBy = `${TRUNK}:5060` } = {}) {
+function open(flow, { at = pod, hasContact = true, method = 'OPTIONS', sentBy = `${TRUNK}:5060` } = {}) {
   if (flow.transport !== 'UDP') at.connections.add(`${flow.address}:${flow.port}`);
-  const text = requestText(method, 'sip:10.0.0.1', { branch: `o${cseq++}` });
+  const whole = requestText(method, 'sip:10.0.0.1', { branch: `o${cseq++}` });
+  const text = hasContact ? whole : whole.replace(/Contact: .*\r\n/, '');
   at.receive(text.replaceAll('192.0.2.1', sentBy).replace('/UDP', `/${flow.transport}`), flow);
 }
 
@@ -133,6 +134,8 @@ describe('a trunk that takes no connections, and whose pod has died,', () => {
 
   test.each([
     ['its own', secure(50_001), {}, 1],
+    ['whose ping names only its source', secure(50_001), { hasContact: false, sentBy: `${TRUNK}:50001` }, 1],
+    ['of a device that names its source as its Contact', secure(50_001), { sentBy: `${TRUNK}:50001` }, 0],
     ['of a stranger who names it', secure(50_001, { address: '198.51.100.66' }), {}, 0],
     ['of another server at its address', secure(50_001), { sentBy: `${TRUNK}:5070` }, 0],
     ['of a device behind the same NAT', secure(50_001), { sentBy: '192.168.1.7:5060' }, 0],
