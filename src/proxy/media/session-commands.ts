@@ -13,6 +13,7 @@ import type {
   RelayEngine,
   RelayFailure,
   RelaySession,
+  RelaySounds,
   RelaySide,
 } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
@@ -100,23 +101,43 @@ export class SessionCommands {
       sounds.play(session, side, key, use);
       return;
     }
-    const playAfter = (before: number): void => {
-      sounds.count(session, side, (packets) => {
-        if (packets > before) sounds.play(session, side, key, use);
-        else use(false);
-      });
-    };
-    sounds.count(session, side, (packets) => {
-      if (packets > 0) this.#parts.wheel.set(LISTEN_MS, playAfter, packets);
+    this.#listen(sounds, session, side, (isSending) => {
+      if (isSending) sounds.play(session, side, key, use);
       else use(false);
     });
   }
 
-  /** Has the relay of a call play one ringing tone to an endpoint, if it can. */
+  /**
+   * Has the relay of a call play one ringing tone to an endpoint, unless the other endpoint sends audio, such as music on hold.
+   * The relay does not mix them, so the endpoint would get two streams at once.
+   */
   ring(record: DialogRecord, to: LegIndex): void {
     const relay = record.media && relayOf(record.media);
-    if (relay && this.#parts.relays.isUsable(record.media.target, relay))
-      this.#engineOf(record, relay).sounds?.ring(this.#sessionOf(record, relay), sideAt(record, to));
+    if (!relay || !this.#parts.relays.isUsable(record.media.target, relay)) return;
+    const { sounds } = this.#engineOf(record, relay);
+    if (!sounds) return;
+    const [session, side] = [this.#sessionOf(record, relay), sideAt(record, to)];
+    this.#listen(sounds, session, otherLeg(side), (isSending) => {
+      if (!isSending) sounds.ring(session, side);
+    });
+  }
+
+  /** Finds out whether one side of a session sends audio now. */
+  #listen(
+    sounds: RelaySounds,
+    session: RelaySession,
+    side: LegIndex,
+    use: (isSending: boolean) => void,
+  ): void {
+    const compare = (before: number): void => {
+      sounds.count(session, side, (packets) => {
+        use(packets > before);
+      });
+    };
+    sounds.count(session, side, (packets) => {
+      if (packets > 0) this.#parts.wheel.set(LISTEN_MS, compare, packets);
+      else use(false);
+    });
   }
 
   /** Asks a relay for the session of a call; `use` gets false if the relay answers that it has none. */

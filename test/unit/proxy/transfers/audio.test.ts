@@ -121,6 +121,21 @@ test.each([
   expect(pod.relay.played).toEqual(Array(tones).fill('caller tone'));
 });
 
+test('no tone competes with the music of an agent that holds, and the tones begin when the music ends', () => {
+  const pod = new TransferringPod({ hasRelay: true });
+  let calleePackets = 0;
+  pod.relay.measure = () => ({ callerPackets: 0, calleePackets: ++calleePackets, mos: 0 });
+  pod.behaviours.set(DESK, takingCalls({ status: 180 }));
+  pod.talk();
+  agentHolds(pod);
+  pod.refer('200');
+  pod.run(7_000);
+  expect(pod.relay.played).toEqual([]);
+  pod.relay.measure = () => ({ callerPackets: 0, calleePackets, mos: 0 });
+  pod.run(5_000);
+  expect(pod.relay.played).toEqual(['caller tone']);
+});
+
 test('each dialled leg has the packets of its time in the call', () => {
   const pod = new TransferringPod({ hasRelay: true });
   const answer = pod.talk();
