@@ -1,5 +1,5 @@
-import { transportsWithContact } from '../../schema/config/contact-settings.ts';
 import type { ListenerConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
+import { transportsWithContact } from './contact-transports.ts';
 
 /** The settings of a listener that decide which Contact its endpoints get. */
 export type ListenerContact = Pick<

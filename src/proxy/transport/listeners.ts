@@ -7,9 +7,9 @@ import type { EditableRecord } from '../../dialog/record.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { AdvertisedStatus } from '../../schema/reports/pod-report.ts';
 import type { AssignedAddress } from '../../schema/reports/control.ts';
-import { transportsWithContact } from '../../schema/config/contact-settings.ts';
 import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/config/proxy-config.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
+import { transportsWithContact } from '../base/contact-transports.ts';
 import type { RandomSource } from '../base/runtime.ts';
 
 const BRANCH_DIGITS = 20;

@@ -1,5 +1,5 @@
 import { hostPortKey } from '../../common/host-port.ts';
-import { TRANSPORTS, type Transport } from '../../common/transport.ts';
+import { TRANSPORTS } from '../../common/transport.ts';
 import { isWildcard, parseHostPort } from '../base/address.ts';
 import { list, type Schema } from '../base/schema.ts';
 import { choice, text } from '../base/schema-value.ts';
@@ -45,16 +45,6 @@ export const contactTransports = {
   doc: 'The transports whose endpoints get the `contact`. Add TCP or TLS if endpoints cannot reach the pods, or keep sending to the first Contact of a call. The load balancer must then close the connections of a pod that fails. Default: UDP.',
   optional: true,
 } as const;
-
-/** The transports over which the endpoints of a listener get its `contact`. */
-export function transportsWithContact(listener: {
-  readonly contact?: string | undefined;
-  readonly contactTransports?: readonly Transport[] | undefined;
-  readonly transports: readonly Transport[];
-}): Transport[] {
-  const { contact, contactTransports: chosen = ['UDP'], transports } = listener;
-  return contact === undefined ? [] : transports.filter((each) => chosen.includes(each));
-}
 
 /** Field `contact` of a target, as a pod gets it. */
 export const targetContact = {
