@@ -41,6 +41,9 @@ export interface RingingCopy {
   version: number;
   /** The version of the call's set-up that was copied last. */
   setupVersion: number;
+  /** The sequences of the first copy, and of the one that names the present callee; Infinity if the mesh has not taken that copy. */
+  firstSequence: number;
+  calleeSequence: number;
   /** What was copied last. */
   ringing: RingingCall | undefined;
   /** `shared`: a next owner may find it. `taken`: the shard was taken from this pod, with the copy. */
@@ -72,7 +75,7 @@ export class RingingCopies {
     let copy = this.#byServer.get(server.key);
     if (copy?.server !== server || copy.shard !== shard) {
       if (copy) this.end(copy);
-      copy = { shard, server, call, key: '', version: 0, setupVersion: 0, ringing: undefined, reach: 'none' };
+      copy = { shard, server, call, key: '', version: 0, setupVersion: 0, firstSequence: Infinity, calleeSequence: Infinity, ringing: undefined, reach: 'none' };
       this.#byServer.set(server.key, copy);
       this.#rounds.wake();
     }
@@ -84,7 +87,10 @@ export class RingingCopies {
   save(copy: RingingCopy, ringing: RingingCall, then: () => void): void {
     const { config, copies, mesh } = this.#parts;
     const { shard } = copy;
+    const isNewCallee = ringing.cancel !== copy.ringing?.cancel;
     const sequence = this.#put(copy, ringing, true);
+    if (isNewCallee) copy.calleeSequence = sequence ?? Infinity;
+    if (copy.firstSequence === Infinity) copy.firstSequence = copy.calleeSequence;
     if (
       sequence === undefined ||
       config.replication.durability === 'async' ||
@@ -129,6 +135,12 @@ export class RingingCopies {
   /** Whether another pod may have gone on with the call, because this one was partitioned or frozen and counted as dead. */
   mayBeTakenOver({ reach, shard }: RingingCopy): boolean {
     return reach === 'taken' || (reach === 'shared' && !this.#parts.mesh.mayAct(shard));
+  }
+
+  /** Whether a standby has the call, but perhaps not its present callee. */
+  lacksCallee({ calleeSequence, firstSequence, shard }: RingingCopy): boolean {
+    const { copies } = this.#parts;
+    return copies.isCopied(shard, firstSequence) && !copies.isCopied(shard, calleeSequence);
   }
 
   /** Ends the copies of a shard that is handed over, because this pod finishes the calls that ring here. */

@@ -100,6 +100,7 @@ export class Peers {
 
   /** Sends a SIP message through a socket of another pod; false if that pod cannot be reached now. */
   emit(pod: string, flow: Flow, text: string, gateway?: GatewayOrder): boolean {
+    if (this.#mesh.isStuck(pod)) return false;
     return this.send(pod, { kind: 'emit', flow: localFlow(flow), text, ...(gateway && { gateway }) });
   }
 

@@ -71,6 +71,7 @@ export class ExclusiveInvite {
   beforeCalling(run: () => void): void {
     const { flow, request } = this.#start.server;
     const { leaving, marks } = this.#parts;
+    if (this.#start.copy.calleeSequence !== this.#start.copy.firstSequence) this.#leaveIfSuperseded();
     // A Service turns away from a pod that stops, also from an INVITE whose 100 was lost.
     const mayBeRepeat = marks.wasLate(request) || (leaving.isAny && flow.transport === 'UDP');
     if (!this.#hasAsked && mayBeRepeat && marks.mayHaveRival(request, flow)) {
@@ -84,6 +85,7 @@ export class ExclusiveInvite {
   beforeFinal({ status }: Pick<SipMessage, 'status'>, run: () => void): void {
     const { call, copy, server } = this.#start;
     const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
+    if (this.#isClaiming) this.#leaveIfSuperseded();
     if (this.#awaitsRepeat) this.#release();
     this.#isAnswered ||= status < 300;
     if (call.phase.name === 'ringing' && isKnownElsewhere && !this.#parts.mesh.mayAct(copy.shard))
@@ -107,6 +109,16 @@ export class ExclusiveInvite {
       if (this.#winner === undefined) run();
       else this.#parts.peers.send(this.#winner, { kind: 'handle', flow: this.#start.server.flow, text });
     });
+  }
+
+  /**
+   * The next owner finds only the callee in its copy. It calls again and ends the first record, so the answer of any other callee would
+   * begin a dialog that the majority denies (protocol §6). A pod of another site calls nobody again.
+   */
+  #leaveIfSuperseded(): void {
+    const { mesh, reachability, ringing } = this.#parts;
+    if (!this.mayBeTakenOver || !ringing.lacksCallee(this.#start.copy) || !mesh.isCutOff()) return;
+    if (mesh.silentPods().some((pod) => reachability.isNear(pod))) this.#lose(undefined);
   }
 
   #afterClaim(run: () => void): void {

@@ -19,6 +19,7 @@ import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
 import type { Reachability } from '../cluster/reachability.ts';
+import type { Standings } from '../cluster/standings.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { MediaMoves } from '../relay-moves/media-moves.ts';
@@ -46,6 +47,7 @@ export interface CallTakeoverParts {
   readonly reachability: Reachability;
   readonly rehoming: Rehoming;
   readonly routes: RouteTable;
+  readonly standings: Standings;
   readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
@@ -286,8 +288,9 @@ export class CallTakeover {
     const owned = this.#parts.owned.get(record.shard);
     if (!owned) return;
     const { deadOwner, homeSince, inSync, progress } = owned;
-    const { mediaMoves, mesh, rehoming, routes } = this.#parts;
-    const hasFailed = owned.unattendedSinceMs !== undefined;
+    const { mediaMoves, mesh, rehoming, routes, standings } = this.#parts;
+    // A pod that steps back may not have heard the repeats of a 2xx, either.
+    const hasFailed = owned.unattendedSinceMs !== undefined || standings.of(owned.previous) !== 'serving';
     const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, isStale, hasFailed };
     const target =
       rehoming.policy.body === 'Inbound' ? (record.media?.target ?? routes.mediaOf(record.route)) : '';

@@ -111,3 +111,15 @@ describe('Trace 114: the silence of an endpoint that is no target', () => {
     expect([run.changes, world.actors(call)]).toEqual([[], []]);
   });
 });
+
+it('Trace 119: the heir of a pod that steps back repeats an ACK that the broken path has lost', async () => {
+  const { call, run, world } = await withCall(PROBED);
+  world.sip.watchers.add(({ isSent, message }) => {
+    if (!isSent || message.method !== 'ACK') return;
+    world.sip.watchers.clear();
+    LASTING_FAILURES.noPeer(world, { pod: 'A', forMs: 60_000 });
+  });
+  call.caller.reinvite('sendonly');
+  await run.run(40_000);
+  await expectCleanEnd(world, [call]);
+});

@@ -3,7 +3,7 @@ import { CallWorld } from './call-world.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';
 import { isNewCall, once } from './rules/history.ts';
-import { addressOf, PHONES } from './sip-network.ts';
+import { addressOf, PBX, PHONES } from './sip-network.ts';
 
 const CUTS = ['longCut', 'longDeaf', 'longMute'];
 
@@ -97,4 +97,30 @@ describe('Trace 110: a pod that wakes up after 40 s', () => {
     await run.run(55_000);
     expect(rung()).toEqual([]);
   });
+});
+
+describe('Trace 117: an isolated pod goes on to a callee that no copy names', () => {
+  it.each(['longCut', 'longMute'])('and leaves the answer to the next owner during a %s', async (kind) => {
+    run = new CallWorld(1, 3, { targets: [{ name: 'pbx', addresses: ['10.0.9.8:5060', PBX] }] });
+    await run.run(4_000);
+    const call = run.call('A');
+    await run.run(3_500);
+    LASTING_FAILURES[kind](run, { pod: 'A', forMs: 40_000 });
+    await run.run(50_000);
+    call.caller.send('INFO');
+    await run.run(1_000);
+    expect([finals('INFO'), run.people.pbx.liveDialogs.length]).toEqual([[200], 1]);
+  });
+});
+
+it('Trace 118: a BYE goes around a deaf pod that has the connection of its receiver', async () => {
+  await start(true);
+  const call = run.call('A');
+  await run.run(1_000);
+  LASTING_FAILURES.longDeaf(run, { pod: 'A', forMs: 100_000 });
+  await run.run(10_000);
+  call.callee.state.nextHop = addressOf('C', PBX);
+  call.callee.hangUp();
+  await run.run(6_000);
+  expect(call.caller.isOver).toBe(true);
 });
