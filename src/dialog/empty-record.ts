@@ -55,6 +55,7 @@ export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
     callerReplacement: undefined,
     transfer: undefined,
     beforeTransfer: undefined,
+    passed: undefined,
     clock: undefined,
   };
 }

@@ -18,6 +18,7 @@ export function recordBytes(record: DialogRecord): number {
   if (record.replacement) bytes += replacementBytes(record.replacement);
   if (record.callerReplacement) bytes += replacementBytes(record.callerReplacement);
   if (record.transfer) bytes += transferBytes(record.transfer);
+  if (record.passed) bytes += listBytes(record.passed.map(({ response }) => response));
   bytes += billingBytes(record);
   return subscription ? bytes + subscription.event.length + subscription.accept.length : bytes;
 }

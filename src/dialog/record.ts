@@ -178,6 +178,15 @@ export interface OpenRequest extends RecordPart {
   readonly credentials: AddedCredentials | undefined;
 }
 
+/** A request other than INVITE and UPDATE that has been passed on, and whose sender will not repeat it to the next owner. */
+export interface PassedRequest {
+  /** The leg whose endpoint sent it. */
+  readonly from: LegIndex;
+  readonly cseqIn: number;
+  /** The final response that the sender gets if the true one is lost with the pod. */
+  readonly response: string;
+}
+
 /** A message by which an endpoint ends a call: a BYE, a CANCEL, or a response that refuses it. */
 export interface HangUp {
   /** The leg of that endpoint. */
@@ -383,6 +392,8 @@ export interface DialogRecord extends RecordPart {
   readonly transfer: Transfer | undefined;
   /** What the call had with the referrer, from the commit of its transfer until the remaining party has responded. */
   readonly beforeTransfer: Attachments | undefined;
+  /** Those that have no final response yet. */
+  readonly passed: readonly PassedRequest[] | undefined;
   /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
   readonly clock: ClockReading | undefined;
 }

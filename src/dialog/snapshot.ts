@@ -46,6 +46,7 @@ import type {
   Leg,
   MediaSession,
   OpenRequest,
+  PassedRequest,
   PayloadType,
   PeerAddress,
   ReferNumbers,
@@ -409,6 +410,10 @@ const recordFields: Fields<Stored<DialogRecord>> = {
   callerReplacement: [61, optional(replacement)],
   transfer: [62, optional(transfer)],
   beforeTransfer: [63, optional(attachments)],
+  passed: [
+    80,
+    optional(list(struct<PassedRequest>({ from: [1, oneOf(0, 1)], cseqIn: [2, uint], response: [3, text] }))),
+  ],
   mediaName: [64, mediaName],
   // 65 is reserved: release 0.5 decodes it as the state of an operation.
   clock: [21, optional(clockReading)],

@@ -47,6 +47,8 @@ const RULES = {
   refresh: { waitsFor: [...NOT_UP, 'offer', 'ack', ...BRIEF_WORK] },
   /** A refresh that replaces a dead gateway, through which no ACK will come. */
   newGateway: { waitsFor: [...NOT_UP, 'offer', ...BRIEF_WORK] },
+  /** The same for a dead connection. It needs a job of its own, which repeats what that connection has lost. */
+  newConnection: { waitsFor: [...NOT_UP, 'offer', 'rehome', 'refresh', ...BRIEF_WORK] },
   /** Any change that can wait until the call is quiet. */
   change: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
   /** The move away from a relay that no longer carries the call. */

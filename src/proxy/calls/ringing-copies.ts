@@ -75,7 +75,18 @@ export class RingingCopies {
     let copy = this.#byServer.get(server.key);
     if (copy?.server !== server || copy.shard !== shard) {
       if (copy) this.end(copy);
-      copy = { shard, server, call, key: '', version: 0, setupVersion: 0, firstSequence: Infinity, calleeSequence: Infinity, ringing: undefined, reach: 'none' };
+      copy = {
+        shard,
+        server,
+        call,
+        key: '',
+        version: 0,
+        setupVersion: 0,
+        firstSequence: Infinity,
+        calleeSequence: Infinity,
+        ringing: undefined,
+        reach: 'none',
+      };
       this.#byServer.set(server.key, copy);
       this.#rounds.wake();
     }

@@ -16,6 +16,7 @@ import { LateByes } from './late-byes.ts';
 import { LostCalls } from './lost-calls.ts';
 import { Operations } from './operations.ts';
 import { OwedAnswers } from './owed-answers.ts';
+import { OwedResponses } from './owed-responses.ts';
 import { OwnRequests } from './own-requests.ts';
 import { Pacer } from './pacer.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
@@ -38,6 +39,7 @@ export interface CallsServices {
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
   readonly operations: Operations;
   readonly owedAnswers: OwedAnswers;
+  readonly owedResponses: OwedResponses;
   readonly pacer: Pacer;
   readonly replaced: ReplacedCalls;
   readonly requests: OwnRequests;
@@ -84,6 +86,7 @@ export function buildCalls(given: Given): CallsServices {
     newInheritedCallee: (record, cancel) => new InheritedCallee({ ...parts, requests }, record, cancel),
     operations,
     owedAnswers,
+    owedResponses: new OwedResponses({ ...parts, writer }),
     replaced: new ReplacedCalls(parts),
     requests,
     ringing: new RingingCopies(parts),

@@ -45,6 +45,8 @@ export class ClusterAddresses {
   readonly #remote = new Map<string, number>();
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
+  /** When each address was last announced by another pod than before, as happens all the time behind a common NAT. */
+  readonly #sharedMs = new Map<string, number>();
 
   /** `repeatOthers` is called at each interval, for what else the pods tell each other at that pace. */
   constructor(parts: ClusterAddressesParts, repeatOthers?: () => void) {
@@ -96,12 +98,27 @@ export class ClusterAddresses {
       const known = this.#isRemote(address, from) ? this.#remote : this.#heard;
       known.set(address, Math.max(nowMs - ageMs, known.get(address) ?? -Infinity));
     }
-    for (const address of addresses) if (!this.#isRemote(address, from)) this.#pods.set(address, from);
+    for (const address of addresses) if (!this.#isRemote(address, from)) this.#notePod(address, from);
     for (const [address, atMs] of this.#remote) if (nowMs - atMs >= NAMED_MS) this.#remote.delete(address);
     for (const [address, atMs] of this.#heard) {
-      if (nowMs - atMs >= TTL_MS) this.#pods.delete(address);
+      if (nowMs - atMs < TTL_MS) continue;
+      this.#pods.delete(address);
+      this.#sharedMs.delete(address);
       if (nowMs - atMs >= NAMED_MS) this.#heard.delete(address);
     }
+  }
+
+  #notePod(address: string, pod: string): void {
+    const isOther = this.#parts.listeners.addresses.has(address) || (this.#pods.get(address) ?? pod) !== pod;
+    if (isOther) this.#sharedMs.set(address, this.#parts.monotonicMs());
+    this.#pods.set(address, pod);
+  }
+
+  /** Whether several pods may put this address into their Via, or one that is only known by its site. */
+  isAmbiguous(host: string, port: number): boolean {
+    const address = hostPortKey(host, port);
+    const sharedMs = this.#sharedMs.get(address) ?? -Infinity;
+    return this.#parts.monotonicMs() - sharedMs < 3 * ANNOUNCE_MS || this.#remote.has(address);
   }
 
   /** The other pod that takes SIP messages at this address, unless this pod does so, too. */

@@ -6,26 +6,31 @@ import { SourceTable } from '../base/source-table.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
+import type { SharedConnections } from '../cluster/shared-connections.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** Responses that are forwarded per second, of all sources and of one: anyone can send a response that names another pod. */
 export const MAX_PER_SECOND = { total: 500, source: 100 } as const;
 /** Longer responses are not forwarded. */
-export const MAX_BYTES = 8_000;
+export const MAX_BYTES = 16_000;
 const BURST_MS = 1_000;
 
 export interface MisroutedResponsesParts {
   readonly addresses: ClusterAddresses;
   readonly calls: Calls;
+  readonly mesh: MeshView;
   readonly peers: Peers;
   readonly requests: OwnRequests;
+  readonly sharedConnections: SharedConnections;
 }
 
 /**
  * Forwards responses that belong to another pod. A request to an endpoint may appear to come from the Service through which that endpoint
- * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5).
+ * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5). The same
+ * happens to a response over a new connection (RFC 3261 §18.2.2), and behind a NAT that all pods share.
  */
 export class MisroutedResponses {
   readonly #runtime: Runtime;
@@ -39,32 +44,49 @@ export class MisroutedResponses {
     this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);
   }
 
-  /** Sends a response that matches no request here to the pod that its top Via names; false if it is dropped. */
+  /** Sends a response that matches no request here to the pods that its top Via may stand for; false if it is dropped. */
   forward(response: SipMessage, flow: Flow): boolean {
-    const { addresses, peers } = this.#parts;
+    const { addresses, sharedConnections } = this.#parts;
     const { text, via } = response;
     if (!via || text.length > MAX_BYTES) return false;
     const port = via.port ?? SIP_PORT;
-    const pod = flow.via === undefined ? addresses.podAt(via.host, port) : undefined;
-    if (pod === undefined)
-      return acceptsInvite(response) && addresses.has(via.host, port) && this.#acknowledge(response, flow);
-    if (flow.transport !== 'UDP' || !this.#admits(flow)) return false;
-    const isSent = peers.send(pod, { kind: 'handle', flow, text });
-    if (isSent) this.#runtime.metrics.forwardedMessages.inc();
-    return isSent;
+    const isAmbiguous = addresses.isAmbiguous(via.host, port);
+    if (!(isAmbiguous || addresses.has(via.host, port)) || !this.#admits(flow)) return false;
+    if (flow.via !== undefined)
+      // The Via of a request that has left through a gateway names that pod.
+      return sharedConnections.passBack(response, flow) || this.#acknowledge(response);
+    if (!isAmbiguous) return this.#sendTo(addresses.podAt(via.host, port), response, flow);
+    this.#acknowledge(response);
+    return this.#sendToAll(response, flow);
   }
 
-  /** The process that has sent the INVITE is gone, so the owner of the call owes the ACK. A response does not name its shard. */
-  #acknowledge(success: SipMessage, flow: Flow): boolean {
-    const { calls, peers, requests } = this.#parts;
-    if (!isValidResponse(success) || !this.#admits(flow)) return false;
-    const { callId, fromTag, text, toTag } = success;
+  /** If the process that has written the Via is gone, the next owner owes an ACK, or has sent that CANCEL. A response names no shard. */
+  #sendTo(pod: string | undefined, response: SipMessage, flow: Flow): boolean {
+    const { mesh, peers } = this.#parts;
+    const isSent = pod !== undefined && peers.send(pod, { kind: 'handle', flow, text: response.text });
+    if (isSent) this.#runtime.metrics.forwardedMessages.inc();
+    if (response.method === 'CANCEL' && !mesh.isAlive(pod ?? '')) return this.#sendToAll(response, flow);
+    return (
+      isSent || this.#acknowledge(response) || (acceptsInvite(response) && this.#sendToAll(response, flow))
+    );
+  }
+
+  #sendToAll({ text }: SipMessage, flow: Flow): boolean {
+    const { mesh, peers } = this.#parts;
+    const { length } = mesh.alivePods();
+    peers.broadcast({ kind: 'handle', flow, text });
+    if (length > 0) this.#runtime.metrics.forwardedMessages.inc();
+    return length > 0;
+  }
+
+  /** Acknowledges a 2xx to an INVITE of a former owner; false if it is none, or its call is not here. */
+  #acknowledge(response: SipMessage): boolean {
+    const { calls, requests } = this.#parts;
+    if (!acceptsInvite(response) || !isValidResponse(response)) return false;
+    const { callId, fromTag, toTag } = response;
     const call = calls.findByTags({ callId, fromTag: toTag, toTag: fromTag });
-    if (call?.phase.name !== 'up') {
-      if (flow.via === undefined) peers.broadcast({ kind: 'handle', flow, text });
-      return false;
-    }
-    requests.acknowledgeInstead(call, call.record.legs[0].remoteTag === toTag ? 0 : 1, success);
+    if (call?.phase.name !== 'up') return false;
+    requests.acknowledgeInstead(call, call.record.legs[0].remoteTag === toTag ? 0 : 1, response);
     return true;
   }
 

@@ -3,8 +3,9 @@ import { hasReferrerLeft, replacementAt } from '../../dialog/either-leg.ts';
 import { nextCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
-import { viaOver, type Hop, type LegHop } from '../../dialog/hop.ts';
+import { hasStableContact, viaOver, type Hop, type LegHop } from '../../dialog/hop.ts';
 import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { forgetPassed, notePassed } from '../../dialog/passed-requests.ts';
 import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../dialog/record.ts';
 import { standInResponse } from '../../dialog/stand-in-response.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
@@ -181,7 +182,7 @@ export class InDialogExchange implements WaitingRequest {
     const { referTo } = this.#start;
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
     const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
-    if (needsCopy(call, server)) writer.save(call, 'request', deliver);
+    if (needsCopy(this.#start)) writer.save(call, 'request', deliver);
     else writer.saveApplied(call, applied, deliver);
   }
 
@@ -191,6 +192,7 @@ export class InDialogExchange implements WaitingRequest {
     const sender = record.legs[from];
     const forwarded = forwardRequest(record, from, request, hop);
     if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
+    if (needsSubstitute(this.#start)) notePassed(record, from, server.request);
     gateways.noteRequest(sender, server.flow);
     const { connectedTo, peer, receiver, transport } = sourceOf(server.flow, sender, mesh);
     const context = { ...forwarded, vias: request.vias, connectedTo, peer, receiver, transport };
@@ -343,6 +345,7 @@ export class InDialogExchange implements WaitingRequest {
       return;
     }
     deliverOtherwise((isDelivered) => {
+      this.#forgetPassed();
       if (isDelivered) this.#parts.responder.respond(server, 200);
       else this.#passOn(response, onward);
     });
@@ -402,6 +405,7 @@ export class InDialogExchange implements WaitingRequest {
       this.#parts.writer.change(call, (record) => (record.negotiatedMs = this.#runtime.wallMs()), 'local');
     const deliver = (): void => {
       this.#parts.transactions.respond(server, response.status, text);
+      if (call.record.passed && response.status >= 200) this.#forgetPassed();
     };
     if (applied.ends) {
       deliver();
@@ -518,6 +522,14 @@ export class InDialogExchange implements WaitingRequest {
     call.waitingRequests?.delete(this);
     this.#parts.media.refused(call, server.request);
     if (changed) this.#parts.writer.save(call);
+    this.#forgetPassed();
+  }
+
+  #forgetPassed(): void {
+    const { call, from, server } = this.#start;
+    const { writer } = this.#parts;
+    const hasChanged = writer.edit(call, (record) => forgetPassed(record, from, server.request));
+    if (hasChanged && call.phase.name === 'up') writer.save(call);
   }
 }
 
@@ -564,12 +576,27 @@ function repeatUnlessOutdated(
 }
 
 /**
- * Whether a request waits until a standby has it. The next owner would take its retransmission for a new request, or could not finish
- * the INVITE.
+ * Whether a request waits until a standby has it. The next owner would take its retransmission for a new request, or could not answer it.
+ * A BYE never waits, since its timeout does no harm.
  */
-function needsCopy({ phase, record }: Call, { flow, request }: ServerHandle): boolean {
-  if (phase.name !== 'up' || record.subscription) return false;
-  return request.method === 'INVITE' || (flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method));
+function needsCopy(start: ExchangeStart): boolean {
+  const { phase, record } = start.call;
+  const { method } = start.server.request;
+  if (phase.name !== 'up' || record.subscription || method === 'BYE') return false;
+  return method === 'INVITE' || CARRIED_OUT_ONCE.has(method) || !reachesNextOwner(start);
+}
+
+/** Whether the next owner would have to answer a request unasked. It finds offers among the open requests. */
+function needsSubstitute(start: ExchangeStart): boolean {
+  const { phase, record } = start.call;
+  const { flow, request } = start.server;
+  if (request.method === 'BYE' && flow.transport === 'UDP') return false;
+  return phase.name === 'up' && !record.subscription && !makesOffer(request) && !reachesNextOwner(start);
+}
+
+/** Whether the sender repeats a request to an address that outlives this pod. */
+function reachesNextOwner({ call, from, server }: ExchangeStart): boolean {
+  return server.flow.transport === 'UDP' && hasStableContact(call.record.legs[from]);
 }
 
 /** Lets the outbox of a call wait a moment if this pod may have lost the call during a pause, and is about to learn that. */

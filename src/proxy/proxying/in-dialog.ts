@@ -11,6 +11,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { OwedAnswers } from '../calls/owed-answers.ts';
+import type { OwedResponses } from '../calls/owed-responses.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -42,6 +43,7 @@ export interface InDialogParts {
   readonly newExchange: (start: ExchangeStart) => InDialogExchange;
   readonly nextHops: NextHops;
   readonly owedAnswers: OwedAnswers;
+  readonly owedResponses: OwedResponses;
   readonly reconnected: ReconnectedCallers;
   readonly referrals: ReferTaker;
   readonly replaced: ReplacedCalls;
@@ -76,7 +78,9 @@ export class InDialogRequests {
     }
     const back = from === undefined ? flow : this.#parts.gateways.fromLeg(call.record.legs[from], flow);
     const server = this.#parts.transactions.openServer(request, back, call.transactions);
-    if (server) this.#take({ call, from, server, postpone });
+    if (!server) return;
+    if (flow.via !== undefined && from !== undefined) this.#parts.owedResponses.watch(call, from, server);
+    this.#take({ call, from, server, postpone });
   }
 
   #take(received: ReceivedRequest): void {

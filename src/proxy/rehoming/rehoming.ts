@@ -67,6 +67,11 @@ export class Rehoming {
     return !offers && this.begin(call, { ...this.#sameOwner(call), refresh: leg }, observer);
   }
 
+  /** Re-homes a leg whose connection has died with another pod. The call has no offers under way. */
+  reconnect(call: Call, leg: LegIndex): void {
+    this.begin(call, { ...this.#sameOwner(call), refresh: leg, hasFailed: true }, {});
+  }
+
   /** Sends these legs a re-INVITE, because what they are offered has changed. */
   reoffer(call: Call, legs: readonly LegIndex[], observer: RehomeObserver = {}): void {
     const job = call.slot.offers ? undefined : this.#newJob(call, this.#sameOwner(call));

@@ -15,6 +15,7 @@ import type { CallWriter } from '../calls/call-writer.ts';
 import { FORMER_OWNER_MS, type FormerCalls } from '../calls/former-calls.ts';
 import type { LateByes } from '../calls/late-byes.ts';
 import type { Operations } from '../calls/operations.ts';
+import type { OwedResponses } from '../calls/owed-responses.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
@@ -43,6 +44,7 @@ export interface CallTakeoverParts {
   readonly mesh: MeshView;
   readonly moved: MovedCalls;
   readonly operations: Operations;
+  readonly owedResponses: OwedResponses;
   readonly owned: OwnedShards;
   readonly reachability: Reachability;
   readonly rehoming: Rehoming;
@@ -249,6 +251,7 @@ export class CallTakeover {
       takeOverRecord(taken, this.#epochOf(taken), owned.inSync && !this.#wasLeftAlone(taken, owned));
       addresses.redirect(taken);
     });
+    if (record.passed) this.#parts.owedResponses.inherit(call, owned.deadOwner);
     const { formerOwner } = how;
     if (this.#unfinished.has(call)) return;
     if (formerOwner !== undefined && isBusy(record) && mesh.isAlive(formerOwner)) {

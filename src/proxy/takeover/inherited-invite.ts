@@ -1,3 +1,4 @@
+import { defaultPort } from '../../common/transport.ts';
 import { confirmCallee } from '../../dialog/early-dialogs.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
@@ -17,7 +18,6 @@ import { resumedKey, type RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Dispatcher } from '../inbound/dispatcher.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { applyCalleeResponse } from '../proxying/callee-response.ts';
@@ -31,6 +31,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { CallTakeover } from './call-takeover.ts';
+import type { SoughtCaller } from './caller-search.ts';
 
 /** How long a callee may take to respond to each request, in ms. That is sent four times by then. */
 const RESPONSE_LIMIT_MS = 4_000;
@@ -56,7 +57,7 @@ export interface InheritedInviteParts {
   readonly responder: Responder;
   readonly ringing: RingingCopies;
   readonly runtime: Runtime;
-  readonly stalled: StalledPods;
+  readonly seekCaller: (caller: SoughtCaller) => void;
   readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
@@ -98,8 +99,22 @@ export class InheritedInvite {
     const { hangUp } = this.#record;
     if (this.#ringing.refusal) this.#repeatRefusal();
     else if (hangUp?.by === 0) this.#end({ status: 487, cause: 'cancelled' });
-    else if (!this.#reachesCaller()) this.#end(lost('lost'));
-    else this.#goOn();
+    else this.#seekCaller();
+  }
+
+  #seekCaller(): void {
+    const flow = this.#callerFlow();
+    const viaPort = this.#invite.via?.port ?? defaultPort(flow.transport);
+    const found = (back: Flow | undefined): void => {
+      if (back) {
+        if (back !== flow) this.#ringing.caller = back;
+        this.#goOn();
+      } else {
+        this.#note('ends the ringing call: its caller has given up, or cannot be reached');
+        this.#end(lost('lost'));
+      }
+    };
+    this.#parts.seekCaller({ record: this.#record, flow, viaPort, found });
   }
 
   #goOn(): void {
@@ -326,13 +341,6 @@ export class InheritedInvite {
       runtime.log.warn('ringing call lost with its pod', { callId: legs[0].callId, shard });
     }
     cdrs.unanswered(this.#record, end);
-  }
-
-  /** Phones give a call up with their connection. */
-  #reachesCaller(): boolean {
-    const { mesh, stalled } = this.#parts;
-    const { transport, via } = this.#callerFlow();
-    return transport === 'UDP' || mesh.isUp(via) || stalled.has(via ?? '');
   }
 
   #callerFlow(): Flow {

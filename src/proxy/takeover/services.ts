@@ -10,6 +10,7 @@ import { CallMoves } from './call-moves.ts';
 import { CallRecords } from './call-records.ts';
 import { CallRelease } from './call-release.ts';
 import { CallTakeover } from './call-takeover.ts';
+import { CallerSearch, type SoughtCaller } from './caller-search.ts';
 import { CarriedCalls } from './carried-calls.ts';
 import { CarriedReports } from './carried-reports.ts';
 import { Drain, type NewDrain } from './drain.ts';
@@ -76,7 +77,10 @@ function buildOwnerChanges(given: Given, moved: MovedCalls, history: TakeoverHis
   const owned: OwnedShards = new Map();
   const callRelease = new CallRelease(runtime, { ...given, moved });
   const callTakeover = new CallTakeover(runtime, { ...given, moved, owned });
-  const parts = { ...given, callRelease, callTakeover, history, moved, owned };
+  const seekCaller = (caller: SoughtCaller): void => {
+    new CallerSearch(given, caller).start();
+  };
+  const parts = { ...given, callRelease, callTakeover, history, moved, owned, seekCaller };
   // Kinds of record register themselves. Ringing calls go before answered ones, whose release delivers waiting messages.
   const ringingTakeover = new RingingTakeover(runtime, {
     ...parts,

@@ -23,6 +23,7 @@ import type { NextHops } from '../routes/next-hop.ts';
 import type { SilentEndpoints } from '../surveys/silent-endpoints.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
+import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
 import type { PhoneLegs } from './phone-legs.ts';
 
@@ -53,6 +54,7 @@ export interface CallTimerParts {
   readonly config: ProxyConfig;
   readonly gateways: Gateways;
   readonly lostCalls: LostCalls;
+  readonly lostConnections: LostConnections;
   readonly mediaWatch: MediaWatch;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
@@ -158,7 +160,13 @@ export class CallTimers {
     if (record.media && this.#parts.mediaWatch.isSilent(call) && mesh.mayAct(record.shard))
       this.#end(call, NO_MEDIA);
     if (this.#parts.reachability.isGivenUp(record)) this.#endAfterOutage(call);
-    if (!this.#mayBeDue(record, nowMs)) return;
+    if (record.formerPods.length > 0) this.#parts.lostConnections.checkAnswer(call, nowMs);
+    if (this.#mayBeDue(record, nowMs)) this.#checkDeadlines(call, nowMs);
+  }
+
+  #checkDeadlines(call: Call, nowMs: number): void {
+    const { mesh } = this.#parts;
+    const { record } = call;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next one.
     if (owned === undefined || owned.epoch < record.epoch) return;

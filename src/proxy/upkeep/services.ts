@@ -1,6 +1,7 @@
 import type { Core } from '../calls/core.ts';
 import type { RehomingServices } from '../rehoming/services.ts';
 import { CallTimers } from './call-timers.ts';
+import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
 
@@ -14,5 +15,6 @@ type Given = Core & RehomingServices;
 export function buildUpkeep(given: Given): UpkeepServices {
   const phoneLegs = new PhoneLegs(given);
   const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
-  return { timers: new CallTimers(given.runtime, { ...given, mediaWatch, phoneLegs }) };
+  const lostConnections = new LostConnections(given);
+  return { timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs }) };
 }

@@ -122,6 +122,7 @@ export function sampleRecord(): DialogRecord {
     callerReplacement: undefined,
     transfer: undefined,
     beforeTransfer: undefined,
+    passed: undefined,
     mediaName: undefined,
     clock: undefined,
     terms: undefined,

@@ -29,6 +29,7 @@ export class OutgoingCall {
   readonly #local: string;
   /** The tags of the early dialogs that have got their PRACK. */
   readonly #pracked = new Set<string>();
+  readonly #earlyTags = new Set<string>();
   #invite: SipText | undefined;
   #state: 'calling' | 'ringing' | 'cancelled' | 'over' = 'calling';
   #isImpatient = false;
@@ -53,6 +54,10 @@ export class OutgoingCall {
     });
   }
 
+  hasEarlyDialog(remoteTag: string): boolean {
+    return this.#state !== 'over' && this.#earlyTags.has(remoteTag);
+  }
+
   #send(credentials: readonly Field[]): void {
     const { habits, transactions } = this.#parts;
     const uri = this.#uri;
@@ -69,6 +74,7 @@ export class OutgoingCall {
   #receive(response: SipText | undefined): void {
     if (response && response.status < 200) {
       if (this.#state === 'calling') this.#state = 'ringing';
+      this.#earlyTags.add(response.toTag);
       this.#prack(response);
       this.#cancelIfDue();
       return;

@@ -38,6 +38,7 @@ export class Phones {
   readonly #dialogs = new Map<string, PhoneDialog>();
   /** INVITEs that were received, by branch. */
   readonly #invites = new Map<string, { toTag: string; finish: (status: number) => void }>();
+  readonly #outgoing = new Map<string, OutgoingCall>();
   readonly #registering = new Set<string>();
   /** The early dialogs whose reliable 1xx has no PRACK yet, by tag. */
   readonly #awaitingPrack = new Set<string>();
@@ -76,7 +77,9 @@ export class Phones {
   }
 
   call(plan: CallerPlan): void {
-    new OutgoingCall(this.#parts, plan, this.#dialogs).start();
+    const call = new OutgoingCall(this.#parts, plan, this.#dialogs);
+    this.#outgoing.set(plan.call, call);
+    call.start();
   }
 
   /** Does nothing while the last REGISTER of the account has no final response (RFC 3261 §10.2). */
@@ -104,10 +107,14 @@ export class Phones {
     else if (message.method === 'REGISTER') this.#registered(message, from);
     else if (message.method === 'PRACK')
       this.#respond(message, this.#awaitingPrack.delete(message.toTag) ? 200 : 481, from);
-    else if (message.method === 'OPTIONS' && this.#parts.habits.acceptsAllOptions)
-      this.#respond(message, 200, from);
+    else if (this.#acceptsOptions(message)) this.#respond(message, 200, from);
     else if (dialog) dialog.receive(message, from);
     else if (message.method !== 'ACK') this.#respond(message, 481, from);
+  }
+
+  #acceptsOptions({ callId, fromTag, method }: SipText): boolean {
+    const isEarly = this.#outgoing.get(callId)?.hasEarlyDialog(fromTag) === true;
+    return method === 'OPTIONS' && (isEarly || this.#parts.habits.acceptsAllOptions === true);
   }
 
   #ring(invite: SipText, from: string): void {

@@ -54,18 +54,33 @@ test('a response goes to the pod that announced the address last, not to one tha
   receive({ kind: 'addresses', addresses: [], others: [{ address: `${OTHER_POD}:5060`, ageMs: 0 }] }, 'c');
   pod.receive(responseTo(OTHER_POD));
   receive({ kind: 'addresses', addresses: [`${OTHER_POD}:5060`], others: [] }, 'c');
+  pod.clock.advance(15_000);
   pod.receive(responseTo(OTHER_POD));
   expect(forwarded().map((sent) => sent.pod)).toEqual(['b', 'c']);
 });
 
-test('a response is dropped if it names no other pod, came over a connection or is too long', async () => {
-  receive({ kind: 'addresses', addresses: [`${THIS_POD}:5060`], others: [] }, 'c');
+test('a response that has come over a connection is forwarded, too', () => {
+  pod.receive(responseTo(OTHER_POD), { ...CALLER, transport: 'TCP' });
+  expect(forwarded().map((sent) => sent.pod)).toEqual(['b']);
+});
+
+test.each([THIS_POD, OTHER_POD])('a response goes to all pods if several advertise %s', (address) => {
+  receive({ kind: 'addresses', addresses: [`${address}:5060`], others: [] }, 'c');
+  pod.receive(responseTo(address));
+  expect(forwarded().map((sent) => sent.pod)).toEqual(['b', 'c']);
+});
+
+test('the response to the CANCEL that a former process has written goes to all pods', () => {
+  pod.receive(responseTo(THIS_POD).replace(' INFO', ' CANCEL'));
+  expect(forwarded().map((sent) => sent.pod)).toEqual(['b', 'c']);
+});
+
+test('a response is dropped if it names no other pod or is too long', async () => {
   pod.receive(responseTo(THIS_POD));
   pod.receive(responseTo(`${OTHER_POD}:5070`));
-  pod.receive(responseTo(OTHER_POD), { ...CALLER, transport: 'TCP' });
   pod.receive(responseTo(OTHER_POD).replace('Contact:', `X-Padding: ${'x'.repeat(MAX_BYTES)}\r\nContact:`));
   expect(forwarded()).toEqual([]);
-  expect(await pod.metric(STRAYS)).toBe(4);
+  expect(await pod.metric(STRAYS)).toBe(3);
 });
 
 test('a response is forwarded only once', async () => {

@@ -1,0 +1,123 @@
+import { isWebSocket } from '../../common/transport.ts';
+import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { buildLegRequest } from '../../dialog/local-request.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Gateways } from '../cluster/gateways.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
+
+/** How long a caller has to respond or to connect again, and how often it is tried meanwhile, in ms. */
+const LIMIT_MS = 3_000;
+const RETRY_MS = 700;
+
+export interface CallerSearchParts {
+  readonly connections: SipConnections;
+  readonly gateways: Gateways;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+}
+
+/** The caller of a call that rang at a dead pod. */
+export interface SoughtCaller {
+  readonly record: EditableRecord;
+  /** The flow of its INVITE, and the port in the Via. */
+  readonly flow: Flow;
+  readonly viaPort: number;
+  /** Gets the flow for responses; undefined if the caller has given up or cannot be reached. */
+  readonly found: (flow: Flow | undefined) => void;
+}
+
+/**
+ * Finds out whether a caller still waits. Some stacks give up an INVITE with its connection, and others take the responses over a new one
+ * (RFC 3261 §18.2.2). An OPTIONS in the early dialog tells them apart.
+ */
+export class CallerSearch {
+  readonly #parts: CallerSearchParts;
+  readonly #caller: SoughtCaller;
+  #isOver = false;
+
+  constructor(parts: CallerSearchParts, caller: SoughtCaller) {
+    this.#parts = parts;
+    this.#caller = caller;
+  }
+
+  start(): void {
+    const { mesh, runtime, stalled } = this.#parts;
+    const { flow } = this.#caller;
+    if (flow.transport === 'UDP' || mesh.isUp(flow.via) || stalled.has(flow.via ?? '')) {
+      this.#finish(flow);
+    } else if (isWebSocket(flow.transport)) {
+      this.#finish(undefined);
+    } else {
+      new SilenceTimer(runtime, LIMIT_MS, this.#tryVia.bind(this));
+      this.#ask();
+    }
+  }
+
+  #ask(): void {
+    const { listeners, requests, runtime } = this.#parts;
+    const { record } = this.#caller;
+    const [caller] = record.legs;
+    const hop = listeners.newHop(caller.listener, caller.transport);
+    if (!hop || this.#isOver) return;
+    const hasDialog = caller.localTag !== '';
+    const cseq = takeCSeq(caller, record.epoch);
+    // Without an early dialog, a 481 only shows that the caller can be reached.
+    const asked = { ...caller, localTag: hasDialog ? caller.localTag : runtime.random.hex(8) };
+    const text = buildLegRequest({ ...record, legs: [asked, record.legs[1]] }, 0, {
+      method: 'OPTIONS',
+      hop,
+      cseq,
+    });
+    requests.open(
+      record,
+      0,
+      { method: 'OPTIONS', text, branch: hop.branch },
+      {
+        response: ({ status }, flow) => {
+          if (status === 481 && hasDialog) this.#finish(undefined);
+          else if (status >= 200) this.#reachedOver(flow);
+        },
+        failed: () => {
+          runtime.wheel.set(RETRY_MS, this.#ask.bind(this));
+        },
+      },
+    );
+  }
+
+  /** Responses take the connection that has worked, unless that leads to another host or is less secure. */
+  #reachedOver({ address, port, transport, via }: Flow): void {
+    const flow = { ...this.#caller.flow, port };
+    if (via === undefined) delete flow.via;
+    else flow.via = via;
+    if (address !== flow.address || transport !== flow.transport) this.#tryVia();
+    else this.#finish(flow);
+  }
+
+  /** A caller that ignores OPTIONS counts as waiting if it accepts a connection. */
+  #tryVia(): void {
+    const { connections, gateways, runtime } = this.#parts;
+    const { flow, viaPort } = this.#caller;
+    if (gateways.isBeyondReach(flow)) this.#finish(undefined);
+    if (this.#isOver) return;
+    new SilenceTimer(runtime, LIMIT_MS, this.#finish.bind(this, undefined));
+    connections.open({ ...flow, port: viaPort }, (isOpen) => {
+      this.#finish(isOpen ? flow : undefined);
+    });
+  }
+
+  #finish(flow: Flow | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#caller.found(flow);
+  }
+}

@@ -1,0 +1,100 @@
+import { describe, expect, it } from '@jest/globals';
+import { CallWorld } from './call-world.ts';
+import type { CallEnds } from './endpoints/people.ts';
+import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
+import { writeResponse } from './endpoints/sip-text.ts';
+import { isNewCall, once } from './rules/history.ts';
+import { addressOf, PBX, PHONES } from './sip-network.ts';
+
+let run: CallWorld;
+
+async function start(habits = {}): Promise<void> {
+  const layout = { transports: ['UDP', 'TCP'], habits: { ...PLAIN_HABITS, usesTcp: true, ...habits } };
+  run = new CallWorld(1, 3, {}, layout);
+  await run.run(4_000);
+}
+
+/** A call of this owner, whose caller sends to A. */
+async function callThroughA(owner: string): Promise<CallEnds> {
+  const call = run.call(owner);
+  await run.run(1_000);
+  call.caller.state.nextHop = addressOf('A', PHONES);
+  call.caller.send('INFO');
+  await run.run(6_000);
+  return call;
+}
+
+/** The status that the caller gets for a request if A dies as that leaves for the PBX. The call must outlive all timeouts. */
+async function statusAfterDeath(call: CallEnds, method: string, withNode: boolean): Promise<number> {
+  let result = 0;
+  run.sip.watchers.add(({ endpoint, message }) => {
+    if (endpoint !== PBX || message.method !== method) return;
+    run.sip.watchers.clear();
+    run.world.node('A').crash(withNode);
+  });
+  const fields = method === 'REFER' ? [['Refer-To', '<sip:other@callee.test>'] as const] : [];
+  call.caller.send(method, fields, (status) => (result = status));
+  await run.run(35_000);
+  expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
+  return result;
+}
+
+/** Kills A under a call that rings for this time. The caller fails its INVITE with the connection if it `givesUp`. */
+async function dieWhileRinging(ringMs: number, withNode: boolean, givesUp = false): Promise<CallEnds> {
+  const call = run.call('A', { ringMs });
+  await run.run(1_000);
+  run.world.node('A').crash(withNode);
+  const { message, pod } = run.sip.wire.find(isNewCall);
+  if (givesUp) run.people.phones.receive(writeResponse(message, 503), pod);
+  await run.run(ringMs + 13_000);
+  return call;
+}
+
+describe.each([false, true])('a pod with connections dies, with its node: %s', (withNode) => {
+  it('Trace 120: the owner finds a BYE that was lost there', async () => {
+    await start();
+    const call = await callThroughA('B');
+    run.world.node('A').crash(withNode);
+    call.caller.hangUp();
+    await run.run(9_000);
+    expect([call.callee.isOver, run.cdrs.map(({ cause }) => cause)]).toEqual([true, ['left']]);
+  });
+
+  it.each([1_010, 8_000])('Trace 121: a call that rings for %d ms is connected', async (ringMs) => {
+    await start();
+    const call = await dieWhileRinging(ringMs, withNode);
+    expect([call.caller?.isOver, call.callee?.isOver]).toEqual([false, false]);
+  });
+
+  it('Trace 121: nobody is rung again for a caller that has given up', async () => {
+    await start();
+    await dieWhileRinging(8_000, withNode, true);
+    expect(once(run.sip.wire.filter((entry) => !entry.isSent && isNewCall(entry)))).toHaveLength(1);
+    expect([run.people.pbx.liveDialogs, run.cdrs.map(({ status }) => status)]).toEqual([[], [503]]);
+  });
+
+  it('Trace 121: the callee gets a BYE if such a caller accepts every OPTIONS', async () => {
+    await start({ acceptsAllOptions: true });
+    const call = await dieWhileRinging(8_000, withNode, true);
+    expect(call.callee.isOver).toBe(true);
+  });
+
+  it.each([
+    ['INFO', 500],
+    ['REFER', 202],
+    ['UPDATE', 491],
+  ])('Trace 122: the next owner answers an open %s with %d', async (method, status) => {
+    await start();
+    expect(await statusAfterDeath(await callThroughA('A'), method, withNode)).toBe(status);
+  });
+
+  it('Trace 122: the owner repeats a response that it has sent through that pod', async () => {
+    await start();
+    expect(await statusAfterDeath(await callThroughA('B'), 'INFO', withNode)).toBe(200);
+  });
+});
+
+it('Trace 122: the next owner answers a request whose repeats over UDP go to a lost node', async () => {
+  await start({ usesTcp: false });
+  expect(await statusAfterDeath(await callThroughA('A'), 'INFO', true)).toBe(500);
+});
