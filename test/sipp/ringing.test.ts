@@ -65,13 +65,14 @@ describe('a call that rings when its pod is killed', () => {
   );
 
   test(
-    'gets 503 if the caller used TCP, so that a proxy there tries its next route',
+    'rings on over a new connection if the caller used TCP',
     async () => {
       fleet = await Fleet.start({ caller: { transport: 'TCP' } });
       const [caller, first] = await killWhileRinging();
-      expect(await caller.established).toBe(503);
+      const call = await fleet.answered(caller, fleet.pod(0));
+      expect(call.callee).not.toBe(first);
       await cancelled(first);
-      expect(fleet.callees.named(caller.name)).toBe(first);
+      await hangUp(call, 'callee');
     },
     TIMEOUT_MS,
   );

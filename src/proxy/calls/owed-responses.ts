@@ -5,6 +5,7 @@ import { parseMessage, serverKey, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
@@ -22,6 +23,7 @@ const MAX_RECENT = 10_000;
 export interface OwedResponsesParts {
   readonly calls: Calls;
   readonly mesh: MeshView;
+  readonly nextHops: NextHops;
   readonly runtime: Runtime;
   readonly send: Send;
   readonly stalled: StalledPods;
@@ -113,14 +115,17 @@ export class OwedResponses {
 
   #send(owed: OwedResponse): void {
     const { call, isSubstitute, response, to } = owed;
-    const { runtime, send, transactions } = this.#parts;
+    const { nextHops, runtime, send, transactions } = this.#parts;
     const leg = call.record.legs[to];
     const key = serverKey(response) ?? '';
     this.#owed.delete(owed);
     if (leg.callId !== response.callId || (isSubstitute && transactions.hasServer(key))) return;
     const text = `answers ${response.method} with ${String(response.status)}: the response may be lost with a pod`;
     runtime.decisions.aboutCall(call.record, 'takeover', text);
-    send(this.#alive(flowTo(leg)), response.text);
+    nextHops.ofCall(call, to, (path) => {
+      const isConnection = leg.transport !== 'UDP' && path.transport === leg.transport;
+      send(isConnection ? path : this.#alive(flowTo(leg)), response.text);
+    });
   }
 
   /** Without the pod of a flow, a response takes a new connection to its Via (RFC 3261 §18.2.2). */

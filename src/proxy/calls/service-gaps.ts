@@ -7,6 +7,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reachability } from '../cluster/reachability.ts';
+import type { Standings } from '../cluster/standings.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
@@ -32,6 +33,7 @@ export interface ServiceGapsParts {
   readonly monotonicMs: () => number;
   readonly reachability: Reachability;
   readonly runtime: Runtime;
+  readonly standings: Standings;
 }
 
 /** Knows when a BYE may be older than it seems, although its call has not changed its owner. */
@@ -69,7 +71,9 @@ export class ServiceGaps {
 
   /** Whether another pod has been out of reach since this time of the wall clock. One that has just started was, too. */
   wasPodSilent(sinceMs: number): boolean {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, reachability, standings } = this.#parts;
+    // The responses of a pod with a broken path may not have arrived.
+    if (standings.isAnyOut) return true;
     return this.#lastJoinMs > sinceMs || mesh.silentPods().length > 0 || reachability.hasOutage;
   }
 

@@ -20,6 +20,11 @@ export class Standings {
     this.#others.set(pod, standing);
   }
 
+  /** Whether this pod or another one has stepped back, or is about to. */
+  get isAnyOut(): boolean {
+    return this.reason !== undefined || [...this.#others].some(([, standing]) => standing !== 'serving');
+  }
+
   /** What another pod has announced. */
   of(pod: string): Standing {
     return this.#others.get(pod) ?? 'serving';

@@ -1,5 +1,4 @@
 import { isWebSocket } from '../../common/transport.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -8,6 +7,7 @@ import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { SipConnections } from '../transport/sockets.ts';
@@ -21,6 +21,7 @@ export interface CallerSearchParts {
   readonly gateways: Gateways;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
+  readonly nextHops: NextHops;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
@@ -64,13 +65,14 @@ export class CallerSearch {
   }
 
   #ask(): void {
-    const { listeners, requests, runtime } = this.#parts;
+    const { listeners, nextHops, requests, runtime } = this.#parts;
     const { record } = this.#caller;
     const [caller] = record.legs;
     const hop = listeners.newHop(caller.listener, caller.transport);
     if (!hop || this.#isOver) return;
     const hasDialog = caller.localTag !== '';
-    const cseq = takeCSeq(caller, record.epoch);
+    // Some callers count on in the next dialog of the call, which begins with 1. A 500 for this number proves the dialog, too.
+    const cseq = 0;
     // Without an early dialog, a 481 only shows that the caller can be reached.
     const asked = { ...caller, localTag: hasDialog ? caller.localTag : runtime.random.hex(8) };
     const text = buildLegRequest({ ...record, legs: [asked, record.legs[1]] }, 0, {
@@ -83,9 +85,9 @@ export class CallerSearch {
       0,
       { method: 'OPTIONS', text, branch: hop.branch },
       {
-        response: ({ status }, flow) => {
+        response: ({ status }) => {
           if (status === 481 && hasDialog) this.#finish(undefined);
-          else if (status >= 200) this.#reachedOver(flow);
+          else if (status >= 200) nextHops.ofLeg(record, 0, this.#reachedOver.bind(this));
         },
         failed: () => {
           runtime.wheel.set(RETRY_MS, this.#ask.bind(this));

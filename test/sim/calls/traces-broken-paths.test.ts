@@ -121,5 +121,16 @@ it('Trace 119: the heir of a pod that steps back repeats an ACK that the broken 
   });
   call.caller.reinvite('sendonly');
   await run.run(40_000);
+  expect(call.callee.isOver).toBe(false);
   await expectCleanEnd(world, [call]);
+});
+
+it('Trace 119: an answer that has no ACK while a pod has stepped back is billed as a guess', async () => {
+  const { run, world } = await withCall(PROBED);
+  LASTING_FAILURES.noPeer(world, { pod: 'A', forMs: 120_000 });
+  await run.run(30_000);
+  world.sip.connect(PHONES, { receive: () => undefined });
+  const { name } = world.call('B');
+  await run.run(70_000);
+  expect(world.cdrs.filter(({ callId }) => callId === name)).toMatchObject([{ endGuessed: true }]);
 });

@@ -289,9 +289,10 @@ describe('a call that rang when its pod died', () => {
     expect(next.sentTo(PBX, 'CANCEL')).toHaveLength(2);
   });
 
-  test('ends with 503 if the caller used TCP, and the callee is not called again', async () => {
+  test('ends with 503 if a caller over TCP cannot be reached, and the callee is not called again', async () => {
     ring(INVITE.replace('SIP/2.0/UDP', 'SIP/2.0/TCP'), { ...CALLER, transport: 'TCP' });
     takeOver();
+    next.clock.advance(6_500);
     expect(statuses()).toEqual([503]);
     expect(callee('INVITE')).toBeUndefined();
     expect(await next.metric('rehome_calls_lost_total{reason="ringing"}')).toBe(1);
