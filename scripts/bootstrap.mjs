@@ -22,14 +22,14 @@ const THRIFTY = [
 const TWO_AT_A_TIME = ['--maxWorkers', '2'];
 const THREE_AT_A_TIME = ['--maxWorkers', '3'];
 
-/** Folders of test/ that need sipp, messages of RFCs, a registry of packages, an API server or a cluster. `npm test` leaves them out. */
-const APART = ['rfc', 'sipp', 'package', 'cluster', 'kubernetes'];
+/** Folders of test/ that need sipp, SIP stacks, messages of RFCs, a registry of packages, an API server or a cluster. `npm test` leaves them out. */
+const APART = ['rfc', 'sipp', 'interop', 'package', 'cluster', 'kubernetes'];
 
 /** Folders of test/ with tests. */
 const SUITES = ['unit', 'wire', 'sim', 'integration', 'repo', 'releases', ...APART];
 
-/** Tests with the endpoints, registrars and media relays of other projects. */
-const INTEROP = 'test/sipp/(baresip|chromium|media|registrar|replaced-servers)';
+/** The tests of test/sipp without the endpoints, registrars and media relays of other projects. */
+const NO_INTEROP = '/test/sipp/(?!baresip|chromium|media|registrar|replaced-servers)';
 
 /** Suites whose pods, operators and commands run a bundle instead of the sources. */
 const BUNDLED = ['test:sipp', 'test:interop', 'test:cluster'];
@@ -42,7 +42,7 @@ const COMMANDS = {
   'test:rfc': JEST,
   'test:package': [...JEST, ...TWO_AT_A_TIME],
   'test:sipp': [...JEST, ...THREE_AT_A_TIME],
-  'test:interop': [...JEST, ...TWO_AT_A_TIME, INTEROP],
+  'test:interop': [...JEST, ...TWO_AT_A_TIME],
   'test:cluster': [
     ...JEST,
     ...TWO_AT_A_TIME,
@@ -68,14 +68,14 @@ const LAST = {
   'test:rfc': allBut('rfc'),
   'test:package': allBut('package'),
   'test:sipp': allBut('sipp'),
-  'test:interop': allBut('sipp'),
+  'test:interop': [...allBut('interop', 'sipp'), NO_INTEROP],
   'test:cluster': allBut('cluster'),
   'test:kubernetes': allBut('kubernetes'),
 };
 
-/** Leaves out all suites but one. */
-function allBut(suite) {
-  return without(SUITES.filter((each) => each !== suite));
+/** Leaves out all suites but these. */
+function allBut(...suites) {
+  return without(SUITES.filter((each) => !suites.includes(each)));
 }
 
 function without(suites) {

@@ -40,6 +40,22 @@ jobs:
         with: { init-shell: none, generate-run-shell: false }
       - run: $SCRIPT ${{ matrix.parts }}
 
+  interop:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    # The tests make network namespaces and mounts.
+    container:
+      image: node:24-bookworm
+      options: --init --privileged
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - name: Let git read the clone, which belongs to another user
+        run: git config --system --add safe.directory '*'
+      - uses: actions/setup-go@v6
+        with: { go-version: '1.26', cache: false }
+      - run: $SCRIPT interop
+
   kind:
     runs-on: ubuntu-latest
     timeout-minutes: 90

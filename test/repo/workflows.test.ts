@@ -10,11 +10,11 @@ function workflow(name) {
 
 describe('the workflows', () => {
   test('run every part of .ci/run, except for the messages of RFCs, which are not in the repository', () => {
-    const { suites, kind } = workflow('ci').jobs;
+    const { suites, interop, kind } = workflow('ci').jobs;
     const parts = /^parts=\((.+)\)$/m.exec(readFile('.ci/run'))?.[1].split(' ');
-    const onKind = kind.steps.at(-1).run.split(' ').slice(1);
+    const apart = [interop, kind].flatMap(({ steps }) => steps.at(-1).run.split(' ').slice(1));
     const inMatrix = suites.strategy.matrix.parts.flatMap((names) => names.split(' '));
-    expect([...inMatrix, ...onKind, 'rfc'].sort()).toEqual(parts?.sort());
+    expect([...inMatrix, ...apart, 'rfc'].sort()).toEqual(parts?.sort());
   });
 
   test('publish a release only after CI has passed', () => {

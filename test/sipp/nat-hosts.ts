@@ -54,7 +54,7 @@ export class NatHosts {
 
 type LinkEnd = readonly [namespace: string, device: string, addresses: readonly string[]];
 
-function link(one: LinkEnd, other: LinkEnd): void {
+export function link(one: LinkEnd, other: LinkEnd): void {
   ip(`-n ${one[0]} link add ${one[1]} type veth peer name ${other[1]} netns ${other[0]}`);
   for (const [namespace, device, addresses] of [one, other]) {
     for (const address of addresses) ip(`-n ${namespace} address add ${address}/24 dev ${device}`);
@@ -62,6 +62,6 @@ function link(one: LinkEnd, other: LinkEnd): void {
   }
 }
 
-function ip(...commands: readonly string[]): void {
+export function ip(...commands: readonly string[]): void {
   for (const command of commands) execFileSync('ip', command.split(' '));
 }

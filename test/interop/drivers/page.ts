@@ -1,0 +1,36 @@
+// What the drivers of JsSIP and SIP.js share. They run in Node, with imitated media. ../README.md has their arguments and commands.
+import process from 'node:process';
+import { createInterface } from 'node:readline';
+
+const [host, , , server, user, password, expires] = process.argv.slice(2);
+let version = 0;
+
+export const account = {
+  url: `wss://${server}`,
+  uri: `sip:${user}@${server.split(':')[0]}`,
+  user,
+  password,
+  expires: Number(expires),
+};
+
+Object.assign(globalThis, { window: globalThis, addEventListener: ignore });
+
+export function ignore(): void {
+  // There are no media, and there is no window.
+}
+
+export function newSdp(): string {
+  const session = ['v=0', `o=- 1 ${++version} IN IP4 ${host}`, 's=-', `c=IN IP4 ${host}`, 't=0 0'];
+  return [...session, 'm=audio 4000 RTP/AVP 0 8', 'a=sendrecv', ''].join('\r\n');
+}
+
+/** Returns a function that prints an event. */
+export function report(event: string): () => void {
+  return () => process.stdout.write(`@${event}\n`);
+}
+
+export async function obey(commands: Record<string, () => unknown>): Promise<void> {
+  report('ready')();
+  for await (const line of createInterface(process.stdin)) await commands[line]();
+  process.exit();
+}

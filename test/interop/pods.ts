@@ -1,0 +1,50 @@
+import { symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { readFile } from '../../scripts/repository.ts';
+import { StaticCluster } from '../../workbench/static/static-cluster.ts';
+import type { PodPlace } from '../../workbench/static/static-config.ts';
+import type { StaticPod } from '../../workbench/static/static-pod.ts';
+import type { Endpoint } from './endpoint.ts';
+import { PODS } from './hosts.ts';
+
+/** Starts the pods of the recipe, with these endpoints as their accounts and trunks. */
+export async function startPods(
+  endpoints: readonly Endpoint[],
+  folder: string,
+): Promise<readonly StaticPod[]> {
+  const table = join(folder, 'accounts.csv');
+  const trunks = endpoints.filter(({ kind }) => kind.trunk).map(({ account }) => account);
+  const rows = endpoints
+    .filter(({ kind }) => !kind.trunk)
+    .map(({ account }) => `${account.user},${account.password}\n`);
+  writeFileSync(table, `username,password\n${rows.join('')}`, { mode: 0o600 });
+  const recipe = readFile('examples/recipes/one-address.yaml').replaceAll('accounts.csv', table);
+  const { pods } = await StaticCluster.start({
+    callees: [],
+    network: 0,
+    places: PODS.map(placeAt),
+    configure: (config, place) => {
+      const { listeners, routes, targets } = parse(recipe.replaceAll('$(POD_IP)', place.public.address));
+      for (const { host, port, transport, user } of trunks) {
+        routes.unshift({ from: 'internal', match: { requestUri: user }, to: user, via: 'public' });
+        targets.push({ name: user, addresses: [`${host}:${port};transport=${transport}`] });
+      }
+      // The pods share the cores with all stacks.
+      const failover = { suspectAfter: '4s', warmUp: false };
+      Object.assign(config, { listeners, routes, targets, failover });
+    },
+  });
+  for (const { files, name } of pods) symlinkSync(files.log, join(folder, `${name}.log`));
+  return pods;
+}
+
+function placeAt(address: string, index: number): PodPlace {
+  return {
+    pod: `edge-${index}`,
+    public: { address, port: 5060 },
+    internal: { address, port: 5070 },
+    mesh: { address, port: 7946 },
+    http: { address, port: 9090 },
+  };
+}
