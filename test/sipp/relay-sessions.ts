@@ -66,7 +66,7 @@ export class RelaySessions {
       },
     };
     this.#commands = new SessionCommands(parts);
-    this.#newServers = new NewServers(new MediaSessions(fakeRuntime(systemClock), parts));
+    this.#newServers = new NewServers(new MediaSessions(fakeRuntime(systemClock), parts), parts.relays);
   }
 
   /** Waits until the relay answers. */

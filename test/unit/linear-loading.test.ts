@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { problemsText, readProxyConfig } from '../../src/cli/proxy-config-file.ts';
 import { closedListeners } from '../../src/compat/stored/closed-listeners.ts';
 import { RouteTable } from '../../src/proxy/routes/routes.ts';
-import { Targets, type TargetParts } from '../../src/proxy/routes/targets.ts';
+import { Targets, type TargetsParts } from '../../src/proxy/routes/targets.ts';
 import { usableRouting } from '../../src/proxy/routes/usable-routing.ts';
 import { TargetHosts } from '../../src/proxy/transport/dns/target-hosts.ts';
 import { Listeners } from '../../src/proxy/transport/listeners.ts';
@@ -93,11 +93,11 @@ const INVALID: Record<string, (count: number) => Document> = {
 function build(config: ProxyConfig): void {
   const runtime = fakeRuntime(new VirtualClock());
   const parts = {
-    listeners: new Listeners(config.listeners),
+    listeners: new Listeners(config.listeners, runtime.random),
     sites: sitesOf(),
     targetHosts: new TargetHosts(runtime),
   };
-  new Targets(runtime, parts as TargetParts).replace(config);
+  new Targets(runtime, parts as TargetsParts).replace(config);
   new RouteTable(config).replace(usableRouting(config, config, ['other']));
   closedListeners(config);
 }
@@ -132,7 +132,7 @@ test('The probes of targets follow many changes in DNS at once, and the last one
   const clock = new VirtualClock();
   let changed = (): void => undefined;
   const targetHosts = { follow: (listener: () => void) => (changed = listener) };
-  const targets = new Targets(fakeRuntime(clock), { targetHosts } as unknown as TargetParts);
+  const targets = new Targets(fakeRuntime(clock), { targetHosts } as unknown as TargetsParts);
   targets.start({ routes: [], targets: [] });
   const replace = jest.spyOn(targets, 'replace');
   for (let name = 0; name < 100; name++) changed();

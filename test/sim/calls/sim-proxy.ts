@@ -236,6 +236,9 @@ function viewedMesh(node: SimNode, loop: EventLoop, { onPodMessage }: SimProxyPa
     setNextOwner: (shard, pod) => {
       soon(node.mesh)?.setNextOwner(shard, pod, node.clockMs);
     },
+    renewRoster: () => {
+      soon(node.mesh)?.renewRoster(node.clockMs);
+    },
     hasJustWoken: () => node.mesh?.hasJustWoken(node.clockMs) ?? false,
     mayAct: (shard) => node.mesh?.mayAct(shard, node.clockMs) ?? false,
     ownerOf: (shard) => node.mesh?.ownerOf(shard),

@@ -74,7 +74,7 @@ class ListChaos {
       if (world.effects(pod, 'removed').length > 0) problems.push(`${pod} was given up`);
       if (siteOfVoter(pod) === undefined && !world.lists(pod).hasJoined)
         problems.push(`${pod} has not joined`);
-      problems.push(...world.problems(pod));
+      problems.push(...world.listProblems(pod));
     }
     return problems;
   }

@@ -122,7 +122,7 @@ export class ListedWorld extends World {
   }
 
   /** The kinds of a process's problems. */
-  problems(pod: string): string[] {
+  listProblems(pod: string): string[] {
     return this.lists(pod).problems.map(({ site, kind }) => `${site}: ${kind}`);
   }
 

@@ -49,7 +49,7 @@ describe('Trace 46: sites join, and everything restarts without an operator', ()
     world.a.send();
     world.run(6000);
     for (const voter of VOTERS) expect(world.podsOf('a', voter)).toEqual(['A3']);
-    expect(world.problems('X0')).toEqual(['x: invalid']);
+    expect(world.listProblems('X0')).toEqual(['x: invalid']);
   });
 
   test('a large cluster at rest keeps its leases, and notices a death', () => {
@@ -139,13 +139,13 @@ describe('Trace 48: two lists do not fit together', () => {
     rival.send();
     const written = world.effects('voter-c', 'saveLists').length;
     world.run(8000);
-    for (const pod of ['R1', 'B1', 'voter-c']) expect(world.problems(pod)).toEqual(['a: claimed']);
+    for (const pod of ['R1', 'B1', 'voter-c']) expect(world.listProblems(pod)).toEqual(['a: claimed']);
     expect(world.effects('voter-c', 'saveLists')).toHaveLength(written);
     expect(world.lists('R1').hasJoined).toBe(false);
     expect(world.actor('a-0')).toBe('A1');
     for (const pod of rival.pods) world.node(pod).crash();
     world.run(3000);
-    for (const pod of ['B1', 'voter-c']) expect(world.problems(pod)).toEqual([]);
+    for (const pod of ['B1', 'voter-c']) expect(world.listProblems(pod)).toEqual([]);
   });
 
   test.each([
@@ -164,7 +164,7 @@ describe('Trace 48: two lists do not fit together', () => {
     world.run(5000);
     for (const pod of ['A3', 'B1', 'voter-c']) {
       expect(world.lists(pod).held[0]?.origin).toBe('anew');
-      expect(world.problems(pod)).toEqual([]);
+      expect(world.listProblems(pod)).toEqual([]);
     }
   });
 
@@ -179,7 +179,7 @@ describe('Trace 48: two lists do not fit together', () => {
     Object.assign(world.b, changes);
     world.b.send(world.b.next(), ['B1', 'B2']);
     world.run(3000);
-    expect(world.problems('B1')).toEqual([problem]);
+    expect(world.listProblems('B1')).toEqual([problem]);
     expect(world.lists('voter-c').held[1]?.revision).toBe(1);
     expect(world.actingSites()).toBe('aabb');
   });

@@ -28,7 +28,7 @@ describe('Trace 49: a fixed voter loses its file, or is set up differently from 
     world.runUntil(() => world.actor('a-0') !== undefined, 10_000);
     world.putOnOwner('a-0', 'call');
     expect(world.node('A1').mesh?.ownerOf('a-0')?.pod).toBe('A1');
-    expect(world.problems('A1')).toEqual(['a: timing', 'b: timing', 'c: timing']);
+    expect(world.listProblems('A1')).toEqual(['a: timing', 'b: timing', 'c: timing']);
     world.run(3000);
     for (const other of world.nodes.keys()) world.network.cut('A1', other);
     for (const other of world.nodes.keys()) world.network.cut(other, 'A1');

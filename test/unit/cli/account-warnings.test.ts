@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function warningsOf(...files) {
   const listeners = files.map((file, index) => ({ name: `in${index}`, accounts: { file } }));
-  return (await checkAccountFiles({ listeners }, join(folder, 'config.yaml'))).warnings;
+  return (await checkAccountFiles({ listeners }, join(folder, 'config.yaml'), Infinity)).warnings;
 }
 
 test('--check warns about the passwords of the example', async () => {

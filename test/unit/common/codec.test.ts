@@ -223,7 +223,7 @@ describe('struct', () => {
 describe('union', () => {
   const animal = union({ cat: [1, { lives: [1, uint] }], dog: [2, { name: [1, text] }] });
 
-  test.each<Animal>([
+  test.each<{ kind: 'cat'; lives: number } | { kind: 'dog'; name: string }>([
     { kind: 'cat', lives: 9 },
     { kind: 'dog', name: 'Rex' },
   ])('returns the kind of the message: $kind', (message) => {

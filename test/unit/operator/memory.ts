@@ -24,7 +24,6 @@ export const NO_POLICY: ClusterPolicy = {
   volumeClaims: [],
   priorityClasses: [],
   serviceAccounts: [],
-  siteSecrets: [],
   secrets: [],
 };
 

@@ -132,6 +132,7 @@ const SHARD_REPORT: ShardReport = {
   inSync: false,
   standbys: ['b'],
   standbysInSync: ['b'],
+  remoteCopiesInSync: 0,
   sequence: 5,
   acknowledged: 5,
   records: 3,
@@ -251,11 +252,23 @@ export class FakeMesh implements ViewedMesh {
     return pod === undefined ? undefined : this.#owner(pod);
   }
 
-  /** The process of a pod is that of `takenOver` while the pod is alive or silent. */
+  setNextOwner(): void {
+    // Tests set the owners themselves.
+  }
+
+  setResigned(): void {
+    // No other pod takes the shards.
+  }
+
+  renewRoster(): void {
+    // There are no voters.
+  }
+
   streamTo(): number {
     return 1;
   }
 
+  /** The process of a pod is that of `takenOver` while the pod is alive or silent. */
   bootOf(pod: string): string {
     return this.view.isAlive(pod) || this.silent.includes(pod) ? 'x' : '';
   }

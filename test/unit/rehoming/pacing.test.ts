@@ -5,12 +5,12 @@ function leg(id: string, address: string, rank = 0) {
   return { id, peers: [{ address, port: 5060 }], rank, isCounted: true };
 }
 
-function fill(pacing: Pacing, count: number, address: string): void {
+function fill(pacing: Pacing<ReturnType<typeof leg>>, count: number, address: string): void {
   for (let index = 0; index < count; index++) pacing.queue(leg(`${address}-${String(index)}`, address));
 }
 
 /** Takes legs every 10 ms until `untilMs` and releases their slots immediately. */
-function drain(pacing: Pacing, untilMs: number): number[] {
+function drain(pacing: Pacing<ReturnType<typeof leg>>, untilMs: number): number[] {
   const times: number[] = [];
   for (let nowMs = 0; nowMs <= untilMs; nowMs += 10) {
     for (const taken of pacing.take(nowMs)) {

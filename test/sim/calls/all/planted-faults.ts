@@ -7,7 +7,7 @@ export interface PlantedFault {
   /** By default, a storm. */
   readonly faults?: Faults;
   /** Seeds that do not draw these are skipped. */
-  readonly needs?: readonly Trait[];
+  readonly needs?: readonly (Trait | `no-${Trait}`)[];
   /** A part of the failure that counts as finding it. */
   readonly shows: string;
 }

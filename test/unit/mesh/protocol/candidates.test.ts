@@ -22,7 +22,7 @@ function start(options: Partial<MeshOptions> = {}): void {
     ...options,
   });
   core = new MeshCore(settings, 0, () => 0.5);
-  const { evidence, roster } = newMeshParts(core, undefined);
+  const { evidence, roster } = newMeshParts(core, undefined, undefined);
   candidates = new Candidates(core, evidence, new SiteWaits({ core, evidence, roster }));
   for (const pod of ['B', 'C']) core.addPeer(pod, 'proxy');
   const shard = core.shard('T');
