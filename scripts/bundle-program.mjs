@@ -99,9 +99,18 @@ export async function bundleProgram(folder, root = ROOT) {
   return [...new Set(Object.keys(metafile.inputs).flatMap(packageOf))].sort();
 }
 
-/** The paths of the files that have the licence of a package. */
+/** The paths of the files that have the licence of a package. Some have it only in their README. Throws if there is none. */
 export function licenceFiles(path) {
-  return readdirSync(join(ROOT, path))
-    .filter((file) => /^(licen[cs]e|notice)/i.test(file))
-    .map((file) => join(path, file));
+  const named = (pattern) =>
+    readdirSync(join(ROOT, path))
+      .filter((file) => pattern.test(file))
+      .map((file) => join(path, file));
+  const textOf = (file) => readFileSync(join(ROOT, file), 'utf8');
+  const own = named(/^(?:un)?licen[cs]e/i).filter((file) => textOf(file).trim() !== '');
+  const licences =
+    own.length > 0
+      ? own
+      : named(/^readme/i).filter((file) => textOf(file).includes('Permission is hereby granted'));
+  if (licences.length === 0) throw new Error(`${path} has no licence text, so it cannot be shipped`);
+  return [...licences, ...named(/^notice/i)];
 }

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import Sequencer from '@jest/test-sequencer';
 
 /**
  * The files that take longest, longest first: started last, one would run alone at the end. Those of `rehome local` stay away from those of
@@ -41,24 +42,19 @@ const LONG = [
 const LAST = 'cluster/rbac';
 
 /** Orders test files for several workers. The others follow by name, not by folder, so that files that wait run beside files that compute. */
-export default class LongFirst {
+export default class LongFirst extends Sequencer {
   sort(tests) {
     return [...tests].sort(
       (one, other) =>
-        place(one.path) - place(other.path) || basename(one.path).localeCompare(basename(other.path), 'en'),
+        place(one.path) - place(other.path) ||
+        basename(one.path).localeCompare(basename(other.path), 'en') ||
+        one.path.localeCompare(other.path, 'en'),
     );
   }
 
-  shard(tests) {
-    return tests;
-  }
-
-  allFailedTests(tests) {
-    return tests;
-  }
-
-  cacheResults() {
-    // The order does not depend on earlier runs.
+  /** Deals the files out in turn, so that each shard gets its share of the long ones. */
+  shard(tests, { shardCount, shardIndex }) {
+    return this.sort(tests).filter((_, at) => at % shardCount === shardIndex - 1);
   }
 }
 

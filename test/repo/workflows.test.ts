@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { readFile } from '../../scripts/repository.ts';
+import LongFirst from '../long-first.mjs';
 
 const CI = './.github/workflows/ci.yml';
 
@@ -13,8 +14,30 @@ describe('the workflows', () => {
     const { suites, interop, kind } = workflow('ci').jobs;
     const parts = /^parts=\((.+)\)$/m.exec(readFile('.ci/run'))?.[1].split(' ');
     const apart = [interop, kind].flatMap(({ steps }) => steps.at(-1).run.split(' ').slice(1));
-    const inMatrix = suites.strategy.matrix.parts.flatMap((names) => names.split(' '));
+    const { include, parts: whole } = suites.strategy.matrix;
+    const inMatrix = new Set(
+      [...whole, ...include.map((job) => job.parts)].flatMap((names) => names.split(' ')),
+    );
     expect([...inMatrix, ...apart, 'rfc'].sort()).toEqual(parts?.sort());
+  });
+
+  test('run each test file in exactly one shard, in whatever order a machine finds the files', () => {
+    const files = ['a/x', 'b/x', 'c/x', 'sipp/upgrade', 'y'].map((name) => ({
+      path: `/test/${name}.test.ts`,
+    }));
+    const run = workflow('ci').jobs.suites.strategy.matrix.include.flatMap(({ shard }) => {
+      const [shardIndex, shardCount] = shard.split('/').map(Number);
+      return new LongFirst().shard(shardIndex === 2 ? files.toReversed() : files, { shardIndex, shardCount });
+    });
+    expect(run.map(({ path }) => path).sort()).toEqual(files.map(({ path }) => path));
+  });
+
+  test.each(['ci', 'nightly', 'release'])('name each action of %s.yml by its commit', (name) => {
+    const actions = Object.values(workflow(name).jobs).flatMap(({ steps = [] }) =>
+      steps.flatMap(({ uses }) => uses ?? []),
+    );
+    expect(actions).not.toEqual([]);
+    expect(actions.filter((action) => !/@[\da-f]{40}$/.test(action))).toEqual([]);
   });
 
   test('publish a release only after CI has passed', () => {
