@@ -14,6 +14,7 @@ import { metricsPage } from './metrics-page.ts';
 import { reasonsPage } from './reasons-page.ts';
 import { readFile } from '../repository.ts';
 import { settingsPage } from './settings-page.ts';
+import { readmeWithDrops } from './survival-table.ts';
 
 const PICTURE = /(<!-- picture: made by npm run generate -->\n)[\s\S]*?(\n<!-- end of picture -->)/;
 
@@ -33,6 +34,7 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
   'docs/reference/metrics.md': metricsPage,
   'docs/reference/limits.md': limitsPage,
   ...CHART_FILES,
+  'README.md': readmeWithDrops,
   'ARCHITECTURE.md': () =>
     readFile('ARCHITECTURE.md').replace(
       PICTURE,
