@@ -36,7 +36,16 @@ A file may be UTF-8 or UTF-16, with any line ends, anchors and merge keys (\`<<\
 /** Returns the reference of all settings, generated from the schema. */
 export function settingsPage(): string {
   const rows = withRewriteOnce(settingsUnder(proxySchema.members ?? [], ''));
-  return `${INTRO}\n${markdownTable(['setting', 'type', 'default', 'meaning'], rows)}`;
+  const groups = [...Map.groupBy(rows, ([path = '']) => /\w+/.exec(path)?.[0] ?? '')];
+  const single = groups.flatMap(([, group]) => (group.length === 1 ? group : []));
+  const sections = groups.flatMap(([key, group]) =>
+    group.length > 1 ? `### ${key}\n\n${tableOf(group)}` : [],
+  );
+  return [INTRO, tableOf(single), ...sections].join('\n');
+}
+
+function tableOf(rows: readonly (readonly string[])[]): string {
+  return markdownTable(['setting', 'type', 'default', 'meaning'], rows);
 }
 
 function settingsUnder(members: readonly ObjectMember[], prefix: string): string[][] {

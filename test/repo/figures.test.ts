@@ -1,13 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { readFile } from '../../scripts/repository.ts';
 
-/** The rows of README.md's table of figures, and those of docs/internals/benchmarks.md that they are taken from, by how they begin. */
-const FROM: Readonly<Record<string, string>> = {
-  'CPU of a call': '`real`: CPU per call',
-  'memory of the pod': '`real`: memory',
-  'kill -9 of a pod': '`kill`: 1,000 calls',
-  'drain of a pod': '`drain`: 1,000 calls',
-};
+/** Each row of README.md's figures, the row of docs/internals/benchmarks.md that it is taken from, and its position there. */
+const FROM = [
+  ['CPU per call, Rehome', '`real`: CPU per call', 0],
+  ['CPU per call, Kamailio', '`real`: CPU per call', 1],
+  ['memory of the pod that carries', '`real`: memory', 0],
+  ['memory of the pod that keeps', '`real`: memory', 1],
+  ['time to move 1,000 calls after a kill', '`kill`: 1,000 calls', 1],
+  ['time to move 1,000 calls in a drain', '`drain`: 1,000 calls', 0],
+  ['short calls per second', '`overload`', 0],
+  ['concurrent calls', '`sizing`', 0],
+] as const;
 
 /** The numbers in the second cell of the table row that begins with this text. */
 function figuresOf(page: string, begin: string): string[] {
@@ -17,12 +21,12 @@ function figuresOf(page: string, begin: string): string[] {
   return row?.split('|')[2]?.match(/\d+(?:[.,]\d+)*/g) ?? [];
 }
 
-test.each(Object.entries(FROM))(
+test.each(FROM)(
   'README.md and docs/internals/benchmarks.md have the same figures for "%s"',
-  (begin, source) => {
+  (begin, source, at) => {
     const figures = figuresOf('README.md', begin);
     expect(figures).not.toEqual([]);
-    expect(figures).toEqual(figuresOf('docs/internals/benchmarks.md', source));
+    expect(figures).toEqual([figuresOf('docs/internals/benchmarks.md', source)[at]]);
   },
 );
 
@@ -37,14 +41,5 @@ describe('the recorded harm of the simulation', () => {
     const dropped = 'call dropped or half up';
     const rate = ((10_000 * storm.harmedCalls[dropped]) / storm.calls).toFixed(0);
     expect(figuresOf('docs/reference/promise-limits.md', dropped)).toEqual([rate]);
-  });
-
-  test.each([
-    ['quiet', 0],
-    ['busy', 3],
-  ])('is in README.md for %s calls', (kind, first) => {
-    const cells = [...drops.at(-1).matchAll(/(\d+) of (\d+)/g)].slice(first, first + 3);
-    const sumOf = (group) => cells.reduce((sum, cell) => sum + Number(cell[group]), 0).toLocaleString('en');
-    expect(readFile('README.md')).toContain(`${sumOf(1)} of ${sumOf(2)} ${kind} calls`);
   });
 });

@@ -12,7 +12,7 @@ const PAGES = [
 /** A quoted text that starts with a top-level folder of the repository. */
 const PATH = /`((?:src|test|docs|scripts|examples|bin|\.ci)\/[\w./-]+)`/g;
 /** A command line of the program, quoted or at the start of a line. */
-const COMMAND = /(?:`|^|\$ |kubectl |bin\/)rehome ([a-z_-]+)/gm;
+const COMMAND = /(?:`|^|\$ |kubectl |bin\/)rehome (?!--)([a-z_-]+)/gm;
 const LINK = /\]\((?!https?:|#)([^)#]+)(?:#[^)]*)?\)/g;
 
 const ANCHOR = /\]\((?!https?:)([^)#]*\.md)?#([^)]+)\)/g;
@@ -54,6 +54,13 @@ describe.each(PAGES)('%s', (page) => {
     });
     expect(missing).toEqual([]);
   });
+});
+
+test('the indexes list every page of the manual', () => {
+  const listed = ['docs', 'docs/internals/decisions'].flatMap((folder) =>
+    found(LINK, readFile(`${folder}/README.md`)).map((path) => join(folder, path)),
+  );
+  expect(PAGES.filter((page) => /^docs\/.+\//.test(page) && !listed.includes(page))).toEqual([]);
 });
 
 test('ARCHITECTURE.md maps every folder of src', () => {

@@ -24,7 +24,9 @@ afterAll(async () => {
 });
 
 function blocksOf(text: string, language: string): string[] {
-  return [...text.matchAll(new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\`$`, 'gm'))].map(([, block]) => block);
+  return [...text.matchAll(new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\`$`, 'gm'))].map(
+    ([, block]) => block,
+  );
 }
 
 async function shell(command: string): Promise<string> {
@@ -32,7 +34,11 @@ async function shell(command: string): Promise<string> {
 }
 
 async function untilPrinted(command: string, wanted: RegExp): Promise<void> {
-  await until(async () => wanted.test(await shell(`sleep 1; ${command}`).catch(() => '')), WITHIN_MS, `${wanted} from ${command}`);
+  await until(
+    async () => wanted.test(await shell(`sleep 1; ${command}`).catch(() => '')),
+    WITHIN_MS,
+    `${wanted} from ${command}`,
+  );
 }
 
 /** Returns the whole config. */
@@ -46,7 +52,11 @@ function editConfig(pod: string, sections: object) {
 /** Does what the systemd unit does, and lets the commands find the pod as they would on its machine. */
 function startPod(pod: string): void {
   const { http } = editConfig(pod, { dataDir: join(folder, pod, 'data') });
-  const child = spawn('rehome', ['proxy', '--config', `${pod}/config.yaml`], { cwd: folder, env, stdio: 'ignore' });
+  const child = spawn(join(ROOT, 'bin/rehome'), ['proxy', '--config', `${pod}/config.yaml`], {
+    cwd: folder,
+    env,
+    stdio: 'ignore',
+  });
   closing.push(() => child.kill('SIGKILL'));
   Object.assign(env, { REHOME_URL: http.bind, REHOME_TOKEN: http.adminToken });
 }
@@ -75,7 +85,8 @@ test('docs/start/walk-through.md leads from rehome init to the bill for a call t
   writeFileSync(join(folder, 'database'), database.uri);
   for (const pod of PODS) editConfig(pod, parse(blocksOf(page, 'yaml')[0]));
   expect(await shell(check)).toContain('rates.csv');
-  for (const host of [11, 12, 13]) await untilPrinted(`curl -s 127.0.${network}.${host}:9090/metrics`, /^rehome_number_table_rows.* 2$/m);
+  for (const host of [11, 12, 13])
+    await untilPrinted(`curl -s 127.0.${network}.${host}:9090/metrics`, /^rehome_number_table_rows.* 2$/m);
 
   const call = pbx.place(at(network, 11, 5070), '+4915112345678');
   expect(await call.established).toBe(200);

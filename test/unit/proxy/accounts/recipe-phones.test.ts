@@ -15,13 +15,17 @@ async function podFor(heading: string): Promise<AccountPod> {
     { routes, targets: [...targets, { name: 'carrier', addresses: [CARRIER.address] }] },
     { trusted: false },
   );
-  pod.register({ from: '201', flow: PHONE, contact: '<sip:201@192.0.2.2>' }, { username: '201', password: 'a' });
+  pod.register(
+    { from: '201', flow: PHONE, contact: '<sip:201@192.0.2.2>' },
+    { username: '201', password: 'a' },
+  );
   return pod;
 }
 
 test('with the recipe, a phone reaches another phone, and gets 480 if that is not registered', async () => {
   const pod = await podFor('Calls between phones');
-  const dial = (user: string) => pod.send(pod.authorised({ from: '202', user }, { username: '202', password: 'b' }))?.status;
+  const dial = (user: string) =>
+    pod.send(pod.authorised({ from: '202', user }, { username: '202', password: 'b' }))?.status;
   expect([dial('201'), dial('203')]).toEqual([undefined, 480]);
   expect(pod.invites).toEqual(['192.0.2.2:5060 sip:201@192.0.2.2']);
 });

@@ -132,6 +132,6 @@ describe('the reference', () => {
 
   it('marks the settings that need a restart', () => {
     const marked = fieldsOf(proxySchema.members).filter(({ field }) => field.restart);
-    expect(rowsWith('settings.md', '**needs a restart**')).toEqual(pathsOf(marked));
+    expect(rowsWith('settings.md', '**needs a restart**').toSorted()).toEqual(pathsOf(marked).toSorted());
   });
 });
