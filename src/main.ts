@@ -32,6 +32,7 @@ const RUN: Readonly<Record<CommandName, Command>> = {
   ui: onCluster(async () => (await import('./cli/commands/ui.ts')).runUi),
   move: onCluster(async () => (await import('./cli/commands/move.ts')).runMove),
   'move-calls': onCluster(async () => (await import('./cli/commands/move-calls.ts')).runMoveCalls),
+  drill: onCluster(async () => (await import('./cli/commands/drill.ts')).runDrill),
   hangup: onCluster(async () => (await import('./cli/commands/hangup.ts')).runHangUp),
   cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),
   uncordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runUncordon),

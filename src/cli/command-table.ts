@@ -235,7 +235,10 @@ const SPECS = {
       pause: { help: 'pause the move' },
       resume: { help: 'continue a paused move' },
       cancel: { help: 'end the move; calls that have moved stay there' },
-      watch: { short: 'w', help: 'show changes until the move has ended' },
+      watch: {
+        short: 'w',
+        help: 'show changes until the move has ended; with a destination, exit with 1 if a call has failed',
+      },
       ...CHANGE_OPTIONS,
     },
     notes: [
@@ -244,6 +247,23 @@ const SPECS = {
       'A call with a private address in one site does not move to another one. A SipCluster moves the calls of its own site.',
       PARTIAL_MATCHES,
       'To empty a pod, a site or a relay, use "rehome cordon".',
+    ],
+  },
+  drill: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'move one test call through all pods, to see whether its peers would survive a failover',
+    options: {
+      ...ACTION_OPTIONS,
+      count: { value: 'N', choices: ['1'], help: '1: if several calls match, take one of them at random' },
+      yes: { short: 'y', help: 'take a partial match without asking' },
+      output: { short: 'o', value: 'FORMAT', choices: ['json'], help: 'json: the steps and the verdict' },
+      ...CHANGE_OPTIONS,
+    },
+    notes: [
+      'It touches no other call, but a peer that does not follow may drop the test call. The exit code is 1 if the drill fails.',
+      'On a terminal it waits for the call, and at the end asks you to hold and hang up. Without a terminal it leaves the call up.',
+      PARTIAL_MATCHES,
     ],
   },
   hangup: {

@@ -1,3 +1,4 @@
+import { sumOf } from '../common/sum.ts';
 import { sipClusterStatusSchema } from '../schema/status/cluster-status-schema.ts';
 import { lastValidSpec, type SipCluster } from '../schema/resources/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
@@ -24,8 +25,12 @@ function sampleCluster(metrics: OperatorMetrics, { metadata, status: written }: 
     metrics.conditions.set({ ...cluster, condition: type, status: value, reason }, 1);
   metrics.clusterPods.set({ ...cluster, state: 'desired' }, replicasIn(lastValidSpec(status)));
   metrics.clusterPods.set({ ...cluster, state: 'ready' }, status.readyReplicas);
-  const { total = 0, last = 0, at } = status.callsLost ?? {};
-  metrics.callsLost.inc(cluster, total);
+  const losses = [status.callsLost, status.callsEnded].filter((each) => each !== undefined);
+  const { last = 0, at } = losses.sort((one, other) => timeOf(other.at) - timeOf(one.at))[0] ?? {};
+  metrics.callsLost.inc(
+    cluster,
+    sumOf(losses, ({ total }) => total),
+  );
   metrics.lastLossCalls.set(cluster, last);
   metrics.lastLossTime.set(cluster, timeOf(at) / 1000);
 }

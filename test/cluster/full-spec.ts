@@ -301,6 +301,8 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     rehoming: {
       method: 'Auto',
       body: 'Inbound',
+      checkCalls: false,
+      checkTargets: false,
       legsPerSecond: 100,
       perPeer: { legsPerSecond: 50, maxInFlight: 10 },
     },

@@ -316,7 +316,8 @@ export class Phone implements PhoneLine {
       return;
     }
     const isOptions = request.method === 'OPTIONS' && request.toTag === '';
-    if (!isOptions) this.stray(request.text);
+    // A pod asks in an invented dialog on purpose, to see whether it gets 481.
+    if (request.method !== 'OPTIONS') this.stray(request.text);
     const status = isOptions ? 200 : 481;
     const headers = [[H.Allow, PHONE_ALLOW] as const];
     transaction.respond(status, buildResponse(request, status, { toTag: this.word(), headers }));

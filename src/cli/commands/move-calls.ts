@@ -5,7 +5,7 @@ import { UsageError } from '../../runtime/usage-error.ts';
 import { bareName, type CommandLine } from '../command-line.ts';
 import { callMoveReader, type CallMoveProgress, type LastCallMove } from '../call-move-access.ts';
 import { numberIn, selectedCalls } from '../call-selection.ts';
-import type { ConsoleContext } from '../console-context.ts';
+import { EXIT_FAILED, type ConsoleContext } from '../console-context.ts';
 import { OrderError } from '../give-order.ts';
 import { plural } from '../list-text.ts';
 import { wideCallsText } from '../live-calls-text.ts';
@@ -32,8 +32,19 @@ export async function runMoveCalls(line: CommandLine, context: ConsoleContext): 
   const read = await callMoveReader(line, context);
   if (action === undefined) return show(line, context, read);
   const last = await read();
-  if (action !== 'pause' && action !== 'resume' && action !== 'cancel')
-    return start(line, context, last, destinationIn(line, action));
+  if (action !== 'pause' && action !== 'resume' && action !== 'cancel') {
+    await start(line, context, last, destinationIn(line, action));
+    return line.has('watch') && !line.has('dry-run') ? watchOwn(line, context, read, last.progress?.id) : 0;
+  }
+  return steer(last, action, context);
+}
+
+/** Changes the move that is under way. */
+async function steer(
+  last: LastCallMove,
+  action: 'pause' | 'resume' | 'cancel',
+  context: ConsoleContext,
+): Promise<number> {
   const move = last.underWay;
   if (move === undefined) throw new OrderError('no move of calls is under way');
   await last.request(action === 'cancel' ? undefined : { ...move, paused: action === 'pause' });
@@ -47,7 +58,7 @@ async function start(
   context: ConsoleContext,
   last: LastCallMove,
   destination: MoveDestination,
-): Promise<number> {
+): Promise<void> {
   const { to } = destination;
   const query = selectedCalls(line);
   const [count, rate] = ['count', 'rate'].map((option) => numberIn(line, option));
@@ -57,7 +68,7 @@ async function start(
   if (line.has('dry-run')) {
     context.stdout.write(wideCallsText(calls));
     context.stderr.write(partial.textFor(calls));
-    return 0;
+    return;
   }
   if (last.underWay) throw new OrderError('another move is under way; "--cancel" ends it');
   await limitToConsent(query, listed, line, context);
@@ -72,7 +83,6 @@ async function start(
   await last.request(parsed.value);
   const total = sumOf(calls, (each) => each.total);
   context.stdout.write(`${last.subject}: move of ${plural(total, 'call')} to ${to} requested\n`);
-  return 0;
 }
 
 /** The pod, site, media relay or server that an option names. */
@@ -82,6 +92,20 @@ function destinationIn(line: CommandLine, option: keyof typeof DESTINATIONS): Mo
     throw new UsageError(`--${option} must be ${DESTINATIONS[option]}`);
   if (option === 'to-site') return { to, site: true };
   return option === 'to-server' ? { to, server: true } : { to };
+}
+
+/** Watches the move that this command has requested after the one with `formerId`. Fails unless all its calls have moved. */
+async function watchOwn(
+  line: CommandLine,
+  context: ConsoleContext,
+  read: () => Promise<LastCallMove>,
+  formerId: string | undefined,
+): Promise<number> {
+  while ((await read()).progress?.id === formerId && !context.interrupted.aborted)
+    await context.pause(WATCH_EVERY_MS);
+  await show(line, context, read);
+  const { progress } = await read();
+  return progress?.phase === 'Finished' && progress.failed === 0 ? 0 : EXIT_FAILED;
 }
 
 /** Shows the progress once or, with --watch, until the move has ended. */
@@ -108,5 +132,5 @@ function progressText(move: CallMoveProgress | undefined): string {
   const header = ['TO', 'PHASE', 'WAITING', 'MOVED', 'FAILED', 'STARTED', 'REASON'];
   const row = [to, phase, ...[waiting, moved, failed].map(String), startedAt, reason];
   const failedRows = failures.map((each) => [each.callId, each.reason]);
-  return `${table(header, [row])}${table(['CALL-ID', 'WHY IT STAYS'], failedRows)}`;
+  return `${table(header, [row])}${table(['CALL-ID', 'WHAT WENT WRONG'], failedRows)}`;
 }

@@ -11,6 +11,7 @@ import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { nameOfSource } from '../find-pods.ts';
 import { newestShards } from '../newest-shards.ts';
+import { peerSummaries } from '../peer-summaries.ts';
 import { problemListText } from '../problems-text.ts';
 import { showReports } from '../show-reports.ts';
 import { siteSummaries } from '../site-summaries.ts';
@@ -161,6 +162,7 @@ function addressTables(pods: readonly PodDetails[], prefix: string): string[] {
       ['TARGET', 'LAST MINUTE'],
       [...traffic].filter(([, text]) => text !== ''),
     ),
+    tableOf(peerSummaries(pods), { PEER: ({ peer }) => prefix + peer, 'LAST RE-HOMES': ({ text }) => text }),
     table(['MEDIA RELAYS', 'ADDRESS', 'HEALTH'], relays),
   ];
 }

@@ -1,4 +1,5 @@
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
+import type { PeerSummary } from '../peer-summaries.ts';
 import type { SiteSummary } from '../site-summaries.ts';
 import type { RelaySummary, TargetSummary } from '../target-summaries.ts';
 
@@ -46,6 +47,7 @@ export interface ClusterView {
   pods: PodView[];
   shards: ShardView[];
   targets: ServerView[];
+  peers: PeerSummary[];
   relays: ServerView[];
 }
 

@@ -13,6 +13,9 @@ import { findLadders } from '../trace/find-ladders.ts';
 import { audioHints, SESSION_EXPIRED } from '../trace/hints.ts';
 import { ROWS_PER_PAGE, type CallList, type CallRow } from './answers.ts';
 
+/** In the Reason of a call that a 481 to a re-home has ended. Its CDR names that endpoint as the one that has left. */
+const REHOME_REFUSED = 'Re-home refused';
+
 /** The newest live and ended calls that a search selects. The page has those that ended before `knownMs`, so pods need not read all their CDRs. */
 export async function listCalls(
   pods: readonly PodSource[],
@@ -115,7 +118,8 @@ function endedRow(cdr: Cdr): CallRow {
 }
 
 function toneOf({ answer, endedBy, reason, status }: Cdr): CallRow['tone'] {
-  if (endedBy === 'pod' || (answer === '' && status !== 487)) return 'failed';
+  if (reason.includes(REHOME_REFUSED) || endedBy === 'pod' || (answer === '' && status !== 487))
+    return 'failed';
   return SESSION_EXPIRED.test(reason) ? 'warn' : 'ended';
 }
 

@@ -3,6 +3,7 @@ import { mergedProblems, type ClusterProblem } from '../../schema/reports/listed
 import type { PodDetails, ShardStatus } from '../../schema/reports/pod-report.ts';
 import { clusterProblems } from '../cluster-problems.ts';
 import { newestShards } from '../newest-shards.ts';
+import { peerSummaries } from '../peer-summaries.ts';
 import { siteSummaries } from '../site-summaries.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
 import type { ClusterView, PodView, ServerView, ShardView } from './answers.ts';
@@ -45,6 +46,7 @@ export function clusterView(
     pods: pods.map(podView),
     shards: newestShards(reports).map(shardView),
     targets: ofEachCluster(targetViews, 'target'),
+    peers: ofEachCluster(peerSummaries, 'peer'),
     relays: ofEachCluster(relaySummaries, 'target'),
   };
 }

@@ -23,6 +23,12 @@ import type {
   HangUpCandidates,
   PodDetails,
 } from '../../schema/reports/pod-report.ts';
+import {
+  OUTCOMES_PAGE,
+  REACH_PAGE,
+  type OutcomesReport,
+  type ReachReport,
+} from '../../schema/reports/rehome-outcome.ts';
 import { readDialogFilter } from '../calls/dialog-filter.ts';
 import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
 import type { HangUps } from '../steering/hang-ups.ts';
@@ -44,6 +50,9 @@ export interface AdminSource {
   unsettledReason(): string;
   details(): PodDetails;
   dialogs(filter: PagedFilter): DialogsReport | Promise<DialogsReport>;
+  /** Both take the id of a call. */
+  outcomes(id: string): OutcomesReport;
+  reach(id: string): Promise<ReachReport | OrderRefusal>;
   restart(client: string): Promise<OrderReceipt | OrderRefusal>;
   candidates(filter: PagedFilter): HangUpCandidates;
   /** Undefined under an operator, which alone may ask for them. */
@@ -161,6 +170,8 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
     ['/debug/registrations', reportPage((query) => source.bindings(query))],
     ['/debug/trace', reportPage((query) => source.traces.search(query))],
     ['/debug/trace/events', reportPage((query, { isAdmin }) => source.traces.events(query, isAdmin))],
+    [OUTCOMES_PAGE, callPage((id) => source.outcomes(id))],
+    [REACH_PAGE, callPage((id) => source.reach(id))],
     [CANDIDATES_PAGE, dialogsPage((filter) => source.candidates(filter))],
     [HANG_UP_PAGE, { ...orderPage((body, client) => hangUp(source, body, client)), endsCalls: true }],
     [
@@ -187,6 +198,13 @@ function verdict(field: 'ready' | 'settled', reason: string): Answer {
 function reportPage(report: (query: URLSearchParams, client: Client) => Result | Promise<Result>): Page {
   const answer: Page['answer'] = async (query, _body, client) => answerOf(await report(query, client));
   return { method: 'GET', isPrivate: true, answer };
+}
+
+function callPage(report: (id: string) => Result | Promise<Result>): Page {
+  return reportPage((query) => {
+    const id = query.get('id');
+    return id ? report(id) : 'id must be the id of a call in /debug/dialogs';
+  });
 }
 
 function dialogsPage(report: (filter: PagedFilter) => object): Page {

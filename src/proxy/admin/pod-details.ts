@@ -4,6 +4,8 @@ import type { PodDetails, PodStatus } from '../../schema/reports/pod-report.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { CapturedEvents } from '../capture/captured-events.ts';
 import type { MediaRelays } from '../media/relays.ts';
+import type { PeerOutcomes } from '../rehoming/peer-outcomes.ts';
+import { peerReports } from '../rehoming/peer-verdicts.ts';
 import type { Replacements } from '../replacement/replacements.ts';
 import type { Targets } from '../routes/targets.ts';
 import type { CallMoveOrder } from '../steering/call-move-order.ts';
@@ -15,7 +17,9 @@ export interface PodDetailsParts {
   readonly config: ProxyConfig;
   readonly events: CapturedEvents;
   readonly live: LiveConfig;
+  readonly monotonicMs: () => number;
   readonly orders: Orders;
+  readonly outcomes: PeerOutcomes;
   readonly relays: MediaRelays;
   readonly replacements: Replacements;
   readonly targets: Targets;
@@ -29,6 +33,7 @@ export function podDetails(pod: PodDetailsParts, status: PodStatus): PodDetails 
     targets: targets.reports,
     mediaRelays: relays.reports,
     traffic: events.rates.reports,
+    peers: peerReports(config, pod.outcomes, pod.monotonicMs()),
     sources: Object.fromEntries(
       live.current.listeners.flatMap(({ name, sources }) => (sources ? [[name, sources]] : [])),
     ),

@@ -18,6 +18,7 @@ import { answerDrain } from './drain-requests.ts';
 import { reportEndedCalls } from './ended-call-reports.ts';
 import { podDetails } from './pod-details.ts';
 import { PodReports } from './pod-reports.ts';
+import { ReachReports } from './reach-reports.ts';
 import { Readiness, type ReadinessParts } from './readiness.ts';
 import type { Restart } from './restart.ts';
 
@@ -55,6 +56,7 @@ export function buildAdmin(
   const parts = { ...given, ...network, accountFiles, node, problems, tables, voterFile };
   const readiness = new Readiness(config.role, parts);
   const reports = new PodReports(runtime, { ...parts, readiness });
+  const reach = new ReachReports(given);
   const source: AdminSource = {
     unreadyReason: () => reports.unreadyReason(),
     unsettledReason: () => reports.unsettledReason(),
@@ -63,6 +65,8 @@ export function buildAdmin(
       return podDetails(given, reports.status());
     },
     dialogs: (filter) => reportWithPackets(given, filter, runtime.wallMs()),
+    outcomes: (id) => ({ pod: config.pod, outcomes: given.outcomes.ofCall(id) }),
+    reach: (id) => reach.of(id),
     restart: (client) => restart.request(client),
     candidates: (filter) => reportCandidates(given, filter, runtime.wallMs()),
     hangUps: hasOperator(config) ? undefined : given.hangUps,

@@ -41,8 +41,8 @@ export class CallMetrics extends MetricSet {
   );
   readonly callsLost: Counter<'reason'> = this.counter(
     'rehome_calls_lost_total',
-    'Calls lost, by reason: ringing (their pod died, and the callee was not called again), drain, shutdown.',
-    { reason: ['ringing', 'drain', 'shutdown'] },
+    'Calls lost, by reason: ringing (their pod died, and the callee was not called again), rehome (an endpoint did not follow a move or failover), drain (they still rang when their pod stopped), shutdown (no pod could take them).',
+    { reason: ['ringing', 'rehome', 'drain', 'shutdown'] },
   );
   readonly ringingResumed: Counter = this.counter(
     'rehome_ringing_calls_resumed_total',

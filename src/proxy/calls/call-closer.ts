@@ -214,10 +214,17 @@ export class CallCloser {
     const end = this.#endOf(call, knownCause(record, cause), reason);
     if (end.cause === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(end.cause);
+    this.#countIfLost(call, cause);
     const others: Measured[] = [];
     const awaitMedia = (measured: Measured): number => others.push(measured);
     for (const listener of this.#listeners) listener(record, end, awaitMedia);
     cdrs.answered(record, end, others);
+  }
+
+  #countIfLost({ rehomed }: Call, cause: EndCause): void {
+    const { callsLost } = this.#runtime.metrics;
+    if (cause === 'shutdown') callsLost.inc({ reason: 'shutdown' });
+    else if (rehomed && cause === 'unreachable') callsLost.inc({ reason: 'rehome' });
   }
 
   #endOf(call: Call, cause: EndCause, reason: string): CallEnd & { cause: EndCause } {

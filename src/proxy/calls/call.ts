@@ -1,11 +1,13 @@
 import type { DialogRecord, EditableRecord, HangUp, LegIndex } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
 import type { Server } from '../routes/server.ts';
 import { Outbox } from '../transactions/outbox.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
+import type { Flow } from '../transport/flow.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
 import { ruleOf, type Activity, type Intent } from './operation-rules.ts';
 import { OperationSlot } from './operation-slot.ts';
@@ -42,6 +44,11 @@ export interface KeepAliveState {
 export interface WaitingRequest {
   /** Refuses the request, because that server is gone. */
   interrupt(): void;
+}
+
+/** Sees the requests of the endpoints of a call, and where they have arrived. */
+export interface RequestWatcher {
+  requested(leg: LegIndex, request: SipMessage, flow: Flow): void;
 }
 
 /** The time during which the pod repeats the 2xx responses of a call. */
@@ -82,6 +89,8 @@ export class Call implements MediaCall {
   unknownSince: Omit<HangUp, 'reason'> | undefined;
   /** What the keep-alive knows of the endpoints; undefined while it does not watch the call. */
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
+  /** Set from the start of a re-home on. Written by `Rehoming`. */
+  rehomed: RequestWatcher | undefined;
   /** Written by `OwedAnswers`. */
   repeats: Repeats | undefined;
   /** How long after the answer the caller's first ACK came, if to this pod; Infinity if the call ends without one. */

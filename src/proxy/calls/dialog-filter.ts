@@ -2,7 +2,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { randomPartOf } from '../../dialog/token.ts';
+import { publicPartOf, randomPartOf } from '../../dialog/token.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 
@@ -16,6 +16,7 @@ const KEYS: readonly string[] = [
   'state',
   'away',
   'upTo',
+  'id',
 ];
 
 /** Which dialogs to list; what is left out matches all. */
@@ -31,13 +32,15 @@ export interface DialogFilter {
   readonly away?: boolean | undefined;
   /** Highest random part of the id: selects a part of the calls at random. */
   readonly upTo?: string | undefined;
+  /** The id of one call, as in reports. */
+  readonly id?: string | undefined;
 }
 
 /** The filter in a query, or what is wrong with it. */
 export function readDialogFilter(query: URLSearchParams): DialogFilter | string {
   const list = readListQuery(query, KEYS);
   if (typeof list === 'string') return list;
-  const { away, exact, minAge, numbers, state, upTo } = list.filters;
+  const { away, exact, id, minAge, numbers, state, upTo } = list.filters;
   if (!isOneOf(numbers, ['part', 'whole', undefined])) return 'numbers must be part or whole';
   if (!isOneOf(exact, ['true', 'false', undefined])) return 'exact must be true or false';
   if (minAge !== undefined && !/^\d{1,9}$/.test(minAge)) return 'minAge must be a number of seconds';
@@ -48,6 +51,7 @@ export function readDialogFilter(query: URLSearchParams): DialogFilter | string 
     selector: new CallSelector(list.filters, exact === 'true' ? 'exact' : numbers),
     exactly: numbers === 'whole' ? new CallSelector(list.filters, 'exact') : undefined,
     upTo,
+    id,
     minAge: minAge === undefined ? undefined : Number(minAge),
     state,
     away: away === undefined ? undefined : away === 'true',
@@ -62,6 +66,7 @@ function isOneOf<const T>(value: unknown, options: readonly T[]): value is T {
 export function matches(record: DialogRecord, filter: DialogFilter, pod: string, nowMs: number): boolean {
   const { minAge = 0 } = filter;
   return (
+    equals(filter.id, publicPartOf(record.id)) &&
     equals(filter.state, record.state) &&
     ageSeconds(record, nowMs) >= minAge &&
     (filter.upTo === undefined || randomPartOf(record.id) <= filter.upTo) &&

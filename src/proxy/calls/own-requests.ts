@@ -25,6 +25,12 @@ const MAX_CHALLENGES = 2;
 /** The requests that ask whether an endpoint knows a dialog. */
 export type PingMethod = 'OPTIONS' | 'INFO';
 
+/** Such a request, with the type of its empty body. */
+export interface Ping {
+  readonly method: PingMethod;
+  readonly contentType?: string;
+}
+
 /** A finished request of the pod's own. */
 export interface OwnRequest {
   method: string;
@@ -137,7 +143,14 @@ export class OwnRequests {
   }
 
   /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
-  ping(dialog: Dialog, leg: LegIndex, done: (status: number) => void, method: PingMethod = 'OPTIONS'): void {
+  ping(
+    dialog: Dialog,
+    leg: LegIndex,
+    done: (status: number) => void,
+    ping: Ping | PingMethod = 'OPTIONS',
+  ): void {
+    const { contentType, method }: Ping = typeof ping === 'string' ? { method: ping } : ping;
+    const extraHeaders: HeaderLine[] = contentType === undefined ? [] : [[H.ContentType, contentType]];
     const record = editableOf(dialog);
     const cseq = takeCSeq(record.legs[leg], record.epoch);
     const failed = (): void => {
@@ -150,7 +163,7 @@ export class OwnRequests {
       record,
       leg,
       (hop, flow) => {
-        const text = buildLegRequest(record, leg, { method, hop, cseq });
+        const text = buildLegRequest(record, leg, { method, hop, cseq, extraHeaders });
         this.#openAt(flow, record, { method, text, branch: hop.branch }, { response, failed });
       },
       failed,

@@ -19,6 +19,7 @@ import { TRANSPORTS } from '../../common/transport.ts';
 import { diallingType } from '../../dialog/snapshot.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
+import { agedOutcome } from './outcome-message.ts';
 import { ownText } from './own-text.ts';
 import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from './server-messages.ts';
 import { siteStatusFields } from '../../sites/site-status.ts';
@@ -39,6 +40,8 @@ export const JOIN_LEVEL = 4;
 export const REACH_LEVEL = 5;
 /** From this level on, pods share the flows of trunks. */
 export const TRUNK_FLOWS_LEVEL = 5;
+/** Pods of a lower level neither send nor take `outcomes`. */
+export const OUTCOME_LEVEL = 5;
 
 /** What a pod without an operator announces about itself. */
 export interface AnnouncedStatus {
@@ -182,6 +185,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `reachQuestion`: the receiver tries a path, and answers `reach`.
  * - `standing`: whether the sender has stepped back or wants to. It is repeated while a path of the sender is broken.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
+ * - `outcomes`: how endpoints have followed re-homes. A pod sends its own as they change, and all that it knows to a new pod.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
  * - `siteStatus`: in a cluster with sites, each second and after a change.
@@ -280,6 +284,7 @@ const podMessage = union({
   reach: [121, { question: [1, uint], reaches: [2, flag], takesCalls: [3, flag] }],
   standing: [122, { standing: [1, oneOf('serving', 'candidate', 'out')] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
+  outcomes: [170, { outcomes: [1, list(agedOutcome)] }],
   registered: [
     32,
     {

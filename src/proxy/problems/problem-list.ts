@@ -16,6 +16,8 @@ export interface Finding {
   /** Tells problems of one kind apart. */
   readonly subject?: string;
   readonly what: string;
+  /** The number in `what` that the cluster adds up. */
+  readonly count?: number;
 }
 
 /** Returns what is wrong now with a part of the pod. */
@@ -64,7 +66,7 @@ export class ProblemList {
     );
     const firstSeen = new Map<string, typeof now>();
     const problems: PodProblem[] = [];
-    for (const { kind, subject = '', what } of [...found.values()].flatMap((all) =>
+    for (const { count, kind, subject = '', what } of [...found.values()].flatMap((all) =>
       all.slice(0, MAX_OF_KIND),
     )) {
       const key = `${kind} ${subject}`;
@@ -79,6 +81,7 @@ export class ProblemList {
           what: printable(what.slice(0, MAX_WHAT)),
           ...texts,
           since: first.since,
+          ...(count !== undefined && { count }),
         });
     }
     this.#firstSeen = firstSeen;

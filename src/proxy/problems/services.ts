@@ -7,12 +7,15 @@ import type { PodKeys } from '../base/keys.ts';
 import type { Core } from '../calls/core.ts';
 import type { CaptureServices } from '../capture/services.ts';
 import type { NumbersServices } from '../numbers/services.ts';
+import type { RehomingServices } from '../rehoming/services.ts';
+import { startTargetChecks } from '../surveys/target-checks.ts';
 import type { TakeoverServices } from '../takeover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { cdrProblems } from './cdr-problems.ts';
 import { FileProblems } from './file-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
+import { peerProblems } from './peer-problems.ts';
 import { deckProblems, listenerProblems, tableProblems } from './setting-problems.ts';
 import { pathProblems } from './path-problems.ts';
 import { targetProblems } from './target-problems.ts';
@@ -35,7 +38,7 @@ export interface WatchedProcess {
 }
 
 export function buildProblems(
-  given: Core & AccountServices & CaptureServices & Pick<TakeoverServices, 'lastCalls'>,
+  given: Core & AccountServices & CaptureServices & RehomingServices & Pick<TakeoverServices, 'lastCalls'>,
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
 ): ProblemServices {
   const { cdrQueue, live, runtime } = given;
@@ -63,6 +66,7 @@ export function buildProblems(
     () => loginProblems(given),
     () => deckProblems(numbers.tables, runtime.wallMs()),
     () => pathProblems(given),
+    () => peerProblems(given),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
   );
@@ -70,6 +74,7 @@ export function buildProblems(
     problems,
     startLooking: () => {
       files.start();
+      if (given.config.role === 'proxy') startTargetChecks(given);
       problems.start();
     },
   };
@@ -86,7 +91,7 @@ function accountProblems({ refused }: AccountFiles): Finding[] {
 function endedCalls(pod: string, count: number): Finding[] {
   const subject = podNameOf(pod);
   const what = `${subject} had to stop while no other pod could take its calls; calls that it has ended: ${count}`;
-  return count === 0 ? [] : [{ kind: 'CallsEnded', subject, what }];
+  return count === 0 ? [] : [{ kind: 'CallsEnded', subject, what, count }];
 }
 
 function diskProblem(subject: string, trouble: string): Finding[] {

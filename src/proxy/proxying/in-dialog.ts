@@ -70,7 +70,10 @@ export class InDialogRequests {
   receive(call: Call, request: SipMessage, flow: Flow, postpone: () => void): void {
     if (call.phase.name !== 'finishing') call.needsLease = false;
     const from = legOfRequest(call.record, request);
-    if (from !== undefined) call.noteHeard(from);
+    if (from !== undefined) {
+      call.noteHeard(from);
+      call.rehomed?.requested(from, request, flow);
+    }
     if (request.method === 'ACK') {
       if (from !== undefined) this.#acknowledge(call, from, request, flow);
       else this.#runtime.metrics.drops.inc({ reason: 'stray_ack' });

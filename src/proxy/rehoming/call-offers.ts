@@ -33,6 +33,7 @@ import { flowTo, type Flow, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
+import { rehomedOf, type RehomedCall } from './rehomed-call.ts';
 
 const HOME = ['the caller sends to this pod now', 'the callee sends to this pod now'] as const;
 
@@ -79,12 +80,15 @@ export class CallOffers implements OwnOffers {
   /** That of whoever has begun, and that of the last reoffer. */
   #observers: readonly [RehomeObserver, RehomeObserver];
   readonly #run: Run;
+  /** Undefined for a refresh, and for a subscription. */
+  readonly #rehomed: RehomedCall | undefined;
 
   constructor(parts: CallOfferParts, call: Call, job: RehomeJob, observer: RehomeObserver) {
     this.kind = job.owner.homeSince > 0 ? 'rehome' : 'refresh';
     this.#parts = parts;
     this.#call = call;
     this.#job = job;
+    this.#rehomed = this.kind === 'rehome' ? rehomedOf(call) : undefined;
     this.#observers = [observer, {}];
     this.#run = parts.operations.beginOffers(call, this);
   }
@@ -203,7 +207,7 @@ export class CallOffers implements OwnOffers {
   }
 
   #perform(effect: RehomeEffect): void {
-    const { pacer, requests, runtime, writer } = this.#parts;
+    const { pacer, requests, writer } = this.#parts;
     const call = this.#call;
     switch (effect.type) {
       case 'request':
@@ -227,8 +231,7 @@ export class CallOffers implements OwnOffers {
         return;
       case 'home':
       case 'kept':
-        noteLeg(runtime.decisions, call.record, effect);
-        for (const observer of this.#observers) observer.leg?.(call, effect);
+        this.#report(effect);
         return;
       case 'ended':
         this.#end(effect);
@@ -236,6 +239,12 @@ export class CallOffers implements OwnOffers {
       case 'done':
         this.#settle('rehomed');
     }
+  }
+
+  #report(effect: RehomeEffect & { type: 'home' | 'kept' }): void {
+    noteLeg(this.#parts.runtime.decisions, this.#call.record, effect);
+    this.#rehomed?.attempted(effect);
+    for (const observer of this.#observers) observer.leg?.(this.#call, effect);
   }
 
   /** A pod that is silent would take the response along with its connection (RFC 3261 §18.2.2). */
@@ -269,6 +278,7 @@ export class CallOffers implements OwnOffers {
       response: (message, flow, credentials) => {
         if (isReplaced(call.record, leg, sentOn)) return;
         reached.add(flow, runtime.monotonicMs());
+        this.#rehomed?.responded(leg, message, flow);
         this.#parts.writer.edit(call, ({ legs }) => {
           gateways.noteResponse(legs[leg], flow, message);
           this.#parts.nextHops.noteResponse(legs[leg]);
@@ -333,6 +343,7 @@ export class CallOffers implements OwnOffers {
     const call = this.#call;
     // An endpoint that has just hung up no longer knows the call: nothing was lost.
     const isHungUp = call.phase.name === 'ending';
+    if (!isHungUp) this.#rehomed?.dropped(effect.leg);
     if (isHungUp || call.record.subscription) this.#settle('stopped');
     else for (const observer of this.#leave()) observer.ended?.(call, effect);
     const reason = formatReason({ protocol: 'SIP', cause: status, text: effect.reason });

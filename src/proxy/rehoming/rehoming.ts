@@ -1,5 +1,5 @@
 import { isBusy } from '../../dialog/open-request.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import {
   createJob,
   legsAway,
@@ -17,8 +17,9 @@ import type { Listeners } from '../transport/listeners.ts';
 import type { CallOffers } from './call-offers.ts';
 import { offersOf } from './call-offers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
+import { RehomedCall, type RehomedCallParts } from './rehomed-call.ts';
 
-export interface RehomingParts {
+export interface RehomingParts extends RehomedCallParts {
   readonly config: ProxyConfig;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
@@ -53,6 +54,8 @@ export class Rehoming {
     const { record } = call;
     const job = this.#newJob(call, owner);
     if (!job || (legsAway(record, job.owner).length === 0 && !isBusy(record))) return false;
+    if (owner.homeSince > 0 && !record.subscription)
+      call.rehomed = new RehomedCall(this.#parts, call, isPlanned(record, owner));
     const offers = this.#parts.newOffers(call, job, observer);
     // The former owner may have given the media relay an offer that is refused now.
     if (job.inherited.some(({ kind }) => kind === 'refusal')) this.#parts.media.restore(call);
@@ -93,4 +96,9 @@ export class Rehoming {
       createJob(record, { ...owner, hops: [caller, callee] }, this.policy, runtime.wallMs())
     );
   }
+}
+
+/** A single call may move into a shard that once came from a dead pod. No BYE of such a call has been missed. */
+function isPlanned({ legs }: DialogRecord, { hasFailed }: Omit<NewOwner, 'hops'>): boolean {
+  return hasFailed !== true || !legs.some(({ isUnconfirmed }) => isUnconfirmed);
 }

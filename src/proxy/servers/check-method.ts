@@ -1,6 +1,7 @@
 import { allows } from '../../dialog/peer-capabilities.ts';
 import type { EditableRecord, LegIndex } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { inventedDialog } from '../calls/invented-dialog.ts';
 import type { OwnRequests, PingMethod } from '../calls/own-requests.ts';
 import type { Server } from '../routes/server.ts';
 
@@ -66,16 +67,9 @@ export class CheckMethod {
           this.#report(this.#trialFailure);
         }
       };
-      this.#requests.ping(this.#invented(record, leg), leg, responded, method);
+      this.#requests.ping(inventedDialog(record, leg, this.#runtime.random), leg, responded, method);
     };
     attempt('OPTIONS');
-  }
-
-  #invented(record: EditableRecord, leg: LegIndex): EditableRecord {
-    const { random } = this.#runtime;
-    const legs: EditableRecord['legs'] = [...record.legs];
-    legs[leg] = { ...legs[leg], callId: random.hex(32), localTag: random.hex(16), remoteTag: random.hex(16) };
-    return { ...record, legs };
   }
 
   #report(why: string): void {

@@ -66,5 +66,7 @@ export class CallMoveOrder {
     // The lowest version that will do, so that this cannot replace the next move.
     const version = order.version + 1;
     orders.merge([{ ...order, value: JSON.stringify({ ...move, ended: 'Finished' }), version }]);
+    // Whoever sees the end here may give the next move to another pod at once.
+    statuses.spreadOrders();
   }
 }

@@ -7,6 +7,7 @@ import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Path } from '../cluster/pod-message.ts';
 import type { MediaRelays } from '../media/relays.ts';
+import type { Server } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
@@ -103,7 +104,7 @@ export class TargetPaths {
     const way = listed
       ? { ...listed.address, listener: listed.via }
       : { address, listener, port: server.port, transport };
-    this.doubt({ kind: 'peer', name: `${server.name} of target ${target}`, flow: { ...way, target } });
+    this.doubt(pathTo(server, way));
   }
 
   /** This pod misses something, and has to learn whether the others do. */
@@ -135,6 +136,11 @@ export class TargetPaths {
       else if (!survey.reaches && survey.opinions.length > 0) this.#alike.set(name, true);
     });
   }
+}
+
+/** The path to a server along this flow. */
+export function pathTo({ name, target }: Server, flow: Flow): Path {
+  return { kind: 'peer', name: `${name} of target ${target}`, flow: { ...flow, target } };
 }
 
 /** What a pod cannot do because of a broken path, as in "it cannot ...". */

@@ -290,7 +290,7 @@ export class Drain {
     });
     finalByes.isStopped = true;
     if (finalByes.left === 0 || this.#leavesCallsUp()) return;
-    metrics.callsLost.inc({ reason: 'shutdown' }, finalByes.left);
+    metrics.callsLost.inc({ reason: 'shutdown' }, finalByes.unsent);
     log.error('some calls could not be terminated', { code: 'CALLS_LEFT', calls: finalByes.left });
   }
 

@@ -22,6 +22,8 @@ export interface FinalByesParts {
 export class FinalByes {
   /** The number of calls whose BYEs are not over. */
   left = 0;
+  /** Those of them that have not been ended yet. */
+  unsent = 0;
   /** When a BYE was last sent or answered, in ms of the monotonic clock. */
   progressMs: number;
   /** No further call is ended. */
@@ -45,14 +47,17 @@ export class FinalByes {
     const run = (): Turn => {
       if (this.isStopped || call.phase.name === 'ended' || !mesh.owns(call.record.shard)) {
         this.left--;
+        this.unsent--;
         return 'needless';
       }
       if (!closer.mayHangUp(call, SHUTDOWN)) return 'later';
       this.progressMs = monotonicMs();
+      this.unsent--;
       closer.hangUp(call, SHUTDOWN, answered);
       return 'sent';
     };
     this.left++;
+    this.unsent++;
     pacer.add({ priority: 'hangUp', peers: [caller, callee], isCounted: true, run });
   }
 }

@@ -10,6 +10,7 @@ import {
   type StartedCallMove,
 } from '../../schema/reports/control.ts';
 import { isPodName, podNameOf } from '../../schema/base/member-id.ts';
+import { deedOf } from '../../schema/reports/rehome-outcome.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
@@ -21,19 +22,22 @@ import type { MediaMoves } from '../relay-moves/media-moves.ts';
 import type { Replacements } from '../replacement/replacements.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { CallMoves, MoveResult } from './call-moves.ts';
+import type { MoveResults } from './move-results.ts';
 
 export interface RequestedMoveParts {
   readonly callMoves: CallMoves;
   readonly calls: Calls;
   readonly mediaMoves: MediaMoves;
   readonly mesh: MeshView;
+  readonly moveResults: MoveResults;
   readonly relays: MediaRelays;
   readonly replacements: Replacements;
   readonly servers: Servers;
   readonly sites: Sites;
 }
 
-type Settled = (result: MoveResult, reason: string) => void;
+/** `pod`: the pod that has got the call, and re-homes it now. */
+type Settled = (result: MoveResult, reason: string, pod?: string) => void;
 
 /** Where calls move to. */
 interface Destination {
@@ -83,17 +87,6 @@ export class RequestedMoves {
   }
 }
 
-export interface RequestedMoveParts {
-  readonly callMoves: CallMoves;
-  readonly calls: Calls;
-  readonly mediaMoves: MediaMoves;
-  readonly mesh: MeshView;
-  readonly relays: MediaRelays;
-  readonly replacements: Replacements;
-  readonly servers: Servers;
-  readonly sites: Sites;
-}
-
 /**
  * Moves selected calls to one pod, site or server, or their media to one relay. What is left to do follows from the records of the calls, so the next owner of a
  * call goes on.
@@ -114,6 +107,8 @@ class RequestedMove {
   #selected: Call[] = [];
   #selectedMs = -Infinity;
   #waiting = 0;
+  /** The calls that have left, and whose endpoints have yet to follow. */
+  #unconfirmed = 0;
 
   constructor(
     runtime: Runtime,
@@ -150,8 +145,9 @@ class RequestedMove {
       }
       this.#bucket.take(nowMs);
       this.#moving.add(call);
-      this.#to.move(call, (result, reason) => {
+      this.#to.move(call, (result, reason, pod) => {
         this.#settle(call, result, reason);
+        if (result === 'moved' && pod !== undefined) this.#awaitEndpoints(call, pod);
       });
     }
     for (const call of busy) this.#selected.push(call);
@@ -172,7 +168,7 @@ class RequestedMove {
   #select(): void {
     this.#selectedMs = this.#runtime.monotonicMs();
     this.#selected = [...this.#parts.calls.values()].filter((call) => this.#mustMove(call)).reverse();
-    this.#waiting = this.#selected.length + this.#moving.size;
+    this.#waiting = this.#selected.length + this.#moving.size + this.#unconfirmed;
   }
 
   #mustMove(call: Call): boolean {
@@ -186,8 +182,22 @@ class RequestedMove {
 
   #settle(call: Call, result: MoveResult, reason: string): void {
     if (!this.#moving.delete(call) || result === 'interrupted') return;
-    this.#counts[result]++;
-    if (result === 'moved') return;
+    if (result === 'moved') this.#counts.moved++;
+    else this.#fail(call, reason);
+  }
+
+  #awaitEndpoints(call: Call, pod: string): void {
+    this.#unconfirmed++;
+    this.#parts.moveResults.await(call, pod, (failure) => {
+      this.#unconfirmed--;
+      if (!failure) return;
+      this.#counts.moved--;
+      this.#fail(call, `the ${failure.leg === 0 ? 'caller' : 'callee'} (${failure.peer}) ${deedOf(failure)}`);
+    });
+  }
+
+  #fail(call: Call, reason: string): void {
+    this.#counts.failed++;
     this.#failed.add(call);
     const [{ callId }] = call.record.legs;
     if (this.#failures.length < MAX_MOVE_FAILURES) this.#failures.push({ callId, reason });
@@ -267,7 +277,10 @@ function toPod(
       if (callMoves.awaitsHealing(call))
         settled('failed', 'its remote copy is in a site that is dead or out of reach');
       // Commands reach a relay through a pod of its site.
-      else if (bound === undefined || bound.part === 'relay') callMoves.move(call, pod, settled);
+      else if (bound === undefined || bound.part === 'relay')
+        callMoves.move(call, pod, (result, reason) => {
+          settled(result, reason, pod);
+        });
       else
         settled(
           'failed',

@@ -18,6 +18,7 @@ import { Handovers } from './handovers.ts';
 import { InheritedInvite } from './inherited-invite.ts';
 import { MeshEvents } from './mesh-events.ts';
 import { MoveNotices } from './move-notices.ts';
+import { MoveResults } from './move-results.ts';
 import { MovedCalls } from './moved-calls.ts';
 import type { OwnedShards } from './owned-shard.ts';
 import { OwnerChanges } from './owner-changes.ts';
@@ -58,6 +59,7 @@ export function buildTakeover(given: Given): TakeoverServices {
     handovers: new Handovers(runtime, { ...given, changed: touchReport }),
     history,
     moved,
+    moveResults: new MoveResults(given),
     owners: buildOwnerChanges(given, moved, history),
   };
   const lastCalls = { ended: 0 };

@@ -26,6 +26,7 @@ import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
 import type { PhoneLegs } from './phone-legs.ts';
+import type { RehomeChecks } from './rehome-checks.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
@@ -63,6 +64,7 @@ export interface CallTimerParts {
   readonly phoneLegs: PhoneLegs;
   readonly reachability: Reachability;
   readonly reconnections: Reconnections;
+  readonly rehomeChecks: RehomeChecks;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
   readonly silentEndpoints: SilentEndpoints;
@@ -99,7 +101,10 @@ export class CallTimers {
       calls,
       pacer,
       begin: this.#newRound.bind(this),
-      visit: this.#check.bind(this),
+      visit: (call, nowMs) => {
+        this.#check(call, nowMs);
+        if (call.rehomed) parts.rehomeChecks.visit(call, nowMs);
+      },
     });
     const lost = (call: Call, legs: readonly LegIndex[]): void => {
       // A 481 ends the call in any case.

@@ -4,6 +4,7 @@ import { CallTimers } from './call-timers.ts';
 import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
+import { RehomeChecks } from './rehome-checks.ts';
 
 /** Refreshes sessions, and ends the calls that are over. */
 export interface UpkeepServices {
@@ -16,5 +17,8 @@ export function buildUpkeep(given: Given): UpkeepServices {
   const phoneLegs = new PhoneLegs(given);
   const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
   const lostConnections = new LostConnections(given);
-  return { timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs }) };
+  const rehomeChecks = new RehomeChecks(given);
+  return {
+    timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs, rehomeChecks }),
+  };
 }

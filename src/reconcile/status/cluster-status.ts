@@ -8,6 +8,7 @@ import { appliedConfigMaps } from './applied-condition.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from '../views/evidence.ts';
 import { operatorProblems, healthyFinding, statusProblems } from './cluster-problems.ts';
+import { endedCalls } from './ended-calls.ts';
 import { restartStatus } from './full-restart.ts';
 import { clusterLosses, unreportedDialogs } from './lost-calls.ts';
 import type { Observed } from '../views/observed.ts';
@@ -56,6 +57,7 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
     targetRegistrations: unlessEmpty(targetRegistrations(world)),
     callMove: world.paused === undefined ? callMoveStatus(world) : before?.callMove,
     callsLost: clusterLosses(world),
+    callsEnded: endedCalls(world, problems),
     relocation: relocationStatus(world, world.relocation),
     rollout: rolloutStatus(world),
     sites: siteStatuses(world),
@@ -77,6 +79,7 @@ export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): Clu
   return {
     ...emptyStatus(metadata.name),
     problems,
+    ...(status?.callsEnded !== undefined && { callsEnded: status.callsEnded }),
     ...(status?.callsLost !== undefined && { callsLost: status.callsLost }),
     observedGeneration: generation,
     phase: 'Failed',

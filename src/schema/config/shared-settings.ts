@@ -137,6 +137,16 @@ export const sharedSettings = {
         doc: 'The session description in a re-INVITE that re-homes a leg. Outbound: what this endpoint was last sent. Inbound: what the other endpoint sent last; the media relay translates it again, and a call without a relay gets one if its route names some by now. None: none; the endpoint makes an offer, and gets what it was last sent as the answer. Inbound and None need method Reinvite or Auto.',
         default: 'Outbound',
       },
+      checkCalls: {
+        schema: flag,
+        doc: 'Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Default: true.',
+        optional: true,
+      },
+      checkTargets: {
+        schema: flag,
+        doc: 'Whether each pod sends an OPTIONS every five minutes to the servers of targets without a `probe`, to find a firewall that admits only some pods. Default: true.',
+        optional: true,
+      },
       legsPerSecond: {
         schema: integer(1, 1_000_000),
         doc: 'Maximum number of requests that one pod sends by itself per second in its calls: re-homes, refreshes, INVITEs to new servers, BYEs and keep-alives together. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is.',

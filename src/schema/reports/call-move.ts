@@ -70,20 +70,28 @@ const orderedCallMoveSchema = object({
   ended: { schema: choice('Finished', 'Cancelled'), doc: 'How the move has ended.', optional: true },
 });
 
-/** Calls that a move has left where they are. */
+/** Calls that a move has left where they are, or has harmed. */
 export const moveFailures = list(
   object({
     callId: { schema: anyText, doc: 'Call-ID of the caller.' },
-    reason: { schema: anyText, doc: 'Why the call stays.', default: '' },
+    reason: { schema: anyText, doc: 'What went wrong.', default: '' },
   }),
 );
 
 /** The schema of the progress on one pod. */
 export const callMoveReportSchema = object({
   id: { schema: anyText, doc: 'Id of the move.' },
-  waiting: { schema: count, doc: 'Number of selected calls on the pod that have not moved.', default: 0 },
+  waiting: {
+    schema: count,
+    doc: 'Number of selected calls on the pod that have not moved, or whose endpoints have yet to follow.',
+    default: 0,
+  },
   moved: { schema: count, doc: 'Number of calls that the pod has moved.', default: 0 },
-  failed: { schema: count, doc: 'Number of calls that stay where they are.', default: 0 },
+  failed: {
+    schema: count,
+    doc: 'Number of calls that stay where they are, or whose endpoints have not followed.',
+    default: 0,
+  },
   failures: {
     schema: moveFailures,
     doc: 'The first of them.',

@@ -2,7 +2,7 @@ import { sortedBy } from '../../common/order.ts';
 import { podNameOf } from '../base/member-id.ts';
 import { object, list, type ValueOf } from '../base/schema.ts';
 import { anyText, choice } from '../base/schema-value.ts';
-import { time } from '../status/status-schema.ts';
+import { count, time } from '../status/status-schema.ts';
 import { PROBLEM_KINDS } from './problem-kinds.ts';
 
 const fields = {
@@ -14,6 +14,11 @@ const fields = {
   },
   subject: { schema: anyText, doc: 'The pod, target or file that it is about, if any.', default: '' },
   what: { schema: anyText, doc: 'What is wrong.', default: '' },
+  count: {
+    schema: count,
+    doc: 'How many calls or CDRs it is about; absent if it counts none.',
+    optional: true,
+  },
   cost: { schema: anyText, doc: 'What it costs.', default: '' },
   action: { schema: anyText, doc: 'What to do.', default: '' },
   since: { schema: time, doc: 'When it was first seen.' },

@@ -13,7 +13,12 @@ export function newProblems<Entry extends PodProblem>(
   problems: readonly Entry[],
   known: readonly string[],
 ): Entry[] {
-  return problems.filter((problem) => problem.severity === 'critical' && !known.includes(keyOf(problem)));
+  return problems.filter((problem) => isOfPod(problem) && !known.includes(keyOf(problem)));
+}
+
+/** A peer that does not follow is no fault of a new pod. */
+function isOfPod({ kind, severity }: PodProblem): boolean {
+  return severity === 'critical' && kind !== 'PeerNotFollowing';
 }
 
 function keyOf({ kind, subject }: PodProblem): string {

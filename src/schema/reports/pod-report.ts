@@ -9,6 +9,7 @@ import { list, object } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import type { Packets } from './packets.ts';
+import type { PeerReport } from './rehome-outcome.ts';
 import { listsStatusSchema } from './site-lists.ts';
 import { count, epoch } from '../status/status-schema.ts';
 import type { CallAudio } from './trace-report.ts';
@@ -282,6 +283,8 @@ export interface PodDetails extends PodStatus {
   targets?: TargetReport[];
   mediaRelays?: RelayReport[];
   traffic?: TargetTraffic[];
+  /** How each peer has followed its latest re-homes; absent before 0.6. */
+  peers?: PeerReport[];
   /** The `sources` of each listener that has some, by its name. */
   sources?: Record<string, readonly string[]>;
   /** In static mode, host:port at which the other members probably serve HTTP, by name. */

@@ -90,6 +90,12 @@ export const PROBLEM_KINDS = {
       "Check the routes, firewall and DNS of the pod's machine, and that the target admits its address. The pod returns by itself.",
     afterMs: 2_000,
   },
+  PeerNotFollowing: {
+    severity: 'critical',
+    cost: 'Its calls do not survive the failure of their pod, or a move.',
+    action:
+      'After the repair, run "rehome drill" with a call of this peer. A drill that passes clears the problem.',
+  },
   TargetDown: {
     severity: 'critical',
     cost: 'Its calls go to the overflow of their route, or fail.',
@@ -125,6 +131,11 @@ export const PROBLEM_KINDS = {
     severity: 'warning',
     cost: 'Anybody can use the routes of this listener that have no match.account, at your expense.',
     action: 'Remove that entry from sources. Accounts can log in from anywhere without it.',
+  },
+  ContactIgnored: {
+    severity: 'warning',
+    cost: 'Once the old pod is gone, these requests are lost. After a lost BYE, the other party stays connected for a while.',
+    action: 'After the repair, run "rehome drill" with a new call of this peer, and hang up there.',
   },
   CdrsWaiting: {
     severity: 'warning',

@@ -220,6 +220,11 @@ export const sipClusterStatusSchema = object({
     doc: 'The last move of calls to a pod or media relay that a user has requested (annotation sip.rehome.dev/move-calls).',
     optional: true,
   },
+  callsEnded: {
+    schema: callsLost,
+    doc: 'Calls that a stopping pod has ended, because no other pod could take them; absent if there were none.',
+    optional: true,
+  },
   callsLost: {
     schema: callsLost,
     doc: 'Calls that were lost because no copy of them was left; absent if there were none.',

@@ -35,7 +35,7 @@ describe('Trace 112: a pod that cannot reach a target gives its calls to the pod
     expect([run.shares, unready(world)]).toEqual([[0, 3, 3], ['A']]);
     expect([world.podOf(call.callee)]).toEqual(world.actors(call));
     expect(problemsOf(world, 'A')).toEqual([
-      `A cannot reach server ${PBX} of target pbx, but other pods can; it has stepped back`,
+      `A cannot reach server ${PBX} of target pbx, but other pods can; it has stepped back. Allow ${world.proxy('A').pod.listeners.advertisedBy('trunk').address} at that server`,
     ]);
     await run.run(50_000);
     expect([run.shares, unready(world), problemsOf(world, 'A')]).toEqual([[2, 2, 2], [], []]);

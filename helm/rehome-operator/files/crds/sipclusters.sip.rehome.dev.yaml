@@ -3188,6 +3188,12 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.upperAscii() in ['OUTBOUND', 'INBOUND', 'NONE']
                           message: must be one of Outbound, Inbound, None
+                    checkCalls:
+                      description: "Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Default: true."
+                      type: boolean
+                    checkTargets:
+                      description: "Whether each pod sends an OPTIONS every five minutes to the servers of targets without a `probe`, to find a firewall that admits only some pods. Default: true."
+                      type: boolean
                     legsPerSecond:
                       description: "Maximum number of requests that one pod sends by itself per second in its calls: re-homes, refreshes, INVITEs to new servers, BYEs and keep-alives together. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is. From 1 to 1000000. Default: 4000."
                       minimum: 1
@@ -3927,7 +3933,7 @@ spec:
                             description: Call-ID of the caller.
                             type: string
                           reason:
-                            description: Why the call stays.
+                            description: What went wrong.
                             type: string
                     processes:
                       description: The counts of each process of a pod, including those that have exited.
@@ -3956,6 +3962,24 @@ spec:
                       type: string
                     finishedAt:
                       description: When the move ended; absent until then.
+                      format: date-time
+                      type: string
+                callsEnded:
+                  description: Calls that a stopping pod has ended, because no other pod could take them; absent if there were none.
+                  type: object
+                  properties:
+                    total:
+                      description: Number of calls in all losses.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    last:
+                      description: Number of calls in the last loss.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    at:
+                      description: When the operator learned of the last loss.
                       format: date-time
                       type: string
                 callsLost:
@@ -4000,6 +4024,11 @@ spec:
                       what:
                         description: What is wrong.
                         type: string
+                      count:
+                        description: How many calls or CDRs it is about; absent if it counts none.
+                        format: int64
+                        minimum: 0
+                        type: integer
                       cost:
                         description: What it costs.
                         type: string

@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical, reason: no_copy }
         annotations:
           summary: '{{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} lost {{ $value | printf "%.0f" }} calls'
-          description: No copy of them was left, so their endpoints get no BYE.
+          description: No copy of them was left, or their pod had to stop without a successor.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecallslost
       - alert: RehomeNoPodsReady
         expr: >-

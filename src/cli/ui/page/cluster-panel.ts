@@ -23,6 +23,7 @@ export function ClusterPanel({ history }: { history: History }): ComponentChild 
     list('Sites', view.sites.map(siteItem)),
     list('Targets', view.targets.map(serverItem)),
     h(PodsView, { history }),
+    list('Last re-homes', view.peers.map(peerItem)),
     list('Media relays', view.relays.map(serverItem)),
     list(
       'Changes',
@@ -55,6 +56,15 @@ function siteItem(site: SiteView): ComponentChild {
       facts.map(([term, value]) => [h('dt', { class: 'dim' }, term), h('dd', null, value)]),
     ),
     notes.map((note) => h('small', { class: 'warn' }, note)),
+  );
+}
+
+function peerItem({ isWell, peer, text }: ClusterView['peers'][number]): ComponentChild {
+  return h(
+    'li',
+    { class: 'peer' },
+    h('span', null, peer),
+    h('span', { class: isWell ? 'dim' : 'bad' }, text),
   );
 }
 

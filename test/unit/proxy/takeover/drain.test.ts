@@ -91,6 +91,12 @@ beforeEach(() => {
   );
 });
 
+async function expectOnlyEndedCallsLost(): Promise<void> {
+  const ended = await pod.metric('rehome_calls_ended_total{cause="shutdown"}');
+  expect(ended).toBeGreaterThan(0);
+  expect(await pod.metric('rehome_calls_lost_total{reason="shutdown"}')).toBe(ended);
+}
+
 /** Drains the pod; returns how many seconds that takes. */
 async function run(): Promise<number> {
   const done = drain.run().then(() => true);
@@ -300,16 +306,14 @@ describe('a pod whose calls no other pod can take', () => {
     expect(pod.pod.placement.nextShard('')).toBeUndefined();
   });
 
-  test('stops ending them when a pod falls silent, and counts none as lost', async () => {
+  test('stops ending them when a pod falls silent, and counts only the ended ones as lost', async () => {
     pod.mesh.setAlive('b', false);
     onByes = () => {
       pod.mesh.silent = ['b'];
     };
     expect(await run()).toBe(30);
     expect(endedAfter).toBe(30);
-    expect(await pod.runtime.metrics.text()).not.toMatch(
-      /rehome_calls_lost_total\{reason="shutdown"\} [1-9]/,
-    );
+    await expectOnlyEndedCallsLost();
   });
 
   test('ends none after the cluster has given the pod up, and relays late messages', async () => {
@@ -325,9 +329,7 @@ describe('a pod whose calls no other pod can take', () => {
       pod.mesh.view.update({ kind: 'removed', by: 'c', roster: 9 });
     };
     expect(await run()).toBe(30);
-    expect(await pod.runtime.metrics.text()).not.toMatch(
-      /rehome_calls_lost_total\{reason="shutdown"\} [1-9]/,
-    );
+    await expectOnlyEndedCallsLost();
   });
 
   test('does not hand them to a pod that shuts down, too', async () => {

@@ -152,7 +152,8 @@ test('whole calls move to a shard of the requested pod, and wait until it has on
   expect(pod.mesh.sent.map(({ message }) => message)).toContainEqual(
     expect.objectContaining({ kind: 'moved', shard: SHARD }),
   );
-  expect(report()).toMatchObject({ waiting: 0, moved: 1, failed: 0 });
+  // The other pod has yet to say whether the endpoints have followed.
+  expect(report()).toMatchObject({ waiting: 1, moved: 1, failed: 0 });
 });
 
 test('a call stays if no standby acknowledges its move', () => {

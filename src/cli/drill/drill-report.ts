@@ -1,0 +1,81 @@
+import { printable } from '../../common/printable.ts';
+import type { LegReport } from '../../schema/reports/pod-report.ts';
+
+const STEP_COLUMNS = 30;
+const SIDE_COLUMNS = 32;
+
+/** What one step has shown about one side of the call. */
+export interface Check {
+  readonly result: 'passed' | 'failed' | 'untested';
+  /** What came back, in a few words. */
+  readonly seen: string;
+  /** Of a failure: what the endpoint has done, as the rest of a sentence that begins with its name, and what helps. */
+  readonly fault?: string;
+  readonly remedy?: string;
+}
+
+/** One thing that was tried with both sides. */
+export interface Step {
+  readonly step: 'reach' | 'rehome' | 'audio' | 'request' | 'bye';
+  /** The pod that had the call. */
+  readonly pod: string;
+  readonly caller: Check;
+  readonly callee: Check;
+}
+
+export interface Side extends Pick<LegReport, 'address' | 'party' | 'side' | 'transport'> {
+  readonly peer: string;
+}
+
+/** The result of a drill, as `-o json` prints it. */
+export interface DrillReport {
+  passed: boolean;
+  readonly callId: string;
+  readonly sides: readonly Side[];
+  readonly steps: Step[];
+  /** Whole sentences: why the drill has failed, and what it has left out. */
+  readonly failures: string[];
+  readonly untested: string[];
+  /** The pod that has the call afterwards; '' if the call has ended. */
+  leftAt: string;
+}
+
+export function headingText({ callId, sides }: DrillReport): string {
+  const call = printable(`Call ${callId} from ${sides.map(({ party }) => party).join(' to ')}`);
+  return `${call}\n${rowText(
+    '',
+    sides.map(({ peer, side }) => `${side}: ${peer}`),
+  )}`;
+}
+
+export function stepText({ callee, caller, pod, step }: Step): string {
+  const titles: Record<Step['step'], string> = {
+    reach: 'answers OPTIONS of',
+    rehome: `re-home by ${pod}`,
+    audio: 'audio at the relay',
+    request: 'its request went to',
+    bye: 'its BYE went to',
+  };
+  return rowText(
+    titles[step],
+    [caller, callee].map(({ result, seen }) => (result === 'failed' ? `${seen} (!)` : seen)),
+  );
+}
+
+export function verdictText({ failures, leftAt, passed, untested }: DrillReport): string {
+  const lines = [
+    '',
+    leftAt === '' ? 'The call has ended.' : `The call is still up, at ${leftAt}.`,
+    ...untested.map((text) => `Not tested: ${text}`),
+    ...(passed
+      ? ['PASSED: both sides have followed the call to each pod.']
+      : failures.map((text) => `FAILED: ${text}`)),
+  ];
+  return lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+/** Rows are printed as they come, so their columns have fixed widths. */
+function rowText(title: string, cells: readonly string[]): string {
+  const row = [title.padEnd(STEP_COLUMNS), ...cells.map((cell) => cell.padEnd(SIDE_COLUMNS))];
+  return `${printable(row.join('  ').trimEnd())}\n`;
+}

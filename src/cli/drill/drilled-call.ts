@@ -1,0 +1,116 @@
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { DialogReport, DialogsReport } from '../../schema/reports/pod-report.ts';
+import {
+  OUTCOMES_PAGE,
+  REACH_PAGE,
+  type OutcomesReport,
+  type ReachReport,
+  type RehomeOutcome,
+} from '../../schema/reports/rehome-outcome.ts';
+import { askPods, type PodSource } from '../ask-pods.ts';
+import type { LastCallMove } from '../call-move-access.ts';
+import type { ConsoleContext } from '../console-context.ts';
+import { OrderError } from '../give-order.ts';
+import { shutOut } from './checks.ts';
+
+export const POLL_MS = 500;
+/** A move may wait for one re-INVITE to time out, and then for its own. */
+const MOVED_WITHIN_MS = 90_000;
+/** Longer than a pod keeps the packet counts of a relay. */
+const LISTEN_MS = 2_500;
+
+/** What a drill can do with its call, and learn about it. Methods reject with OrderError. */
+export class DrilledCall {
+  /** The member id of the pod that had the call last. */
+  pod: string;
+  readonly #id: string;
+  readonly #pods: ReadonlyMap<string, PodSource>;
+  readonly #readMove: () => Promise<LastCallMove>;
+  readonly #context: ConsoleContext;
+
+  /** `pods` are by member id. */
+  constructor(
+    { id, owner }: DialogReport,
+    pods: ReadonlyMap<string, PodSource>,
+    readMove: () => Promise<LastCallMove>,
+    context: ConsoleContext,
+  ) {
+    this.pod = owner;
+    this.#id = id;
+    this.#pods = pods;
+    this.#readMove = readMove;
+    this.#context = context;
+  }
+
+  /** The call as its owner lists it; undefined once it has ended. */
+  async find(): Promise<DialogReport | undefined> {
+    const { failures, reports } = await askPods<DialogsReport>(
+      [...this.#pods.values()],
+      `/debug/dialogs?id=${this.#id}`,
+    );
+    const [found] = reports.flatMap(({ dialogs, pod }) => dialogs.filter(({ owner }) => owner === pod));
+    if (!found && failures.length > 0) throw new OrderError(failures.join('\n'));
+    this.pod = found?.owner ?? this.pod;
+    return found;
+  }
+
+  /** A pod that gets no response has a second try, since a packet may be lost. */
+  async survey(): Promise<ReachReport> {
+    const first = await this.#ask<ReachReport>(this.pod, REACH_PAGE);
+    if (first.legs.flatMap(shutOut).length === 0) return first;
+    const second = await this.#ask<ReachReport>(this.pod, REACH_PAGE);
+    for (const [leg, { pods }] of first.legs.entries())
+      for (const each of pods)
+        each.reaches ||=
+          second.legs[leg]?.pods.some(({ pod, reaches }) => pod === each.pod && reaches) === true;
+    return first;
+  }
+
+  /** The outcomes of all re-homes of the call by this pod, the oldest first. */
+  async outcomesAt(pod: string): Promise<RehomeOutcome[]> {
+    const { outcomes } = await this.#ask<OutcomesReport>(pod, OUTCOMES_PAGE);
+    return outcomes.filter((outcome) => outcome.pod === pod);
+  }
+
+  /** Whether the relay gets packets from the caller, and from the callee; empty if no relay tells. */
+  async listen(): Promise<boolean[]> {
+    const before = (await this.find())?.packets;
+    if (!before) return [];
+    await this.#context.pause(LISTEN_MS);
+    const after = (await this.find())?.packets;
+    if (!after || this.#context.interrupted.aborted) return [];
+    return [after.callerPackets !== before.callerPackets, after.calleePackets !== before.calleePackets];
+  }
+
+  /** Moves the call, and waits for its endpoints. Resolves to what went wrong; '' for nothing. */
+  async moveTo(pod: string): Promise<string> {
+    const { interrupted, pause } = this.#context;
+    const id = `drill ${new Date().toISOString()}`;
+    let last = await this.#readMove();
+    if (last.underWay)
+      throw new OrderError('a move of calls is under way; "rehome move-calls --cancel" ends it');
+    await last.request({ id, to: podNameOf(pod), calls: `id=${this.#id}` });
+    for (let waitedMs = 0; waitedMs < MOVED_WITHIN_MS && !interrupted.aborted; waitedMs += POLL_MS) {
+      await pause(POLL_MS);
+      last = await this.#readMove();
+      const result = resultOf(id, last);
+      if (result !== undefined) return result;
+    }
+    if (last.underWay?.id === id) await last.request(undefined);
+    return interrupted.aborted ? 'the drill was interrupted' : 'the move has not ended in time';
+  }
+
+  async #ask<Report>(pod: string, page: string): Promise<Report> {
+    const source = this.#pods.get(pod);
+    const { failures, reports } = await askPods<Report>(source ? [source] : [], `${page}?id=${this.#id}`);
+    if (reports[0] === undefined) throw new OrderError(failures.join('\n'));
+    return reports[0];
+  }
+}
+
+/** Undefined until the move with this id has ended. */
+function resultOf(id: string, { progress, underWay }: LastCallMove): string | undefined {
+  if (progress?.id !== id || underWay) return undefined;
+  if (progress.moved > 0) return '';
+  return progress.failures[0]?.reason ?? (progress.reason || 'the call has ended, or the move was cancelled');
+}

@@ -1,0 +1,75 @@
+import { withOwnLegs } from '../../dialog/either-leg.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import { publicPartOf } from '../../dialog/token.ts';
+import type { Survey } from '../../reach/comparison.ts';
+import type { LegReach, ReachReport } from '../../schema/reports/rehome-outcome.ts';
+import { BOTH_LEGS } from '../calls/call.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { localFlow } from '../cluster/peers.ts';
+import { peerOf } from '../rehoming/peer-outcomes.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import type { OrderRefusal } from '../steering/order-desk.ts';
+import type { Surveys } from '../surveys/surveys.ts';
+import { isBound, type Path } from '../transport/path.ts';
+
+/** So many calls are surveyed at a time, which limits the requests that readers can cause. */
+const MAX_OPEN = 4;
+const MAX_PATHS = 3;
+
+export interface ReachReportsParts {
+  readonly calls: Calls;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly surveys: Surveys;
+}
+
+/** Has all pods of the site try the endpoints of one call, for a drill. */
+export class ReachReports {
+  readonly #parts: ReachReportsParts;
+  #open = 0;
+
+  constructor(parts: ReachReportsParts) {
+    this.#parts = parts;
+  }
+
+  async of(id: string): Promise<ReachReport | OrderRefusal> {
+    const { calls, mesh } = this.#parts;
+    if (this.#open >= MAX_OPEN) return { status: 503, problem: 'other calls are being surveyed; try again' };
+    const call = [...calls.values()].find(({ record }) => publicPartOf(record.id) === id);
+    if (call?.phase.name !== 'up')
+      return { status: 409, problem: 'this pod has no answered call with this id' };
+    this.#open++;
+    const legs = await Promise.all(BOTH_LEGS.map((leg) => this.#survey(call.record, leg))).finally(
+      () => this.#open--,
+    );
+    return { pod: mesh.pod, firstPod: call.record.formerPods[0] ?? mesh.pod, legs };
+  }
+
+  /** A connection dies with its pod, so only the other paths count. A datagram can leave from any pod. */
+  async #survey(record: DialogRecord, leg: LegIndex): Promise<LegReach> {
+    const { mesh, nextHops, surveys } = this.#parts;
+    const peer = peerOf(record.legs[leg]);
+    const paths = await new Promise<readonly Path[]>((resolve) => {
+      nextHops.allOf(withOwnLegs(record), leg, resolve);
+    });
+    const flows = paths.filter((path) => path.transport === 'UDP' || !isBound(path)).slice(0, MAX_PATHS);
+    const taken = await Promise.all(
+      flows.map(
+        (path) =>
+          new Promise<Survey>((resolve) => {
+            surveys.take({ kind: 'peer', name: peer, flow: localFlow(path) }, surveys.neighbours, resolve);
+          }),
+      ),
+    );
+    const opinions = taken.flatMap((survey) => [
+      { pod: mesh.pod, reaches: survey.reaches },
+      ...survey.opinions,
+    ]);
+    const pods = [mesh.pod, ...surveys.neighbours].map((pod) => ({
+      pod,
+      reaches: opinions.some((each) => each.pod === pod && each.reaches),
+    }));
+    return { peer, pods };
+  }
+}

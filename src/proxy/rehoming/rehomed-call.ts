@@ -1,0 +1,156 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import { hasStableContact } from '../../dialog/hop.ts';
+import type { LegIndex } from '../../dialog/record.ts';
+import { publicPartOf } from '../../dialog/token.ts';
+import type { RehomeEffect } from '../../rehoming/index.ts';
+import type { FollowResult } from '../../schema/reports/rehome-outcome.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call, RequestWatcher } from '../calls/call.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { peerOf, type DatedOutcome, type PeerOutcomes } from './peer-outcomes.ts';
+
+/** For so long, a request may be older than the re-home, in ms. A request to a dead pod is repeated for 64*T1. */
+const CROSSING_MS = { planned: 2_000, failover: 32_000 };
+
+export interface RehomedCallParts {
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly outcomes: PeerOutcomes;
+  readonly runtime: Runtime;
+}
+
+interface WatchedLeg extends DatedOutcome {
+  /** Tells the endpoint from another one that has got its leg since. */
+  readonly remoteTag: string;
+  /** When it has accepted the re-home; Infinity before that. */
+  followedMs: number;
+}
+
+/** Undefined unless this pod has re-homed the call, or is doing so. */
+export function rehomedOf({ rehomed }: Call): RehomedCall | undefined {
+  return rehomed instanceof RehomedCall ? rehomed : undefined;
+}
+
+/** Finds the outcomes of one re-home, from the responses of the endpoints and from where their later requests go. */
+export class RehomedCall implements RequestWatcher {
+  readonly #parts: RehomedCallParts;
+  readonly #call: Call;
+  readonly #legs: readonly [WatchedLeg, WatchedLeg];
+
+  constructor(parts: RehomedCallParts, call: Call, isPlanned: boolean) {
+    this.#parts = parts;
+    this.#call = call;
+    this.#legs = [this.#watch(0, isPlanned), this.#watch(1, isPlanned)];
+  }
+
+  /** Whether the endpoint has accepted the re-home, and yet its BYE might go to a former pod. */
+  mayStray(leg: LegIndex): boolean {
+    const { followedMs, outcome } = this.#legs[leg];
+    return followedMs < Infinity && !outcome.hasStableContact && this.#isSameEndpoint(leg);
+  }
+
+  /** A request of the re-home that has left along `flow` has got this response. */
+  responded(leg: LegIndex, { status }: SipMessage, { via = '' }: Flow): void {
+    const { followedMs, outcome } = this.#legs[leg];
+    if (status < 200 || (followedMs < Infinity && status !== 481)) return;
+    outcome.status = status;
+    outcome.sentThrough = this.#isOtherPod(via, leg) ? via : '';
+  }
+
+  attempted(effect: RehomeEffect & { type: 'home' | 'kept' }): void {
+    const { mesh, runtime } = this.#parts;
+    const watched = this.#legs[effect.leg];
+    if (watched.followedMs < Infinity) return;
+    const isRefused = effect.type === 'kept' && effect.rehomeResult.state === 'refused';
+    if (effect.type === 'home' || (isRefused && watched.outcome.hasStableContact)) {
+      watched.followedMs = runtime.monotonicMs();
+      this.#note(effect.leg, 'followed');
+    } else if (mesh.mayAct(this.#call.record.shard)) {
+      this.#note(effect.leg, isRefused ? 'refused' : 'unreachable');
+    }
+  }
+
+  /** The re-home has ended the call, because of this endpoint. */
+  dropped(leg: LegIndex): void {
+    // The former owner has passed a BYE on, so nothing was lost.
+    if (this.#call.record.hangUp) return;
+    this.#parts.runtime.metrics.callsLost.inc({ reason: 'rehome' });
+    this.#note(leg, 'dropped');
+  }
+
+  /** The endpoint has left the call, and its BYE has reached no pod. */
+  missedBye(leg: LegIndex): void {
+    this.#note(leg, 'stale');
+  }
+
+  requested(leg: LegIndex, request: SipMessage, flow: Flow): void {
+    const { listeners, runtime } = this.#parts;
+    const { followedMs, outcome } = this.#legs[leg];
+    if (request.method === 'ACK' || followedMs === Infinity || this.#call.phase.name !== 'up') return;
+    const isOwnUri = listeners.isOwnUri(request.requestUri);
+    const pod = this.#addresseeOf(leg, flow, isOwnUri);
+    const crossingMs = CROSSING_MS[outcome.isPlanned ? 'planned' : 'failover'];
+    // With the new Request-URI, a load balancer may have chosen the other pod.
+    const isStale = pod !== outcome.pod && !isOwnUri && runtime.monotonicMs() - followedMs >= crossingMs;
+    this.#noteRequest(leg, request, pod, isStale ? 'stale' : outcome.result);
+  }
+
+  #noteRequest(leg: LegIndex, { method }: SipMessage, pod: string, result: FollowResult): void {
+    const { outcome } = this.#legs[leg];
+    const field = method === 'BYE' ? 'byeTo' : 'requestTo';
+    if (!this.#isSameEndpoint(leg) || (outcome[field] === pod && outcome.result === result)) return;
+    outcome[field] = pod;
+    this.#note(leg, result);
+  }
+
+  /** An endpoint may use its connection to a former pod for as long as that lasts. Its Request-URI says where it would connect to. */
+  #addresseeOf(leg: LegIndex, { transport, via = '' }: Flow, isOwnUri: boolean): string {
+    const isAstray = this.mayStray(leg) && this.#isOtherPod(via, leg) && (transport === 'UDP' || !isOwnUri);
+    return isAstray ? via : this.#parts.mesh.pod;
+  }
+
+  /** A gateway is no former pod: if it dies, another one takes its place. */
+  #isOtherPod(pod: string, leg: LegIndex): boolean {
+    return pod !== '' && pod !== this.#parts.mesh.pod && this.#call.record.legs[leg].gateway === '';
+  }
+
+  #isSameEndpoint(leg: LegIndex): boolean {
+    return this.#legs[leg].remoteTag === this.#call.record.legs[leg].remoteTag;
+  }
+
+  #note(leg: LegIndex, result: FollowResult): void {
+    const watched = this.#legs[leg];
+    const { outcome } = watched;
+    outcome.result = result;
+    this.#parts.outcomes.note(watched, outcome.isPlanned && this.#call.record.formerShards.length > 0);
+  }
+
+  #watch(index: LegIndex, isPlanned: boolean): WatchedLeg {
+    const { id, legs, version } = this.#call.record;
+    const leg = legs[index];
+    return {
+      beganMs: this.#parts.runtime.monotonicMs(),
+      followedMs: Infinity,
+      remoteTag: leg.remoteTag,
+      outcome: {
+        peer: peerOf(leg),
+        call: publicPartOf(id),
+        leg: index,
+        address: formatHostPort(leg.peer.address, leg.peer.port),
+        pod: this.#parts.mesh.pod,
+        attempt: version,
+        version: 0,
+        isPlanned,
+        result: 'unreachable',
+        status: 0,
+        sentThrough: '',
+        hasStableContact: hasStableContact(leg),
+        byeTo: '',
+        requestTo: '',
+      },
+    };
+  }
+}

@@ -1,0 +1,24 @@
+import { sumOf } from '../../common/sum.ts';
+import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
+import type { CallsLostStatus } from '../../schema/status/cluster-status-schema.ts';
+import type { World } from '../views/world.ts';
+
+/** Pods that stop within this time of each other make one loss, in ms. */
+const ONE_LOSS_MS = 60_000;
+
+/**
+ * `status.callsEnded`. The counter of a stopping pod is gone before the next scrape, so the operator counts the problem that the pod reports. It
+ * does so in the write that first lists the problem.
+ */
+export function endedCalls(
+  { nowMs, observed }: World,
+  problems: readonly ClusterProblem[],
+): CallsLostStatus | undefined {
+  const { callsEnded: before, problems: listed = [] } = observed.cluster.status ?? {};
+  const isNew = ({ kind, subject }: ClusterProblem): boolean =>
+    kind === 'CallsEnded' && !listed.some((each) => each.kind === kind && each.subject === subject);
+  const added = sumOf(problems.filter(isNew), ({ count = 0 }) => count);
+  if (added === 0) return before;
+  const carried = before && nowMs - Date.parse(before.at) < ONE_LOSS_MS ? before.last : 0;
+  return { total: (before?.total ?? 0) + added, last: carried + added, at: new Date(nowMs).toISOString() };
+}

@@ -1,0 +1,104 @@
+/** The pages of a pod that say how the endpoints of one call have followed, and which pods reach them. */
+export const OUTCOMES_PAGE = '/debug/rehomes';
+export const REACH_PAGE = '/debug/reach';
+
+/** `stale`: the endpoint has accepted the re-home, but still sends to a former pod. Pods send the index, so append new results. */
+export const FOLLOW_RESULTS = ['followed', 'refused', 'unreachable', 'dropped', 'stale'] as const;
+export type FollowResult = (typeof FOLLOW_RESULTS)[number];
+
+/** What has become of one attempt to re-home one leg. */
+export interface RehomeOutcome {
+  /** `target NAME`, or `listener NAME` for an endpoint that belongs to no target. */
+  peer: string;
+  /** The id of the call, as in reports. */
+  call: string;
+  leg: 0 | 1;
+  /** host:port of the endpoint. */
+  address: string;
+  /** The pod that has taken the call. */
+  pod: string;
+  /** Tells the re-homes of one call by one pod apart. */
+  attempt: number;
+  /** Grows with each change of this outcome. */
+  version: number;
+  /** False after a failover. */
+  isPlanned: boolean;
+  result: FollowResult;
+  /** The last final response of the endpoint; 0 if there was none. */
+  status: number;
+  /** Another pod, through whose connection or socket the request has left; '' for none. */
+  sentThrough: string;
+  /** Whether the endpoint has a Contact that outlives pods. */
+  hasStableContact: boolean;
+  /** The pods to which the endpoint has since addressed its last BYE, and its last other request; '' for none. */
+  byeTo: string;
+  requestTo: string;
+}
+
+/** How a peer has followed its latest re-homes. */
+export interface PeerReport {
+  peer: string;
+  /** The number of legs with each result; empty if the peer was never tried. */
+  results: Partial<Record<FollowResult, number>>;
+  /** How long ago the last re-home began; absent if the peer was never tried. */
+  ageSeconds?: number;
+}
+
+/** Body of GET /debug/rehomes. */
+export interface OutcomesReport {
+  pod: string;
+  /** The oldest first. */
+  outcomes: RehomeOutcome[];
+}
+
+/** Which pods get a response to an OPTIONS from one endpoint. */
+export interface LegReach {
+  peer: string;
+  pods: { pod: string; reaches: boolean }[];
+}
+
+/** Body of GET /debug/reach. */
+export interface ReachReport {
+  pod: string;
+  /** The pod whose Contact the endpoints have got first. */
+  firstPod: string;
+  /** The caller, and then the callee. */
+  legs: LegReach[];
+}
+
+const RESULT_WORDS: Readonly<Record<FollowResult, string>> = {
+  followed: 'followed',
+  refused: 'refused',
+  unreachable: 'unreachable',
+  dropped: 'dropped',
+  stale: 'still sending to the old pod',
+};
+
+/** Such as "4 followed, 2 dropped". */
+export function resultsText({ results }: PeerReport): string {
+  const found = FOLLOW_RESULTS.filter((result) => results[result] !== undefined);
+  return found.map((result) => `${results[result] ?? 0} ${RESULT_WORDS[result]}`).join(', ') || 'never tried';
+}
+
+/** What an endpoint has done, as the rest of a sentence that begins with its name. */
+export function deedOf({ result, status }: Pick<RehomeOutcome, 'result' | 'status'>): string {
+  if (result === 'followed') return 'followed';
+  if (result === 'stale') return 'accepted the re-home, but still sent requests to the old pod';
+  if (result === 'refused') return `refused the re-home${status === 0 ? '' : ` with ${status}`}`;
+  const deed = status === 481 ? 'answered the re-home with 481' : 'did not answer the new pod';
+  return result === 'dropped' ? `${deed}, which dropped the call` : deed;
+}
+
+/** What helps against a bad result, as a sentence without its full stop. */
+export function remedyFor({
+  peer,
+  result,
+  status,
+}: Pick<RehomeOutcome, 'peer' | 'result' | 'status'>): string {
+  const contact = `"contact" of ${peer} to an address that outlives pods`;
+  if (result === 'stale') return `Set ${contact}`;
+  if (result === 'refused') return `Try another rehoming.method or rehoming.body, or set ${contact}`;
+  return status === 481
+    ? 'Have it accept requests within a call from the addresses of all pods, or try rehoming.method: Update'
+    : 'Allow the addresses of all pods in its firewall';
+}
