@@ -14,11 +14,11 @@ const INTRO = `# Conditions, Events, annotations
 The operator uses these names in the status, in Events and in its log. A name never changes its meaning.
 `;
 
-const PROBLEM_RULES = `- A cluster of one pod, or with \`replication.factor: 0\`, has no problem for that.
+const PROBLEM_RULES = `- A cluster of one pod, or with \`replication.factor: 0\`, is not reported for its lack of replicas.
 - A target fails if at least three and more than half of a pod's calls to it have failed: those of the last minute, or else its last ten of five minutes. Responses about the callee, such as 404 and 486, are no failures.
-- A hook or redirect server fails if its last question has, at most five minutes ago.
+- A hook or redirect server is reported if the last request to it failed within the past five minutes.
 - An idle pod checks its CDR receiver every ten seconds: PostgreSQL with an empty batch, HTTP by connecting. Dropped CDRs are listed for an hour.
-- A certificate ends soon in its last two days, and in its last two weeks if those are within the last quarter of its life.
+- A certificate is reported as expiring in its last two days, and in its last two weeks if those are within the last quarter of its life.
 `;
 
 type Words = Readonly<Record<string, Record<'meaning' | 'action', string>>>;

@@ -7,7 +7,7 @@ export function problemListText(problems: readonly ClusterProblem[]): string {
   const lines = problems.flatMap((problem, index) => {
     const { action, cost, kind, severity, what } = problem;
     const first = `${severity.toUpperCase()}: ${what}${originOf(problem)}`;
-    return problems[index + 1]?.kind === kind ? [first] : [first, `  Cost: ${cost}`, `  To do: ${action}`];
+    return problems[index + 1]?.kind === kind ? [first] : [first, `  Impact: ${cost}`, `  To do: ${action}`];
   });
   return lines.map((line) => `${printable(line)}\n`).join('');
 }

@@ -83,7 +83,7 @@ test('a CDR receiver that is down shows before the first call, and until it work
       const { code, text } = await rehome('status', '--check');
       expect([code, text]).toEqual([
         1,
-        expect.stringMatching(/^WARNING: the CDR receiver fails.*refuse.*\n {2}Cost: .*\n {2}To do: /i),
+        expect.stringMatching(/^WARNING: the CDR receiver fails.*refuse.*\n {2}Impact: .*\n {2}To do: /i),
       ]);
       receiver.listen(port, address);
       await untilListed();

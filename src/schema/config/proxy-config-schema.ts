@@ -320,7 +320,7 @@ export const proxySchema = object({
       },
       relayWaitMs: {
         schema: duration(0, MINUTE_MS),
-        doc: 'How long a drained pod relays what endpoints still send to it. They repeat a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover.',
+        doc: 'How long a drained pod forwards the messages that endpoints still send to it. Endpoints retransmit a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover.',
         default: '32s',
       },
       forwardForMs: {

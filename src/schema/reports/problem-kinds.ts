@@ -69,7 +69,7 @@ export const PROBLEM_KINDS = {
   },
   FileUnusable: {
     severity: 'critical',
-    cost: 'What needs the file fails, or goes on with its last valid content until a restart.',
+    cost: 'Connections, logins or other features that need the file may fail. If the pod has loaded a valid version before, it uses that version until it restarts.',
     action: 'Create or correct the file, or the Secret that its folder is named after.',
   },
   TableMissing: {

@@ -5,7 +5,7 @@ import type { Draft, ObjectOf } from '../base/schema.ts';
 export const balanceSettings = {
   balance: {
     schema: choice('Ordered', 'CallId', 'LeastCalls', 'Hash'),
-    doc: 'Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a repeated INVITE to the same address. LeastCalls: the server with the fewest calls on all pods. Hash: the server that has calls with the same key (`hashBy`), or else one chosen by a hash of the key.',
+    doc: 'Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a retransmitted INVITE to the same address. LeastCalls: the server with the fewest calls on all pods. Hash: the server that has calls with the same key (`hashBy`), or else one chosen by a hash of the key.',
     optional: true,
   },
   hashBy: {

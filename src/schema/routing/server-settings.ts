@@ -17,7 +17,7 @@ export const serverSettings = {
   },
   dtmf: {
     schema: choice('Pass', 'RFC4733'),
-    doc: 'How the servers get keys that the other endpoint sends by INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass.',
+    doc: 'How the servers get DTMF digits that the other endpoint sends by SIP INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass.',
     optional: true,
   },
 } as const;

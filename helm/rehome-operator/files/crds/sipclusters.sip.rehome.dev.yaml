@@ -1760,7 +1760,7 @@ spec:
                           - rule: self.upperAscii() in ['GLOBAL', 'SITE']
                             message: must be one of Global, Site
                       balance:
-                        description: "Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a repeated INVITE to the same address. LeastCalls: the server with the fewest calls on all pods. Hash: the server that has calls with the same key (`hashBy`), or else one chosen by a hash of the key. Default: Ordered with addresses, CallId with a service. Values: Ordered, CallId, LeastCalls, Hash."
+                        description: "Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a retransmitted INVITE to the same address. LeastCalls: the server with the fewest calls on all pods. Hash: the server that has calls with the same key (`hashBy`), or else one chosen by a hash of the key. Default: Ordered with addresses, CallId with a service. Values: Ordered, CallId, LeastCalls, Hash."
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1877,7 +1877,7 @@ spec:
                           - rule: self.upperAscii() in ['PASS', 'HANDLE']
                             message: must be one of Pass, Handle
                       dtmf:
-                        description: "How the servers get keys that the other endpoint sends by INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass. Values: Pass, RFC4733."
+                        description: "How the servers get DTMF digits that the other endpoint sends by SIP INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass. Values: Pass, RFC4733."
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -2919,7 +2919,7 @@ spec:
                   maximum: 3600
                   x-kubernetes-preserve-unknown-fields: true
                 relayWait:
-                  description: "How long a drained pod relays what endpoints still send to it. They repeat a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1m. Default: 32s."
+                  description: "How long a drained pod forwards the messages that endpoints still send to it. Endpoints retransmit a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1m. Default: 32s."
                   default: 32s
                   pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                   maxLength: 40
