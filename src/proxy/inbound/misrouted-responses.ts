@@ -11,9 +11,13 @@ import type { Peers } from '../cluster/peers.ts';
 import type { SharedConnections } from '../cluster/shared-connections.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { NamedSources } from '../transport/named-sources.ts';
 
-/** Responses that are forwarded per second, of all sources and of one: anyone can send a response that names another pod. */
-export const MAX_PER_SECOND = { total: 500, source: 100 } as const;
+/**
+ * Responses that are forwarded per second, of all strangers and of one: anyone can send a response that names another pod.
+ * The sources that the config names share a higher limit, since behind one address all responses of a trunk may reach one pod.
+ */
+export const MAX_PER_SECOND = { total: 500, source: 100, named: 5_000 } as const;
 /** Longer responses are not forwarded. */
 export const MAX_BYTES = 16_000;
 const BURST_MS = 1_000;
@@ -22,6 +26,7 @@ export interface MisroutedResponsesParts {
   readonly addresses: ClusterAddresses;
   readonly calls: Calls;
   readonly mesh: MeshView;
+  readonly named: NamedSources;
   readonly peers: Peers;
   readonly requests: OwnRequests;
   readonly sharedConnections: SharedConnections;
@@ -36,11 +41,13 @@ export class MisroutedResponses {
   readonly #runtime: Runtime;
   readonly #parts: MisroutedResponsesParts;
   readonly #total: TokenBucket;
+  readonly #named: TokenBucket;
   readonly #bySource = new SourceTable<TokenBucket>();
 
   constructor(runtime: Runtime, parts: MisroutedResponsesParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#named = new TokenBucket(MAX_PER_SECOND.named, runtime.monotonicMs(), BURST_MS);
     this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);
   }
 
@@ -92,6 +99,11 @@ export class MisroutedResponses {
 
   #admits(flow: Flow): boolean {
     const nowMs = this.#runtime.monotonicMs();
+    if (this.#parts.named.has(flow)) {
+      const hasRoom = this.#named.has(nowMs);
+      if (hasRoom) this.#named.take(nowMs);
+      return hasRoom;
+    }
     if (!this.#total.has(nowMs)) return false;
     const source = this.#bySource.use(
       flow.address,

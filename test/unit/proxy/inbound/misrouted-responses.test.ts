@@ -100,6 +100,13 @@ test('a flood of one source is limited, and leaves room for others', async () =>
   expect(forwarded()).toHaveLength(source + 2);
 });
 
+test('a target has a higher limit, and leaves that of strangers alone', () => {
+  for (let count = 0; count < MAX_PER_SECOND.named + 10; count++)
+    pod.receive(responseTo(OTHER_POD), { ...CALLER, address: '10.0.0.9' });
+  pod.receive(responseTo(OTHER_POD));
+  expect(forwarded()).toHaveLength(MAX_PER_SECOND.named + 1);
+});
+
 test('a flood of many sources is limited', () => {
   for (let count = 0; count < 2 * MAX_PER_SECOND.total; count++)
     pod.receive(responseTo(OTHER_POD), { ...CALLER, address: `198.51.100.${String(count % 200)}` });
