@@ -5,16 +5,20 @@ interface Task {
   readonly run: () => void;
   /** Its CPU time, as a share of that of a SIP message. */
   readonly weight: number;
+  readonly isMessage?: true;
 }
 
 /** libuv reads this many datagrams from each socket in one turn. */
 const READS_PER_TURN = 32;
 /** Timers and messages of the mesh take less time than SIP messages. */
 const LIGHT = 0.1;
+/** The CPU time of each step, as a share of that of a SIP message that is read, handled and passed on. */
+export const COSTS = { read: 0.2, locate: 0.1, request: 0.5, response: 0.6, send: 0.2 } as const;
 
 /**
  * The event loop of one simulated process. Each turn runs the timers that are due, some input of each socket, and then what was put off. The
- * process may be slow, or stop between any two tasks, or between a task and the sending of what it wrote.
+ * process may be slow, or stop between any two tasks, or between a task and the sending of what it wrote. The clock of a
+ * slow process advances within a task, by what is charged to the task.
  */
 export class EventLoop {
   /** CPU time of a SIP message; 0 for a process that has all the time it needs. */
@@ -36,6 +40,10 @@ export class EventLoop {
   #output: (() => void)[] = [];
   #state: 'idle' | 'running' | 'waiting' | 'ended' = 'idle';
   #stoppedUntilMs = 0;
+  /** When the work that has been charged so far is done. */
+  #busyUntilMs = 0;
+  #idleSinceMs = 0;
+  #idleMs = 0;
 
   constructor(network: Network, random: () => number) {
     this.#random = random;
@@ -51,6 +59,21 @@ export class EventLoop {
     return this.#state === 'ended';
   }
 
+  /** The clock of the process. */
+  get nowMs(): number {
+    return Math.max(this.#network.nowMs, this.#busyUntilMs);
+  }
+
+  /** How long the process has waited for input so far. */
+  get idleMs(): number {
+    return this.#idleMs;
+  }
+
+  /** Lets the current task take longer, by a share of `messageMs`. */
+  charge(share: number): void {
+    this.#busyUntilMs = this.nowMs + share * this.messageMs;
+  }
+
   timer(run: () => void): void {
     this.#add(this.#timers, { run, weight: LIGHT });
   }
@@ -64,7 +87,7 @@ export class EventLoop {
   message(socket: string, run: () => void, isDatagram = true): boolean {
     const queue = this.#queueOf(socket);
     if (this.hasEnded || (isDatagram && queue.length >= this.capacity)) return false;
-    this.#add(queue, { run, weight: 1 });
+    this.#add(queue, { run, weight: COSTS.read, isMessage: true });
     return true;
   }
 
@@ -112,19 +135,26 @@ export class EventLoop {
   }
 
   #run(first = this.#next()): void {
-    this.#state = 'running';
+    this.#enter('running');
     for (let task = first; task; task = this.#next()) {
       this.#perform(task);
-      if (task.weight === 1) this.#notify();
+      this.charge(task.weight);
+      if (task.isMessage) this.#notify();
       if (this.hasEnded) return;
       if (this.messageMs === 0 && !this.isStopped) this.#flush();
       if (this.hasEnded) return;
       if (this.messageMs > 0 || this.isStopped) {
-        this.#wait(task.weight * this.messageMs);
+        this.#wait(this.nowMs - this.#network.nowMs);
         return;
       }
     }
     this.#state = 'idle';
+    this.#idleSinceMs = this.#network.nowMs;
+  }
+
+  #enter(state: 'running' | 'waiting'): void {
+    if (this.#state === 'idle') this.#idleMs += this.#network.nowMs - this.#idleSinceMs;
+    this.#state = state;
   }
 
   get isStopped(): boolean {
@@ -153,7 +183,7 @@ export class EventLoop {
   }
 
   #wait(forMs: number): void {
-    this.#state = 'waiting';
+    this.#enter('waiting');
     this.#network.after(Math.max(forMs, this.#stoppedUntilMs - this.#network.nowMs), () => {
       if (this.hasEnded) return;
       if (this.#network.nowMs + 0.001 < this.#stoppedUntilMs) {

@@ -15,7 +15,7 @@ import { newLogger } from '../../../src/runtime/logger.ts';
 import { fakeRuntime, meshReport, type proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { Network } from '../network.ts';
 import type { Program, SimNode } from '../node.ts';
-import { EventLoop } from './event-loop.ts';
+import { COSTS, EventLoop } from './event-loop.ts';
 import type { SimDns } from './sim-dns.ts';
 
 /** What all processes of a pod have. */
@@ -82,7 +82,20 @@ export class SimProxy implements Program {
       transports: { uncertified: [] },
       voterFile: { hasWritten: true, trouble: '' },
     });
+    this.#chargeFor('find', COSTS.locate);
+    this.#chargeFor('openServer', COSTS.request);
+    this.#chargeFor('receiveResponse', COSTS.response);
     void this.pod.start();
+  }
+
+  /** A message costs the same whether it comes from a socket, another pod or a queue. */
+  #chargeFor(step: 'find' | 'openServer' | 'receiveResponse', share: number): void {
+    const { transactions } = this.pod;
+    const run = transactions[step].bind(transactions);
+    transactions[step] = (...given) => {
+      this.loop.charge(share);
+      return run(...given);
+    };
   }
 
   /** What `/readyz` says; '' if the pod is ready. */
@@ -166,6 +179,7 @@ export class SimProxy implements Program {
       tlsFailureOf: () => undefined,
       afterSending: this.loop.afterOutput.bind(this.loop),
       send: (flow, text, failed) => {
+        this.loop.charge(COSTS.send);
         const refused = (): void => {
           this.#connections.delete(flow.address);
           if (failed) this.loop.timer(failed);
@@ -186,9 +200,10 @@ export class SimProxy implements Program {
   #newRuntime({ logError, network, streamOf, writeCdr }: SimProxyParts): Runtime {
     const next = streamOf('proxy');
     const clock = {
-      nowMs: () => network.nowMs,
+      nowMs: () => this.loop.nowMs,
       after: (delayMs: number, callback: () => void): void => {
-        network.after(delayMs, this.loop.timer.bind(this.loop, callback));
+        const spentMs = this.loop.nowMs - network.nowMs;
+        network.after(spentMs + delayMs, this.loop.timer.bind(this.loop, callback));
       },
     };
     const error = (event: string, fields: unknown): void => {
