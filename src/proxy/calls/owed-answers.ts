@@ -85,8 +85,8 @@ export class OwedAnswers {
     return legOfRequest(call.record, request) === 1;
   }
 
-  /** Lets such a request wait. It must not hold up the outbox of the call, through which the ACK has to pass. */
-  hold(call: Call, retry: () => void): void {
+  /** Lets such a request wait, if there is room. It must not hold up the outbox of the call, through which the ACK has to pass. */
+  hold(call: Call, retry: () => void): boolean {
     // A callee that has hung up no longer repeats its 2xx.
     this.repeat(call);
     const { repeats } = call;
@@ -97,7 +97,7 @@ export class OwedAnswers {
         () => (repeats.early = undefined),
       );
     }
-    repeats?.early?.admit(retry);
+    return repeats?.early?.admit(retry) === true;
   }
 
   /** An ACK has been passed on, or time has passed. */

@@ -14,8 +14,9 @@ import type { RequestMarks } from '../proxying/request-marks.ts';
 import { LATE_ANSWER_MS, mayFollowAnswer } from '../proxying/unknown-dialog.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
-import { senderOf, type PendingRequest } from './pending-request.ts';
 import type { RequestLimits } from './request-limits.ts';
+import { UNTIL_ANSWER } from './request-location.ts';
+import type { SenderQueues } from './sender-queues.ts';
 
 export interface CallRequestParts {
   readonly claims: RequestClaims;
@@ -30,8 +31,7 @@ export interface CallRequestParts {
 
 /** How a request gets another turn. */
 export interface LaterTurns {
-  /** Holds it until the shard has an owner that may act. */
-  readonly hold: (shard: string, request: SipMessage, flow: Flow) => void;
+  readonly queues: SenderQueues;
   /** Locates it again now. */
   readonly retry: (request: SipMessage, flow: Flow) => void;
 }
@@ -43,8 +43,6 @@ export class CallRequests {
   readonly #later: LaterTurns;
   /** Requests of which no other pod has a transaction. */
   readonly #claimed = new WeakSet<SipMessage>();
-  /** The requests that have a place in the outbox of their call. */
-  readonly #queued = new WeakMap<Call, Set<PendingRequest>>();
 
   constructor(runtime: Runtime, parts: CallRequestParts, later: LaterTurns) {
     this.#runtime = runtime;
@@ -57,26 +55,13 @@ export class CallRequests {
     const { limits, owedAnswers, writer } = this.#parts;
     if (!limits.admits(request, flow, call)) return;
     writer.prepareRequest(call, request);
-    const retry = this.#later.retry.bind(undefined, request, flow);
-    if (call.outbox.isWaiting) this.#enqueue(call, { request, flow });
-    else if (owedAnswers.isEarly(call, request)) owedAnswers.hold(call, retry);
-    else if (this.#awaitsAnswer(call, request)) this.#later.hold(call.record.shard, request, flow);
+    const { queues } = this.#later;
+    const pending = { request, flow };
+    if (call.outbox.isWaiting) queues.awaitOutbox(pending, call.outbox.admit.bind(call.outbox));
+    else if (owedAnswers.isEarly(call, request))
+      queues.awaitOutbox(pending, owedAnswers.hold.bind(owedAnswers, call));
+    else if (this.#awaitsAnswer(call, request)) queues.hold(pending, UNTIL_ANSWER);
     else this.#pass(call, request, flow);
-  }
-
-  /** A request that has left the outbox to be held comes back behind later ones of its sender, and gets the first of their turns. */
-  #enqueue(call: Call, pending: PendingRequest): void {
-    const queued = this.#queued.get(call) ?? new Set();
-    const sender = senderOf(pending.request);
-    const retryFirst = (): void => {
-      const first = [...queued]
-        .filter(({ request }) => senderOf(request) === sender)
-        .reduce((lowest, each) => (each.request.cseq < lowest.request.cseq ? each : lowest));
-      queued.delete(first);
-      if (queued.size === 0) this.#queued.delete(call);
-      this.#later.retry(first.request, first.flow);
-    };
-    if (call.outbox.admit(retryFirst)) this.#queued.set(call, queued.add(pending));
   }
 
   /** Whether a request makes sense only after a 2xx that has not come yet. A callee ends no early dialog by BYE (RFC 3261 §15). */
@@ -105,7 +90,7 @@ export class CallRequests {
     inDialog.receive(call, request, flow, () => {
       marks.postpone(request);
       claims.reserve(serverKey(request) ?? '');
-      this.#later.hold(call.record.shard, request, flow);
+      this.#later.queues.hold({ request, flow }, { kind: 'hold', shard: call.record.shard });
     });
   }
 

@@ -1,5 +1,4 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -21,11 +20,21 @@ import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
-import { canGoElsewhere, isOverdue, type PendingRequest } from './pending-request.ts';
+import { canGoElsewhere } from './pending-request.ts';
 import type { Reception } from './reception.ts';
 import type { RequestLimits } from './request-limits.ts';
-import { mayBeInCall, overloaded, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
+import {
+  mayBeInCall,
+  overloaded,
+  RESUMABLE,
+  TAKEN,
+  UNTIL_EARLIER,
+  UNTIL_KNOWN,
+  type Hold,
+  type RequestLocation,
+} from './request-location.ts';
 import type { OfferOutcomes, RequestOffers } from './request-offers.ts';
+import { SenderQueues } from './sender-queues.ts';
 
 export interface DispatcherParts {
   readonly backlog: Backlog;
@@ -48,37 +57,30 @@ export interface DispatcherParts {
   readonly transactions: Transactions;
 }
 
-/** Requests are held under this name until every pod has said whether it knows them. */
-const UNKNOWN_SHARD = '';
 /** Without a Retry-After, which would keep the sender's other requests away, too. */
 const UNAVAILABLE_FOR_NOW: Answer = { status: 503, rule: 'unavailable' };
-
-/** How often held requests are located again, besides after each change of an owner, in ms. */
-const RETRY_HELD_MS = 100;
 
 /** Takes every SIP message that reaches the pod, has each request located, and gives it to the part that handles it. */
 export class Dispatcher {
   readonly #runtime: Runtime;
   readonly #parts: DispatcherParts;
-  readonly #retries: RepeatedTask;
+  readonly #queues: SenderQueues;
   readonly #callRequests: CallRequests;
 
   constructor(runtime: Runtime, parts: DispatcherParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#callRequests = parts.newCallRequests({
-      hold: this.#hold.bind(this),
-      retry: this.#retry.bind(this),
-    });
-    const { backlog, held, mesh } = parts;
-    const retryAll = (): void => {
-      for (const shard of held.shards()) this.retryHeld(shard, mesh.isBlocked(shard));
-    };
-    this.#retries = new RepeatedTask(runtime.wheel, RETRY_HELD_MS, () => {
-      // Each round waits for its turn. Otherwise, rounds that take long would leave no time for other messages.
-      backlog.append(retryAll, 'retry held requests');
-      return held.size > 0;
-    });
+    const queues = new SenderQueues(
+      { ...parts, runtime },
+      {
+        take: this.#takeTurn.bind(this),
+        refuse: (request, flow) => {
+          parts.finals.answer(request, flow, UNAVAILABLE_FOR_NOW);
+        },
+      },
+    );
+    this.#queues = queues;
+    this.#callRequests = parts.newCallRequests({ queues, retry: this.#retry.bind(this) });
   }
 
   /** A message from a socket of this pod. */
@@ -111,23 +113,9 @@ export class Dispatcher {
     return kind === 'hold' ? undefined : TAKEN.has(kind);
   }
 
-  /** Locates the held requests of a shard again. Those that belong to calls keep waiting if the shard `isBlocked`. */
-  retryHeld(shard: string, isBlocked = false): void {
-    const nowMs = this.#runtime.monotonicMs();
-    const released: (() => void)[] = [];
-    for (const held of this.#parts.held.take(shard, nowMs))
-      if (held.request.toTag === '') this.#retryNew(held, nowMs);
-      else if (
-        held.isUnknown !== true &&
-        isOverdue(held.request, this.#parts.held.waitedMs(held.request, nowMs))
-      )
-        this.#parts.finals.answer(held.request, held.flow, UNAVAILABLE_FOR_NOW);
-      else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
-      else
-        released.push(
-          this.#parts.held.release(held.request, this.#dispatch.bind(this, held.request, held.flow)),
-        );
-    this.#parts.backlog.prepend(released);
+  /** Locates the held requests of a shard again. */
+  retryHeld(shard: string): void {
+    this.#queues.wakeShard(shard);
   }
 
   /** Locates again what was forwarded to a pod that counted as dead. If it `isBack`, it gets the requests again, since its stream may have broken. */
@@ -163,9 +151,10 @@ export class Dispatcher {
     }
   }
 
-  #retryNew({ flow, request }: PendingRequest, nowMs: number): void {
-    this.#parts.marks.checkLate(request, this.#parts.held.waitedMs(request, nowMs));
-    this.#retry(request, flow);
+  #takeTurn(request: SipMessage, flow: Flow): void {
+    const { held, marks } = this.#parts;
+    if (request.toTag === '') marks.checkLate(request, held.waitedMs(request, this.#runtime.monotonicMs()));
+    this.#dispatch(request, flow);
   }
 
   #retry(message: SipMessage, flow: Flow): void {
@@ -178,6 +167,7 @@ export class Dispatcher {
     if (message.isRequest && message.method === 'BYE') marks.noteBye(message);
     const run = this.#dispatch.bind(this, message, flow);
     if (message.isRequest && message.toTag === '') run();
+    else if (message.isRequest) this.#queues.awaitBacklog({ request: message, flow });
     else if (isUrgent(message, flow)) backlog.appendUrgent(run, message.text);
     else backlog.append(run, message.text);
   }
@@ -200,12 +190,26 @@ export class Dispatcher {
   #receiveRequest(request: SipMessage, flow: Flow): void {
     if (request.method === 'BYE') this.#parts.marks.noteBye(request);
     const location = this.#parts.locator.locate(request, flow);
-    if (mayBeInCall(location, request)) this.#act(location, request, flow);
+    if (this.#wouldOvertake(location, request)) this.#wait(UNTIL_EARLIER, request, flow);
+    else if (mayBeInCall(location, request)) this.#act(location, request, flow);
     else if (
       this.#parts.reception.admits(request, flow) &&
       (location.kind === 'refuse' || !this.#parts.responder.repeatRefusal(request, flow))
     )
       this.#act(location, request, flow);
+  }
+
+  /** The one rule for order: whether an earlier request of the sender waits here, or at another pod than this request would go to. */
+  #wouldOvertake(location: RequestLocation, request: SipMessage): boolean {
+    if (request.method === 'ACK' || (location.kind !== 'call' && location.kind !== 'pod')) return false;
+    // The request first takes its place among the responses of its call, and is judged in that turn.
+    if (location.kind === 'call' && location.call.outbox.isWaiting) return false;
+    const { forwarded, mesh } = this.#parts;
+    const pod = location.kind === 'pod' ? location.pod : mesh.pod;
+    return (
+      this.#queues.hasEarlier(request) ||
+      forwarded.hasEarlierElsewhere(request, pod, this.#runtime.monotonicMs())
+    );
   }
 
   #act(location: RequestLocation, request: SipMessage, flow: Flow): void {
@@ -250,20 +254,15 @@ export class Dispatcher {
   }
 
   /** The sender of a new request can try elsewhere, so it is not left to time out. */
-  #wait(location: RequestLocation & { kind: 'hold' }, request: SipMessage, flow: Flow): void {
+  #wait(location: Hold, request: SipMessage, flow: Flow): void {
     const { flowProbes, held, notes } = this.#parts;
     if (canGoElsewhere(request) && held.waitedMs(request, this.#runtime.monotonicMs()) > PHONE_WAIT_MS) {
       this.#parts.finals.answer(request, flow, overloaded('unavailable'));
       return;
     }
     if (!held.wasHeld(request)) notes.held(request, location);
-    this.#hold(location.shard, request, flow, location.isUnknown);
+    this.#queues.hold({ request, flow }, location);
     flowProbes.start(location.lost);
-  }
-
-  #hold(shard: string, request: SipMessage, flow: Flow, isUnknown = false): void {
-    this.#parts.held.hold(shard, { request, flow, isUnknown }, this.#runtime.monotonicMs());
-    this.#retries.wake();
   }
 
   #askOthers(location: RequestLocation & { kind: 'offer' }, request: SipMessage, flow: Flow): void {
@@ -273,7 +272,7 @@ export class Dispatcher {
     };
     const outcomes: OfferOutcomes = {
       act,
-      hold: this.#hold.bind(this, UNKNOWN_SHARD, request, flow, true),
+      hold: this.#queues.hold.bind(this.#queues, { request, flow }, UNTIL_KNOWN),
       retry: this.#retry.bind(this, request, flow),
       unknown: () => {
         if (reception.admits(request, flow)) act(unknownDialog(request));
@@ -316,6 +315,6 @@ export class Dispatcher {
  * Whether a response goes ahead of the backlog: over UDP, the pod would retransmit its request meanwhile, and fall further behind. Failures
  * and responses to BYE keep their place, since they may end the call before earlier requests of their endpoint are handled.
  */
-function isUrgent({ isRequest, method, status }: SipMessage, { transport }: Flow): boolean {
-  return !isRequest && transport === 'UDP' && status < 300 && method !== 'BYE';
+function isUrgent({ method, status }: SipMessage, { transport }: Flow): boolean {
+  return transport === 'UDP' && status < 300 && method !== 'BYE';
 }

@@ -15,7 +15,14 @@ import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { PendingRequest } from './pending-request.ts';
-import { beyond, UNAVAILABLE, UNTIL_TABLE, type RequestLocation } from './request-location.ts';
+import {
+  beyond,
+  UNAVAILABLE,
+  UNTIL_KNOWN,
+  UNTIL_PODS,
+  UNTIL_TABLE,
+  type RequestLocation,
+} from './request-location.ts';
 
 export interface PodLocatorParts {
   readonly forwarded: ForwardedRequests;
@@ -76,7 +83,8 @@ export class PodLocator {
       !this.#isSettled(shard) &&
       (among === 'all' || !reachability.isPartitioned(reachability.placeOf(shard)));
     // A pod that has just started knows no shards until its operator names them.
-    const shard = shards.all.length === 0 ? '' : shards.all.find(isAwaited);
+    if (shards.all.length === 0) return UNTIL_KNOWN;
+    const shard = shards.all.find(isAwaited);
     return shard === undefined ? undefined : { kind: 'hold', shard, isUnknown: true };
   }
 
@@ -126,18 +134,11 @@ export class PodLocator {
     return flow.via === undefined || this.#parts.held.wasHeld(request);
   }
 
-  /** The location of a request, unless an earlier copy of it or an earlier request of its call has gone another way. */
-  inOrder(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
-    const { forwarded, held, remote } = this.#parts;
-    if (held.isIdle && forwarded.size + remote.size === 0) return location;
-    return this.#unlessAhead(this.#unlessRepeated(location, request, flow), request);
-  }
-
   /**
    * The location of a request, unless another pod has had it before: only the transaction there keeps it from being carried out twice.
    * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further.
    */
-  #unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
+  unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const pod = this.#podThatHad(request);
     if (pod === undefined || pod === flow.via) return location;
     const { mesh, stalled, reachability } = this.#parts;
@@ -151,27 +152,18 @@ export class PodLocator {
 
   #repeatedTo(pod: string, location: RequestLocation, { flow, request }: PendingRequest): RequestLocation {
     const { mesh, stalled } = this.#parts;
-    const later: RequestLocation = flow.transport === 'UDP' ? POD_STALLED : { kind: 'hold', shard: '' };
+    const later: RequestLocation = flow.transport === 'UDP' ? POD_STALLED : UNTIL_PODS;
     if (stalled.has(pod)) return later;
     const isThere = location.kind === 'pod' && location.pod === pod;
     if (isThere) return request.toTag === '' ? { ...location, otherwise: later } : location;
     if (request.method === 'CANCEL' || !mesh.isAlive(pod)) return location;
-    if (!this.#mayForward(request, flow)) return { kind: 'hold', shard: '' };
+    if (!this.#mayForward(request, flow)) return UNTIL_PODS;
     return { kind: 'pod', pod, call: undefined, otherwise: later };
-  }
-
-  /** The location of a request in a call, unless it would overtake an earlier one of its sender. An ACK belongs to an open exchange. */
-  #unlessAhead(location: RequestLocation, request: SipMessage): RequestLocation {
-    const { forwarded, held, mesh } = this.#parts;
-    if (request.method === 'ACK' || (location.kind !== 'call' && location.kind !== 'pod')) return location;
-    const pod = location.kind === 'pod' ? location.pod : mesh.pod;
-    const isAhead =
-      held.hasEarlier(request) || forwarded.hasEarlierElsewhere(request, pod, this.#monotonicMs());
-    return isAhead ? { kind: 'hold', shard: '' } : location;
   }
 
   #podThatHad(request: SipMessage): string | undefined {
     const { forwarded, remote } = this.#parts;
+    if (forwarded.size + remote.size === 0) return undefined;
     const pod = forwarded.podOf(request);
     if (pod !== undefined || forwarded.hasReturned(request)) return pod;
     return remote.podOf((request.method === 'CANCEL' ? cancelKey(request) : serverKey(request)) ?? '');

@@ -43,6 +43,7 @@ import {
   beyond,
   NOT_ALLOWED,
   UNAVAILABLE,
+  UNTIL_PODS,
   UNTIL_TABLE,
   type RequestLocation,
   type RouteAnswered,
@@ -134,7 +135,7 @@ export class RequestLocator {
     if (server) return { kind: 'transaction', server };
     const found = this.#locateNew(request, flow);
     const location = found.kind === 'routeAnswer' ? this.#afterAnswer(found, request, flow) : found;
-    return this.#pods.inOrder(location, request, flow);
+    return this.#pods.unlessRepeated(location, request, flow);
   }
 
   /** Whether the calls of every shard are known to a pod that is heard. */
@@ -166,8 +167,8 @@ export class RequestLocator {
     const { held, ringing, transactions } = this.#parts;
     const invite = transactions.findCancelled(request);
     if (invite) return { kind: 'cancel', invite };
-    if (ringing.inherited.has(cancelKey(request) ?? '')) return { kind: 'hold', shard: '' };
-    return held.hasCall(UNTIL_TABLE.shard, request.callId) ? UNTIL_TABLE : this.#unknownHere(request, flow);
+    if (ringing.inherited.has(cancelKey(request) ?? '')) return UNTIL_PODS;
+    return held.awaitsTable(request.callId) ? UNTIL_TABLE : this.#unknownHere(request, flow);
   }
 
   #rulesFor({ method, toTag }: SipMessage): RequestRules {

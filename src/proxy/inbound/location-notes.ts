@@ -4,13 +4,15 @@ import type { Decisions } from '../base/decisions.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
 import { readingSteps } from '../routes/number-steps.ts';
 import type { Flow } from '../transport/flow.ts';
-import { UNTIL_TABLE, type RequestLocation } from './request-location.ts';
+import type { Awaited, Hold, RequestLocation } from './request-location.ts';
 
 /** What requests wait for that are not held for a shard. */
-const AWAITED: ReadonlyMap<string, string> = new Map([
-  ['', 'the other pods have answered'],
-  [UNTIL_TABLE.shard, 'the pod has the number table of its route'],
-]);
+const AWAITED: Readonly<Record<Awaited, string>> = {
+  answer: 'the callee has answered',
+  earlier: 'an earlier request of its sender has gone on',
+  pods: 'the other pods have answered',
+  table: 'the pod has the number table of its route',
+};
 
 const DROPS: Readonly<Record<(RequestLocation & { kind: 'drop' })['reason'], string>> = {
   pod_stalled: 'the pod that had it first does not respond',
@@ -44,12 +46,9 @@ export class LocationNotes {
     this.#decisions.aboutRequest(request, 'forwarded', `forwards the ${request.method} to ${podNameOf(pod)}`);
   }
 
-  held(
-    request: SipMessage,
-    { lost, shard }: Pick<RequestLocation & { kind: 'hold' }, 'lost' | 'shard'>,
-  ): void {
-    const owner = AWAITED.get(shard) ?? `a pod can act for shard ${shard}`;
-    const until = lost ? 'the phone is reachable again' : owner;
+  held(request: SipMessage, hold: Hold): void {
+    const owner = hold.until === undefined ? `a pod can act for shard ${hold.shard}` : AWAITED[hold.until];
+    const until = hold.lost ? 'the phone is reachable again' : owner;
     this.#decisions.aboutRequest(request, 'held', `holds the ${request.method} until ${until}`);
   }
 

@@ -12,6 +12,21 @@ export interface RouteAnswered {
   answer: Answer;
 }
 
+/**
+ * What a request is held for, besides a shard: the callee's `answer`, an `earlier` request of its sender, what other `pods` know of it, or
+ * the number `table` of its route.
+ */
+export type Awaited = 'answer' | 'earlier' | 'pods' | 'table';
+
+/** A request cannot go on now, and is located again later. With a `shard`, it waits until a pod can act for that shard. */
+export type Hold = {
+  kind: 'hold';
+  /** It also waits for this phone to become reachable. */
+  lost?: Binding;
+  /** It matches no known call. Anybody can send such requests. */
+  isUnknown?: true;
+} & ({ shard: string; until?: undefined } | { shard?: undefined; until: Awaited });
+
 /** Whom a request belongs to, and so what this pod does with it. */
 export type RequestLocation =
   /** A retransmission, or the ACK of a final response other than a 2xx. */
@@ -29,8 +44,7 @@ export type RequestLocation =
       /** The binding of the registered phone that the request is for. */
       binding?: Binding | undefined;
     }
-  /** Nobody can act for the shard, or reach the phone, now; the request is located again later. `isUnknown`: it matches no known call. */
-  | { kind: 'hold'; shard: string; lost?: Binding; isUnknown?: true }
+  | Hold
   | NewRequest
   /** A request that matches nothing here. If no other pod knows it, `otherwise` applies, or else it gets 481. */
   | { kind: 'offer'; isTransfer?: false; otherwise?: RequestLocation }
@@ -99,5 +113,8 @@ export function mayBeInCall({ kind }: RequestLocation, { toTag }: SipMessage): b
   return kind === 'transaction' || kind === 'cancel' || kind === 'call' || kind === 'offer';
 }
 
-/** Requests that wait for a number table are held under a name that no shard can have. */
-export const UNTIL_TABLE = { kind: 'hold', shard: 'number table' } as const;
+export const UNTIL_ANSWER: Hold = { kind: 'hold', until: 'answer' };
+export const UNTIL_EARLIER: Hold = { kind: 'hold', until: 'earlier' };
+export const UNTIL_PODS: Hold = { kind: 'hold', until: 'pods' };
+export const UNTIL_KNOWN: Hold = { kind: 'hold', until: 'pods', isUnknown: true };
+export const UNTIL_TABLE: Hold = { kind: 'hold', until: 'table' };

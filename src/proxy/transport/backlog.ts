@@ -22,8 +22,10 @@ interface Task {
  */
 export class Backlog {
   readonly #runtime: Runtime;
-  #tasks: Task[] = [];
-  /** Tasks that run before those in `#tasks`. */
+  readonly #tasks: Task[] = [];
+  /** The turns of held requests, which run before `#tasks`. */
+  readonly #resumed: Task[] = [];
+  /** Tasks that run before both. */
   readonly #urgent: Task[] = [];
   readonly #keys = new Set<string>();
   #urgentInARow = 0;
@@ -38,7 +40,12 @@ export class Backlog {
   }
 
   get isEmpty(): boolean {
-    return this.#tasks.length === 0 && this.#urgent.length === 0;
+    return this.#tasks.length + this.#resumed.length + this.#urgent.length === 0;
+  }
+
+  /** Whether a task with this key waits. */
+  has(key: string): boolean {
+    return this.#keys.has(key);
   }
 
   /**
@@ -54,10 +61,9 @@ export class Backlog {
     this.#add(this.#urgent, run, key);
   }
 
-  /** Runs tasks before the ordinary ones that wait, because their messages arrived earlier. The caller bounds their number. */
-  prepend(runs: readonly (() => void)[]): void {
-    if (runs.length === 0) return;
-    this.#tasks = [...runs.map((run) => ({ run, key: '', bytes: 0 })), ...this.#tasks];
+  /** Runs a task before the ordinary ones that wait, because its message arrived earlier. The caller bounds the number of such tasks. */
+  resume(run: () => void): void {
+    this.#resumed.push({ run, key: '', bytes: 0 });
     this.#runSlice();
   }
 
@@ -66,13 +72,14 @@ export class Backlog {
     this.#runUntil(Infinity);
   }
 
-  /** Runs a task after all that wait in both queues. The timers that ask for it bound the number of such tasks. */
+  /** Runs a task after all that wait. The timers that ask for it bound the number of such tasks. */
   #afterWaiting(run: () => void): void {
-    const after = (queue: Task[], then: () => void): void => {
-      if (queue.length === 0) then();
-      else queue.push({ run: then, key: '', bytes: 0 });
+    const afterUrgent = (): void => {
+      if (this.#urgent.length === 0) run();
+      else this.#urgent.push({ run, key: '', bytes: 0 });
     };
-    after(this.#tasks, after.bind(undefined, this.#urgent, run));
+    if (this.#tasks.length + this.#resumed.length === 0) afterUrgent();
+    else this.#tasks.push({ run: afterUrgent, key: '', bytes: 0 });
   }
 
   #add(queue: Task[], run: () => void, key: string): void {
@@ -114,9 +121,10 @@ export class Backlog {
   }
 
   #takeNext(): Task | undefined {
+    const ordinary = this.#resumed.length > 0 ? this.#resumed : this.#tasks;
     const isUrgent =
-      this.#urgent.length > 0 && (this.#urgentInARow < URGENT_IN_A_ROW || this.#tasks.length === 0);
+      this.#urgent.length > 0 && (this.#urgentInARow < URGENT_IN_A_ROW || ordinary.length === 0);
     this.#urgentInARow = isUrgent ? this.#urgentInARow + 1 : 0;
-    return isUrgent ? this.#urgent.shift() : this.#tasks.shift();
+    return isUrgent ? this.#urgent.shift() : ordinary.shift();
   }
 }

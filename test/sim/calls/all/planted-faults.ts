@@ -92,8 +92,8 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'held requests leave in reverse order': {
     edits: [
-      ['proxy/inbound/dispatcher.ts', 'backlog.prepend(released)', 'backlog.prepend(released.reverse())'],
-      ['proxy/inbound/locate-pod.ts', 'held.hasEarlier(request) ||', ''],
+      ['proxy/inbound/sender-queues.ts', 'const entry of [...this.#entries.values()]', '$&.reverse()'],
+      ['proxy/inbound/sender-queues.ts', 'this.#bySender.size === 0 ||', 'true ||'],
     ],
     faults: 'drain',
     shows: 'keep their order',

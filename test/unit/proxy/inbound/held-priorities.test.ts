@@ -1,6 +1,12 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { HeldRequests, type HeldRequest } from '../../../../src/proxy/inbound/held-requests.ts';
-import { CALLER as flow, message, requestText, TestPod } from '../test-pod.ts';
+import { HeldRequests } from '../../../../src/proxy/inbound/held-requests.ts';
+import type { SipMessage } from '../../../../src/sip/index.ts';
+import { message, requestText, TestPod } from '../test-pod.ts';
+
+interface HeldRequest {
+  request: SipMessage;
+  isUnknown?: true;
+}
 
 const LIMIT = 20;
 const pod = new TestPod();
@@ -8,17 +14,19 @@ const OLD_TOKEN = pod.newToken();
 
 let held: HeldRequests;
 let dropped: string[];
+let kept: Set<SipMessage>;
 let serial = 0;
 
 beforeEach(() => {
   dropped = [];
+  kept = new Set();
   held = new HeldRequests(LIMIT, (reason) => dropped.push(reason));
 });
 
 /** Each request has a Call-ID of its own. */
 function pending(method: string, uri: string, toTag?: string): HeldRequest {
   const text = requestText(method, uri, toTag === undefined ? {} : { toTag });
-  return { request: message(text.replace('Call-ID: ', `Call-ID: ${String(++serial)}`)), flow };
+  return { request: message(text.replace('Call-ID: ', `Call-ID: ${String(++serial)}`)) };
 }
 
 const unknown = (): HeldRequest => ({ ...pending('NOTIFY', 'sip:c@d', '2'), isUnknown: true });
@@ -27,14 +35,20 @@ const register = (): HeldRequest => pending('REGISTER', 'sip:d');
 const bye = (): HeldRequest => pending('BYE', `sip:c@d;rh=${pod.newToken()}a`, '2');
 
 function hold(count: number, make: () => HeldRequest, shard = 't'): void {
-  for (let index = 0; index < count; index++) held.hold(shard, make(), 0);
+  for (let index = 0; index < count; index++) {
+    const { isUnknown, request } = make();
+    kept.add(request);
+    for (const each of held.add(request, { kind: 'hold', shard, isUnknown }, 0)) kept.delete(each);
+  }
 }
 
 /** Empties the table, and counts its requests by method. */
 function takeAll(): Record<string, number> {
   const counts: Record<string, number> = {};
-  for (const { request } of held.shards().flatMap((shard) => held.take(shard, 0)))
+  for (const request of kept) {
+    held.delete(request);
     counts[request.method] = (counts[request.method] ?? 0) + 1;
+  }
   expect(held.size).toBe(0);
   return counts;
 }
@@ -77,14 +91,4 @@ test('other requests do not count towards the share of unknown ones', () => {
   hold(LIMIT - 1, bye);
   hold(1, unknown);
   expect(takeAll()).toEqual({ BYE: LIMIT - 1, NOTIFY: 1 });
-});
-
-test('a released request stays ahead of later ones of its sender until its turn begins', () => {
-  const { request } = withOldToken();
-  const later = message(request.text.replace(/CSeq: \d+/, `CSeq: ${request.cseq + 1}`));
-  const isBehind = [];
-  const turn = held.release(request, () => isBehind.push(held.hasEarlier(later)));
-  isBehind.push(held.hasEarlier(later));
-  turn();
-  expect([isBehind, held.isIdle]).toEqual([[true, false], true]);
 });

@@ -279,7 +279,7 @@ describe('a request with a token of an unknown call', () => {
     pod.mesh.lose(SHARD, owner);
     const request = message(byeOf(pod.newToken()));
     expect(locator.locate(request, FROM_B).kind).toBe('hold');
-    pod.pod.held.hold(SHARD, { request, flow: FROM_B }, 0);
+    pod.pod.held.add(request, { kind: 'hold', shard: SHARD }, 0);
     expect(locator.locate(request, FROM_B)).toMatchObject({ kind: 'pod', pod: owner });
   });
 });

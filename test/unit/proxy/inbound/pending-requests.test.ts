@@ -3,6 +3,7 @@ import { RemoteTransactions } from '../../../../src/proxy/cluster/remote-transac
 import { ForwardedRequests } from '../../../../src/proxy/inbound/forwarded-requests.ts';
 import { HeldRequests } from '../../../../src/proxy/inbound/held-requests.ts';
 import type { PendingRequest } from '../../../../src/proxy/inbound/pending-request.ts';
+import { UNTIL_PODS } from '../../../../src/proxy/inbound/request-location.ts';
 import { buildResponse, clientKey } from '../../../../src/sip/index.ts';
 import { CALLER as flow, message, requestText } from '../test-pod.ts';
 
@@ -30,57 +31,35 @@ describe('HeldRequests', () => {
     });
   });
 
-  test('returns the requests of a shard once, in order of arrival', () => {
-    const [first, other, second] = [pending('1'), pending('2', 'INFO', 'other'), pending('3')];
-    held.hold('t1', first, 0);
-    held.hold('t2', other, 0);
-    held.hold('t1', second, 1);
-    expect([held.size, held.shards()]).toEqual([3, ['t1', 't2']]);
-    expect(held.take('t1', 2)).toEqual([first, second]);
-    expect(held.take('t1', 2)).toEqual([]);
-    expect([held.size, held.shards()]).toEqual([1, ['t2']]);
-  });
-
   test('holds a request once, however often its sender repeats it', () => {
-    const first = pending('1');
-    for (const each of [first, pending('1'), pending('1'), pending('1')]) held.hold('t', each, 0);
+    const [first, repeat] = [pending('1').request, pending('1').request];
+    expect(held.add(first, UNTIL_PODS, 0)).toEqual([]);
+    expect(held.add(repeat, UNTIL_PODS, 0)[0]).toBe(repeat);
+    held.delete(repeat);
     expect([held.size, dropped]).toEqual([1, 0]);
-    expect(held.take('t', 1)[0]).toBe(first);
-  });
-
-  test('drops a request after 32 s, however often it was held again', () => {
-    held.hold('t', pending('1'), 0);
-    for (let nowMs = 100; nowMs < TIMEOUT_MS; nowMs += 100)
-      for (const entry of held.take('t', nowMs)) held.hold('t', entry, nowMs);
-    expect(held.size).toBe(1);
-    expect(held.take('t', TIMEOUT_MS)).toEqual([]);
-    expect([held.size, dropped]).toEqual([0, 1]);
   });
 
   test('drops what exceeds 16 MiB, until others have left', () => {
-    held = new HeldRequests(1_000, () => {
-      dropped++;
-    });
-    for (let time = 0; time < 300; time++) held.hold('t', long(String(time)), 0);
+    held.limit = 1_000;
+    const requests = Array.from({ length: 300 }, (_, index) => long(String(index)).request);
+    for (const request of requests) held.add(request, UNTIL_PODS, 0);
     expect([held.size, dropped]).toEqual([279, 21]);
-    held.take('t', 1);
-    held.hold('t', long('next'), 1);
-    expect(held.size).toBe(1);
+    held.delete(requests[0]);
+    expect(held.add(long('next').request, UNTIL_PODS, 1)).toEqual([]);
   });
 
   test('drops what exceeds its limit', () => {
-    for (const branch of ['1', '2', '3', '4']) held.hold('t', pending(branch), 0);
+    for (const branch of ['1', '2', '3', '4']) held.add(pending(branch).request, UNTIL_PODS, 0);
     expect([held.size, dropped]).toEqual([3, 1]);
-    held.take('t', 1);
-    held.hold('t', pending('5'), 1);
-    expect(held.size).toBe(1);
   });
 
   test('knows how long a request has waited since it was first held', () => {
-    const entry = pending('1');
-    expect([held.wasHeld(entry.request), held.waitedMs(entry.request, 500)]).toEqual([false, 0]);
-    held.hold('t', entry, 100);
-    expect([held.wasHeld(entry.request), held.waitedMs(entry.request, 500)]).toEqual([true, 400]);
+    const { request } = pending('1');
+    expect([held.wasHeld(request), held.waitedMs(request, 500)]).toEqual([false, 0]);
+    held.add(request, UNTIL_PODS, 100);
+    held.delete(request);
+    held.add(request, UNTIL_PODS, 200);
+    expect([held.wasHeld(request), held.waitedMs(request, 500)]).toEqual([true, 400]);
   });
 });
 

@@ -149,8 +149,9 @@ describe('a pod with calls that shuts down', () => {
     ['for a limited time', 100, 3 + 60],
   ])('waits for a held request %s', async (_name, releasedAfter, stoppedAfter) => {
     const { held } = pod.pod;
-    held.hold(SHARD, { request: message(requestText('INVITE', 'sip:c@d')), flow: CALLER }, 0);
-    pod.clock.after(releasedAfter * 1000, () => held.take(SHARD, 0));
+    const invite = message(requestText('INVITE', 'sip:c@d'));
+    held.add(invite, { kind: 'hold', shard: SHARD }, 0);
+    pod.clock.after(releasedAfter * 1000, () => held.delete(invite));
     pod.addCall();
     expect(await run()).toBe(stoppedAfter);
   });
