@@ -1594,6 +1594,9 @@ spec:
                         minimum: 1
                         maximum: 1000000
                         type: integer
+                      admitFirst:
+                        description: An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Meant for emergency calls. Limits such as `maxCalls` still apply.
+                        type: boolean
                       ask:
                         description: Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/configure/routing.md).
                         required:

@@ -135,7 +135,7 @@ async function start(pod: Pod): Promise<void> {
 async function stop(pod: Pod): Promise<void> {
   pod.targets.stop();
   pod.targetRegistrations.stop();
-  pod.backlog.flush();
+  pod.dispatcher.flush();
   // The last batch of messages may end calls, and the CDRs of those may wait for a media relay.
   await pod.wire.close();
   await pod.relays.stop();

@@ -21,12 +21,23 @@ export const systemClock: Clock = {
 /** The monotonic time, and how long the event loop has waited for input so far, in ms. */
 export interface LoopClock extends Pick<Clock, 'nowMs'> {
   idleMs(): number;
+  /** Runs a function when the event loop has next read its sockets, without letting it wait for input. */
+  afterTurn(run: () => void): void;
 }
 
 export const loopClock: LoopClock = {
   nowMs: () => performance.now(),
   idleMs: () => performance.nodeTiming.idleTime,
+  afterTurn: (run) => {
+    setImmediate(run);
+  },
 };
+
+/** An event loop that always has time to spare. */
+export function idleLoop(clock: Clock): LoopClock {
+  const nowMs = (): number => clock.nowMs();
+  return { nowMs, idleMs: nowMs, afterTurn: clock.after.bind(clock, 0) };
+}
 
 /** The grid on which checks that never end share their wake-ups, in ms. */
 const SHARED_STEP_MS = 500;

@@ -1,3 +1,15 @@
+// Node tells a process neither when a message arrived, nor how many wait in a socket. `Lag` infers both from late timers, and from the number
+// of messages that a turn of the event loop reads.
+//
+// Invariants:
+//
+// 1. The process is behind from the moment that a late timer was due, until it has found its sockets empty.
+// 2. `afterInput` runs a function only when all that was in the sockets has been read, and has left the backlog. Under a flood, that is
+//    after `SOCKET_CAPACITY` messages. New requests may still wait for their admission.
+// 3. `stalledMs` counts each moment of a stall once, however many timers report it.
+//
+// Example: a pod sends a request with a limit of 2 s, and is then stopped for 3 s. The response arrives after 10 ms. When the pod runs again,
+// the timer may fire before the socket is read. Its handler waits with `afterInput`, by when the response has ended the transaction.
 import type { TimingWheel } from './timing-wheel.ts';
 
 /** A timer that runs later than this shows that the process has fallen behind, in ms. */
@@ -12,7 +24,7 @@ const QUIET_STEPS = 2;
 const SOCKET_CAPACITY = 10_000;
 
 /** A time in which the process did not run. */
-interface Stall {
+export interface Stall {
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -34,6 +46,8 @@ export class Lag {
   readonly #idleMs: () => number;
   #waiters: Waiter[] = [];
   #messages = 0;
+  /** Whether the sockets were found empty since the last step. */
+  #wereEmpty = false;
   /** Since when the process is behind; Infinity if it is not. */
   #sinceMs = Infinity;
   #stalledMs = 0;
@@ -73,6 +87,12 @@ export class Lag {
     this.#messages += messages;
   }
 
+  /** All that was in the sockets at `atMs` has been read. A process that fills its spare time never waits for input. */
+  noteEmptySockets(atMs: number): void {
+    this.#sinceMs = Math.max(this.#sinceMs, atMs);
+    this.#wereEmpty = true;
+  }
+
   /** Runs a function once the process has handled all that is in its sockets now. */
   afterInput(run: () => void): void {
     this.#afterReading(this.afterQueued.bind(undefined, run));
@@ -108,11 +128,13 @@ export class Lag {
   }
 
   #stepLater(): void {
+    this.#wereEmpty = false;
     this.#wheel.set(0, this.#step, { idleMs: this.#idleMs(), messages: this.#messages });
   }
 
   readonly #step = (last: { idleMs: number; messages: number }): void => {
-    const isQuiet = this.#messages - last.messages < READS_PER_TURN || this.#idleMs() > last.idleMs;
+    const isQuiet =
+      this.#wereEmpty || this.#messages - last.messages < READS_PER_TURN || this.#idleMs() > last.idleMs;
     const waiters = this.#waiters;
     this.#waiters = [];
     for (const waiter of waiters) {

@@ -131,6 +131,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         }),
         maxCalls: 100,
         callsPerSecond: 10,
+        admitFirst: true,
         hook: {
           url: 'https://router.example/route',
           timeout: '300ms',

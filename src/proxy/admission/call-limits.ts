@@ -1,23 +1,18 @@
-import { TokenBucket } from '../../common/token-bucket.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { limitKeyOf, type Accounts } from '../base/accounts.ts';
 import { SourceTable } from '../base/source-table.ts';
-import { type MeterReason, CallMeter, BURST_MS } from '../routes/call-meter.ts';
+import { type MeterReason, CallMeter } from '../routes/call-meter.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { SipConnections } from '../transport/sockets.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from './limited-calls.ts';
 
-/** The rate that a congested pod still accepts. The cause may be a flood of other datagrams, which must not stop all calls. */
-export const CONGESTED_CALLS_PER_SECOND = 100;
-
-/** Methods that count towards the limits of routes and targets, and that of a congested pod. */
+/** Methods that count towards the limits of routes and targets. */
 const LIMITED: ReadonlySet<string> = new Set(['INVITE', 'MESSAGE']);
 /** Methods that begin a dialog. Others count only towards the rates. */
 const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
 
 /** The limit that a call would exceed. */
-type LimitReason = MeterReason | 'account_call_limit' | 'overload';
+type LimitReason = MeterReason | 'account_call_limit';
 
 /** The room that a request needs. */
 export interface Demand {
@@ -30,24 +25,22 @@ export interface Demand {
 export interface CallLimitsParts {
   readonly accounts: Accounts;
   readonly config: ProxyConfig;
-  readonly connections: SipConnections;
   readonly limitedCalls: LimitedCalls;
   readonly monotonicMs: () => number;
   readonly sources: CallSources;
 }
 
-/** Decides whether sources, routes, targets and the pod itself have room for another call. */
+/** Decides whether sources, accounts, routes and targets have room for another call. */
 export class CallLimits {
   readonly #parts: CallLimitsParts;
   readonly #sources = new SourceTable<CallMeter>();
-  readonly #overload = new TokenBucket(CONGESTED_CALLS_PER_SECOND, 0, BURST_MS);
 
   constructor(parts: CallLimitsParts) {
     this.#parts = parts;
   }
 
   /**
-   * Counts a request outside dialogs against the limits of its source, its route and the pod. Returns the function that ends its count, or the
+   * Counts a request outside dialogs against the limits of its source and its route. Returns the function that ends its count, or the
    * limit that it would exceed.
    */
   enter(method: string, flow: Flow, demand: Demand): (() => void) | LimitReason {
@@ -56,7 +49,6 @@ export class CallLimits {
     const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? demand.meters : [])];
     const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs, demand));
     if (full) return full.reason;
-    if (LIMITED.has(method) && !this.#passesOverloadLimit(nowMs)) return 'overload';
     for (const meter of meters) meter.enter(nowMs);
     return () => {
       for (const meter of meters) meter.leave();
@@ -96,14 +88,6 @@ export class CallLimits {
 
   #countOf(key: string, demand: Demand | undefined): number {
     return this.#parts.limitedCalls.countOf(key) - Number(demand?.freed?.includes(key) === true);
-  }
-
-  /** Whether the pod takes another call. A congested pod counts it towards its rate. */
-  #passesOverloadLimit(nowMs: number): boolean {
-    if (!this.#parts.connections.isCongested()) return true;
-    if (!this.#overload.has(nowMs)) return false;
-    this.#overload.take(nowMs);
-    return true;
   }
 
   /** The calls of routes and targets count on all pods. */

@@ -4,6 +4,7 @@ import { CallRoom } from './call-room.ts';
 import { CallSources } from './call-sources.ts';
 import { FloodGuard } from './flood-guard.ts';
 import { LimitedCalls } from './limited-calls.ts';
+import { OverloadRefusals } from './overload-refusals.ts';
 import { TransactionLimits } from './transaction-limits.ts';
 import { TrustBoundary } from './trust-boundary.ts';
 
@@ -12,6 +13,7 @@ export interface AdmissionServices {
   readonly callLimits: CallLimits;
   readonly floodGuard: FloodGuard;
   readonly limitedCalls: LimitedCalls;
+  readonly overloadRefusals: OverloadRefusals;
   readonly room: CallRoom;
   readonly sources: CallSources;
   readonly subscriptionLimits: CallLimits;
@@ -27,6 +29,7 @@ export function buildAdmission(given: Core): AdmissionServices {
     ...parts,
     callLimits: new CallLimits(parts),
     floodGuard: new FloodGuard(given, sources),
+    overloadRefusals: new OverloadRefusals(given.limitReports, given.monotonicMs),
     room: new CallRoom(config, calls, memory),
     subscriptionLimits: new CallLimits(parts),
     transactionLimits: new TransactionLimits(config, transactions, memory),

@@ -1,5 +1,5 @@
 import { randomFillSync, randomInt } from 'node:crypto';
-import { batchClock, systemClock } from '../../runtime/clock.ts';
+import { batchClock, loopClock, systemClock, type LoopClock } from '../../runtime/clock.ts';
 import { Lag } from '../../runtime/lag.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { standardOutput } from '../../runtime/standard-output.ts';
@@ -29,6 +29,7 @@ export interface Runtime {
   readonly decisions: Decisions;
   readonly wheel: TimingWheel;
   readonly lag: Lag;
+  readonly loop: LoopClock;
   readonly random: RandomSource;
   /** Milliseconds that never go back, for intervals in this process. */
   readonly monotonicMs: () => number;
@@ -49,6 +50,7 @@ export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = write
     decisions: new Decisions(),
     wheel,
     lag: new Lag(wheel, monotonicMs, () => performance.nodeTiming.idleTime),
+    loop: loopClock,
     random: new RandomPool(),
     monotonicMs,
     wallMs,

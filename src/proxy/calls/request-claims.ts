@@ -27,8 +27,10 @@ import type { Reachability } from '../cluster/reachability.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
-/** How often pods that have not answered are asked again, in ms. */
+/** How often an open claim is reviewed, in ms. */
 const ROUND_MS = 250;
+/** How often a pod that has not answered is asked again on the same stream, in ms. */
+const REPEAT_MS = 1_000;
 /** A lease that holds for this long was renewed after the claim began, so nobody has taken the shard over, in ms. */
 const LEASE_PROOF_MS = 1_000;
 const LIMIT_MS = 60_000;
@@ -71,6 +73,8 @@ export interface RequestClaim {
 interface OpenClaim extends Omit<RequestClaim, 'limitMs'>, Question {
   /** The pods that have said that they do not have the request. */
   readonly agreed: Set<string>;
+  /** The stream on which each pod was last asked. */
+  readonly streams: Map<string, number>;
   ageMs: number;
 }
 
@@ -146,7 +150,13 @@ export class RequestClaims {
       claim.done(undefined);
       return;
     }
-    const open = { ...claim, agreed: new Set<string>(), ageMs: ROUND_MS, limitMs: claim.limitMs ?? LIMIT_MS };
+    const open = {
+      ...claim,
+      agreed: new Set<string>(),
+      streams: new Map<string, number>(),
+      ageMs: ROUND_MS,
+      limitMs: claim.limitMs ?? LIMIT_MS,
+    };
     this.#open.open(claim.key, open);
     this.#ask(open);
   }
@@ -209,9 +219,15 @@ export class RequestClaims {
       this.#settle(claim, undefined);
       return;
     }
-    const { key, ringsIn } = claim;
-    for (const pod of this.#awaited(claim))
-      this.#parts.peers.send(pod, { kind: 'claim', key, isRinging: ringsIn !== undefined });
+    const { ageMs, key, ringsIn, streams } = claim;
+    const { mesh, peers } = this.#parts;
+    // Only a broken stream loses a question or its answer. A pod that is merely slow would fall further behind with each repeat.
+    const isRepeatDue = ageMs % REPEAT_MS < ROUND_MS;
+    for (const pod of this.#awaited(claim)) {
+      const stream = mesh.streamTo(pod);
+      if (!isRepeatDue && streams.get(pod) === stream) continue;
+      if (peers.send(pod, { kind: 'claim', key, isRinging: ringsIn !== undefined })) streams.set(pod, stream);
+    }
   }
 
   /** A pod that is partitioned from most others cannot know whether one of them has taken its ringing call over. */

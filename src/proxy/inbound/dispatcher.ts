@@ -1,3 +1,21 @@
+// Every SIP message that reaches the pod, from a socket or from another pod, takes one of three ways:
+//
+//   a response                 the backlog, unless it is empty -> its transaction
+//   a request in a dialog      the backlog, unless it is empty -> `RequestLocator` -> `#act`
+//   a request outside dialogs  `Intake`                        -> `RequestLocator` -> `#act`
+//
+// `#act` passes a request on, answers it, or lets it wait in `SenderQueues`.
+//
+// Invariants:
+//
+// 1. The locator decides and the dispatcher acts. No decision is kept: after any wait, the request is located anew.
+// 2. While the backlog has tasks, the messages of dialogs queue up behind them. Only the responses of `isUrgent` go ahead.
+// 3. A request goes to a call or to another pod only past `#wouldOvertake`.
+// 4. An error affects one message.
+//
+// Example: a BYE reaches pod A, and its token names a shard of B. It is located at B, forwarded, and remembered in `ForwardedRequests`. B dies
+// without a response. `retryForwarded` locates the BYE again, and it is held, since the shard has no owner. A takes the shard over,
+// `retryHeld` gives the BYE a turn, and it is now located at a call of A.
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
@@ -17,6 +35,7 @@ import type { FinalAnswers } from './final-answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { ForwardedWith, Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
+import type { Dispatch, Intake } from './intake.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
@@ -49,6 +68,7 @@ export interface DispatcherParts {
   readonly mesh: MeshView;
   readonly misrouted: MisroutedResponses;
   readonly newCallRequests: (later: LaterTurns) => CallRequests;
+  readonly newIntake: (dispatch: Dispatch) => Intake;
   readonly newRequests: NewRequests;
   readonly notes: LocationNotes;
   readonly offers: RequestOffers;
@@ -64,6 +84,7 @@ const UNAVAILABLE_FOR_NOW: Answer = { status: 503, rule: 'unavailable' };
 export class Dispatcher {
   readonly #runtime: Runtime;
   readonly #parts: DispatcherParts;
+  readonly #intake: Intake;
   readonly #queues: SenderQueues;
   readonly #callRequests: CallRequests;
 
@@ -79,6 +100,7 @@ export class Dispatcher {
         },
       },
     );
+    this.#intake = parts.newIntake(this.#dispatch.bind(this));
     this.#queues = queues;
     this.#callRequests = parts.newCallRequests({ queues, retry: this.#retry.bind(this) });
   }
@@ -92,7 +114,7 @@ export class Dispatcher {
       const { request: message, flow: replyFlow } = read.isRequest
         ? reception.accept(read, flow)
         : { request: read, flow };
-      if (this.#parts.backlog.isEmpty) this.#dispatch(message, replyFlow);
+      if (this.#parts.backlog.isEmpty && !isNew(message)) this.#dispatch(message, replyFlow);
       else this.#dispatchInOrder(message, replyFlow);
     });
   };
@@ -109,6 +131,7 @@ export class Dispatcher {
   hasPlaceFor(text: string, flow: Flow): boolean | undefined {
     const request = this.#parts.reception.parse(text);
     if (request?.isRequest !== true) return false;
+    if (this.#intake.isCancelledBy(request)) return true;
     const { kind } = this.#parts.locator.locate(request, flow);
     return kind === 'hold' ? undefined : TAKEN.has(kind);
   }
@@ -142,6 +165,12 @@ export class Dispatcher {
     return false;
   }
 
+  /** Handles all messages that only wait for CPU time, because the pod stops. */
+  flush(): void {
+    this.#parts.backlog.flush();
+    this.#intake.flush();
+  }
+
   /** Runs the handler of one message. An exception must not affect other messages. */
   #guard(handle: () => void): void {
     try {
@@ -161,13 +190,13 @@ export class Dispatcher {
     this.#guard(this.#dispatch.bind(this, message, flow));
   }
 
-  /** Queues a message, except for a request outside dialogs: its sender would repeat it, and a Service may lead the repeat to another pod. */
+  /** Gives a message to the queue of its kind. */
   #dispatchInOrder(message: SipMessage, flow: Flow): void {
-    const { backlog, marks } = this.#parts;
+    const { backlog, forwarded, marks } = this.#parts;
     if (message.isRequest && message.method === 'BYE') marks.noteBye(message);
     const run = this.#dispatch.bind(this, message, flow);
-    if (message.isRequest && message.toTag === '') run();
-    else if (message.isRequest) this.#queues.awaitBacklog({ request: message, flow });
+    if (isNew(message)) this.#intake.receive(message, flow);
+    else if (forwarded.hasReturned(message)) this.#queues.awaitBacklog({ request: message, flow });
     else if (isUrgent(message, flow)) backlog.appendUrgent(run, message.text);
     else backlog.append(run, message.text);
   }
@@ -204,12 +233,9 @@ export class Dispatcher {
     if (request.method === 'ACK' || (location.kind !== 'call' && location.kind !== 'pod')) return false;
     // The request first takes its place among the responses of its call, and is judged in that turn.
     if (location.kind === 'call' && location.call.outbox.isWaiting) return false;
-    const { forwarded, mesh } = this.#parts;
+    const { forwarder, mesh } = this.#parts;
     const pod = location.kind === 'pod' ? location.pod : mesh.pod;
-    return (
-      this.#queues.hasEarlier(request) ||
-      forwarded.hasEarlierElsewhere(request, pod, this.#runtime.monotonicMs())
-    );
+    return this.#queues.hasEarlier(request) || forwarder.hasEarlierElsewhere(request, pod);
   }
 
   #act(location: RequestLocation, request: SipMessage, flow: Flow): void {
@@ -311,10 +337,14 @@ export class Dispatcher {
   }
 }
 
+function isNew(message: SipMessage): boolean {
+  return message.isRequest && message.toTag === '';
+}
+
 /**
  * Whether a response goes ahead of the backlog: over UDP, the pod would retransmit its request meanwhile, and fall further behind. Failures
  * and responses to BYE keep their place, since they may end the call before earlier requests of their endpoint are handled.
  */
-function isUrgent({ method, status }: SipMessage, { transport }: Flow): boolean {
-  return transport === 'UDP' && status < 300 && method !== 'BYE';
+function isUrgent({ isRequest, method, status }: SipMessage, { transport }: Flow): boolean {
+  return !isRequest && transport === 'UDP' && status < 300 && method !== 'BYE';
 }

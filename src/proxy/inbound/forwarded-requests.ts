@@ -1,6 +1,7 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import { clientKey, type SipMessage, clientKeyOf, serverKey } from '../../sip/index.ts';
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import { beginsCall } from '../proxying/responder.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { pendingLimit } from './pending-limit.ts';
@@ -19,6 +20,8 @@ interface ForwardedRequest extends PendingRequest {
   hasProvisional: boolean;
   /** The pod that last sent it back. */
   returnedBy: string | undefined;
+  /** Whether that pod has said that it has handled all its input; undefined until it is asked. */
+  hasCaughtUp?: boolean;
 }
 
 /**
@@ -93,11 +96,17 @@ export class ForwardedRequests {
     return forwarded?.pod === pod && !forwarded.hasProvisional && !forwarded.isCopied;
   }
 
-  /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
-  hasEarlierElsewhere(request: SipMessage, pod: string, nowMs: number): boolean {
-    return this.#earlier(request).some(
-      (each) => each.pod !== pod && nowMs < each.untilMs - SENDER_TIMEOUT_MS + POD_WAIT_MS,
-    );
+  /** Whether an earlier request of the same sender may still wait at another pod than `pod`: it is recent, or that pod is far behind. */
+  hasEarlierElsewhere(request: SipMessage, pod: string, nowMs: number, stalled: StalledPods): boolean {
+    return this.#earlier(request).some((each) => {
+      if (each.pod === pod || nowMs >= each.untilMs) return false;
+      if (nowMs < each.untilMs - SENDER_TIMEOUT_MS + POD_WAIT_MS) return true;
+      if (each.hasCaughtUp === undefined) {
+        each.hasCaughtUp = false;
+        stalled.wait(each.pod, () => (each.hasCaughtUp = true));
+      }
+      return !each.hasCaughtUp;
+    });
   }
 
   /** The earlier requests of the same sender that a broken stream to `pod` may have lost. A pod that is only slow needs no more copies. */

@@ -91,6 +91,14 @@ export class Forwarder {
     return true;
   }
 
+  /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
+  hasEarlierElsewhere(request: SipMessage, pod: string): boolean {
+    const { forwarded, stalled } = this.#parts;
+    return (
+      forwarded.size > 0 && forwarded.hasEarlierElsewhere(request, pod, this.#runtime.monotonicMs(), stalled)
+    );
+  }
+
   /** Tells the pod that has forwarded a request that it is taken care of. */
   confirm(pod: string, request: SipMessage): void {
     this.#parts.peers.send(pod, { kind: 'copied', key: clientKey(request) ?? '' });

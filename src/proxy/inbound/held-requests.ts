@@ -87,6 +87,11 @@ export class HeldRequests {
     this.#count(place, -1);
   }
 
+  /** Whether this request or a copy of it is held. */
+  has({ text }: SipMessage): boolean {
+    return this.#places.size > 0 && this.#places.has(text);
+  }
+
   /** Whether the INVITE of a new call waits for a number table. */
   awaitsTable(callId: string): boolean {
     return this.#withoutTable.has(callId);

@@ -1,13 +1,14 @@
-// A request that cannot be handled at once waits here, in the queue of its sender. A sender is one endpoint of one dialog. A request outside
-// dialogs has a queue to itself.
+// A request that has been located and cannot go on waits here, in the queue of its sender. A sender is one endpoint of one dialog. A request
+// outside dialogs has a queue to itself. Before it is first located, a request only keeps its order of arrival in the backlog: it may be a mere
+// retransmission, which must not hold up later requests.
 //
 // Invariants:
 //
 // 1. A request enters its queue once. It keeps its place, by CSeq, whatever it waits for next, and leaves when a turn ends without another
 //    wait: it has been passed on, offered to other pods, answered or dropped.
 // 2. No request is passed on while an earlier one is in its queue (`hasEarlier`). Only ACK and CANCEL pass, since they end an open exchange.
-// 3. The backlog, shards and outboxes only say when a turn is due. Each request gets a first turn, which weeds out retransmissions and
-//    faulty requests. After that, a held request gets a turn only at the head of its queue, so a burst takes linear time.
+// 3. The backlog, shards and outboxes only say when a turn is due. A held request gets a turn only at the head of its queue, so a burst
+//    takes linear time.
 // 4. Each wait has a bound on its number: that of the backlog, of the outbox, or of `HeldRequests`. No wait outlasts the sender's timeout.
 //
 // Example: INFO 2 arrives while its shard has no owner, and is held for the shard. This pod takes the shard over, and `wakeShard` asks the
@@ -80,11 +81,11 @@ export class SenderQueues {
     return (this.#bySender.get(senderOf(request))?.[0]?.request.cseq ?? Infinity) < request.cseq;
   }
 
-  /** Gives a request its turn after all messages that have arrived before it. A retransmission is dropped meanwhile. */
+  /** A request that another pod has sent back takes its place at once, and gets its turn after the messages that have arrived before it. */
   awaitBacklog(pending: PendingRequest): void {
     const { backlog } = this.#parts;
-    const { text } = pending.request;
-    if (!backlog.has(text)) backlog.append(this.#turn.bind(this, this.#enter(pending, BACKLOG)), text);
+    const key = `returned ${pending.request.text}`;
+    if (!backlog.has(key)) backlog.append(this.#turn.bind(this, this.#enter(pending, BACKLOG)), key);
   }
 
   /** Gives a request its turn among the other messages of its call. `admit` reserves that turn, or returns false for lack of room. */

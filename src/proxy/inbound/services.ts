@@ -10,6 +10,7 @@ import { FinalAnswers } from './final-answers.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
 import { Forwarder } from './forwarder.ts';
 import { HeldRequests } from './held-requests.ts';
+import { Intake } from './intake.ts';
 import { PhoneLocator } from './locate-phone.ts';
 import { PodLocator } from './locate-pod.ts';
 import { RequestLocator } from './locate-request.ts';
@@ -50,14 +51,16 @@ export function buildInbound(given: Given): InboundServices {
     limits: new RequestLimits(base),
     locator: buildLocator(given, { forwarded, held }),
   };
+  const reception = new Reception({ ...parts, stun: new StunKeepAlives(parts, monotonicMs) });
   const dispatcher = new Dispatcher(runtime, {
     ...parts,
     finals: new FinalAnswers(runtime, parts),
     forwarder: new Forwarder(runtime, parts),
     misrouted: new MisroutedResponses(runtime, parts),
     newCallRequests: (later) => new CallRequests(runtime, parts, later),
+    newIntake: (dispatch) => new Intake({ ...parts, entry: new EntryRules(parts), reception }, dispatch),
     offers: new RequestOffers(parts),
-    reception: new Reception({ ...parts, stun: new StunKeepAlives(parts, monotonicMs) }),
+    reception,
   });
   const services: Given & InboundServices = { ...given, dispatcher, forwarded, held };
   handlePodMessages(services);

@@ -3,6 +3,7 @@ import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { AccountFiles } from '../accounts/account-files.ts';
 import type { AccountServices } from '../accounts/services.ts';
+import type { AdmissionServices } from '../admission/services.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { Core } from '../calls/core.ts';
 import type { CaptureServices } from '../capture/services.ts';
@@ -13,6 +14,7 @@ import type { TakeoverServices } from '../takeover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { cdrProblems } from './cdr-problems.ts';
 import { FileProblems } from './file-problems.ts';
+import { loadProblems } from './load-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
 import { peerProblems } from './peer-problems.ts';
@@ -38,7 +40,12 @@ export interface WatchedProcess {
 }
 
 export function buildProblems(
-  given: Core & AccountServices & CaptureServices & RehomingServices & Pick<TakeoverServices, 'lastCalls'>,
+  given: Core &
+    AccountServices &
+    AdmissionServices &
+    CaptureServices &
+    RehomingServices &
+    Pick<TakeoverServices, 'lastCalls'>,
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
 ): ProblemServices {
   const { cdrQueue, live, runtime } = given;
@@ -63,6 +70,7 @@ export function buildProblems(
     () => accountProblems(accountFiles),
     () => ofListeners,
     () => tableProblems(numbers.tables.statuses),
+    () => loadProblems(given.config.pod, given.overloadRefusals.recent),
     () => loginProblems(given),
     () => deckProblems(numbers.tables, runtime.wallMs()),
     () => pathProblems(given),

@@ -124,7 +124,8 @@ export class InitialInvite implements SearchUser, Setup {
   }
 
   #begin(): void {
-    if (this.#call.phase.name !== 'ringing') return;
+    // A CANCEL that has come during the claim is next in the outbox.
+    if (this.#call.phase.name !== 'ringing' || this.#server.isCancelled) return;
     this.#runtime.metrics.callsStarted.inc();
     this.#targets.begin();
     countWithTarget(this.#parts.calls, this.#call, this.#targets);

@@ -87,6 +87,11 @@ export class RequestMarks {
     return this.#late.has(request);
   }
 
+  /** A request has waited this long since it reached the pod's socket. */
+  noteWait(request: SipMessage, waitedMs: number): void {
+    if (waitedMs >= LATE_INVITE_MS) this.#late.add(request);
+  }
+
   /** Whether a request may have waited through a stall that has outlasted its sender. By default, it is read now. */
   mayHaveTimedOut(readMs: number = this.#parts.monotonicMs()): boolean {
     const { monotonicMs, runtime } = this.#parts;

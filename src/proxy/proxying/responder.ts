@@ -80,12 +80,17 @@ export class Responder {
     const server = isKept || isClaimed ? transactions.openServer(request, flow) : undefined;
     const once = (): void => {
       if (server) transactions.abandon(server);
-      this.#remember(request, answer);
-      this.respondStateless(request, flow, answer);
+      this.answerOnce(request, flow, answer);
     };
     if (!server) once();
     else if (isKept) this.refuse(server, answer);
     else this.#unlessTaken(server, once);
+  }
+
+  /** Answers without a transaction, and without asking other pods. A retransmission of a refused INVITE gets the same response. */
+  answerOnce(request: SipMessage, flow: Flow, answer: Answer): void {
+    this.#remember(request, answer);
+    this.respondStateless(request, flow, answer);
   }
 
   /** Answers a request that has a transaction, and goes to no target. */

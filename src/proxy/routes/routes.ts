@@ -132,6 +132,8 @@ export class RouteTable {
   readonly dialings: Dialings;
   /** Whether the rules of some route or target depend on the request. */
   #bindsRules = false;
+  /** Finds the routes with `admitFirst`; undefined if there is none. */
+  #admittedFirst: RouteMatcher | undefined;
   #matcher = new RouteMatcher();
   #forAccounts = new AccountRoutes();
   #routes: readonly CompiledRoute[] = [];
@@ -179,6 +181,8 @@ export class RouteTable {
     const compiled: CompiledRoute[] = [];
     const byKey = new Map<string, RouteOrigin>();
     const matcher = yield* RouteMatcher.of(routes);
+    const marked = routes.filter(({ admitFirst }) => admitFirst === true);
+    const admittedFirst = marked.length > 0 ? yield* RouteMatcher.of(marked) : undefined;
     const forAccounts = yield* AccountRoutes.of(routes);
     const blocks = new Blocks(matcher, (position) => compiled[position]?.origin);
     const isJudged = judgedRoutes(targets);
@@ -197,6 +201,7 @@ export class RouteTable {
       yield;
     }
     this.#matcher = matcher;
+    this.#admittedFirst = admittedFirst;
     this.#forAccounts = forAccounts;
     this.#routes = compiled;
     this.#byKey = byKey;
@@ -242,6 +247,14 @@ export class RouteTable {
     for (const each of [record.replacement, record.callerReplacement])
       if (each?.dialled && each.dialled.rewrites.length > 0)
         each.dialled = { ...each.dialled, rewrites: this.rewritesOf(each.dialled) };
+  }
+
+  /** Whether the route of a request has `admitFirst`. Only a request that meets the conditions of such a route is routed for this. */
+  isAdmittedFirst(request: SipMessage, flow: Flow): boolean {
+    const [position] =
+      this.#admittedFirst?.positionsFor(this.dialings.read(request, flow), flow.listener) ?? [];
+    const found = position === undefined ? undefined : this.find(request, flow);
+    return found !== undefined && 'origin' in found && found.origin.config.admitFirst === true;
   }
 
   /** Undefined if no route matches. */

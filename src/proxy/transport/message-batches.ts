@@ -22,6 +22,7 @@ export class MessageBatches {
   readonly #receive: (text: string, flow: Flow) => void;
   #batch: { text: string; flow: Flow }[] = [];
   #isTimerSet = false;
+  #added = 0;
   /** A leaky bucket: each message adds `BUSY_GAP_MS`, and the bucket is empty at this time. */
   #spacedUntilMs = -Infinity;
 
@@ -31,7 +32,13 @@ export class MessageBatches {
     this.#receive = receive;
   }
 
+  /** How many messages were added so far. */
+  get added(): number {
+    return this.#added;
+  }
+
   add(text: string, flow: Flow): void {
+    this.#added++;
     const waits = this.delayMs > 0 && this.#count();
     const size = this.#batch.push({ text, flow });
     if (!waits || size === MAX_BATCH) this.flush();

@@ -1,11 +1,10 @@
 import { isIPv6 } from 'node:net';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
-import { loopClock, systemClock } from '../../runtime/clock.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MissingCertificate } from './certificate-files.ts';
-import { CongestionDetector } from './congestion-detector.ts';
 import { ConnectionRoom, type RoomParts } from './connection-room.ts';
 import type { Flow } from './flow.ts';
 import type { BoundListener } from './handshakes.ts';
@@ -15,9 +14,6 @@ import type { FarEnd } from './tcp-connection.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from './tcp-limits.ts';
 import { TcpListener } from './tcp-listener.ts';
 import { UdpSocket } from './udp-socket.ts';
-
-/** The address at which a socket that is bound to all addresses reaches itself. */
-const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
 
 /** What only the sockets of a real pod need. */
 export interface TransportOptions extends RoomParts {
@@ -34,7 +30,6 @@ export class Transports implements Sockets {
   readonly #tcp = new Map<string, TcpListener>();
   /** Names of the listeners without a TCP port. They still open TLS connections. */
   readonly #unbound = new Set<string>();
-  readonly #detectors: CongestionDetector[] = [];
   /** One queue for all: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1). */
   readonly #batches: MessageBatches;
   #receive: Receive = () => undefined;
@@ -110,8 +105,9 @@ export class Transports implements Sockets {
     await Promise.all(sockets.map((socket) => socket.close()));
   }
 
-  isCongested(): boolean {
-    return this.#detectors.some(({ isCongested }) => isCongested);
+  finishReading(): number {
+    this.#batches.flush();
+    return this.#batches.added;
   }
 
   hasConnection(flow: Flow): boolean {
@@ -170,14 +166,10 @@ export class Transports implements Sockets {
   }
 
   async #openUdp({ bind, name, port }: BoundListener): Promise<void> {
-    const detector = new CongestionDetector(loopClock, (marker) => {
-      socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
-    });
     // Consecutive datagrams of one sender share their flow, which each transaction keeps for 32 s.
     let flow: Flow | undefined;
     const socket = new UdpSocket(isIPv6(bind) ? 6 : 4, {
       message: (text, from, fromPort) => {
-        if (detector.consumes(text)) return;
         if (flow?.port !== fromPort || flow.address !== from)
           flow = { listener: name, transport: 'UDP', address: from, port: fromPort };
         this.#batches.add(text, flow);
@@ -188,7 +180,6 @@ export class Transports implements Sockets {
     });
     await socket.bind(bind, port);
     this.#udp.set(name, socket);
-    this.#detectors.push(detector);
   }
 
   async #openTcp(binding: BoundListener): Promise<void> {

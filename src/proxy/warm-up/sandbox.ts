@@ -1,4 +1,4 @@
-import type { Clock } from '../../runtime/clock.ts';
+import { idleLoop, type Clock } from '../../runtime/clock.ts';
 import { Lag } from '../../runtime/lag.ts';
 import { newLogger } from '../../runtime/logger.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
@@ -36,7 +36,12 @@ export class Sandbox {
       },
     });
     const lag = new Lag(wheel, () => clock.nowMs());
-    this.runtime = { ...newRuntime(log, new ProxyMetrics(), () => undefined), lag, wheel };
+    this.runtime = {
+      ...newRuntime(log, new ProxyMetrics(), () => undefined),
+      lag,
+      loop: idleLoop(clock),
+      wheel,
+    };
   }
 
   /** Runs `work` now, unless the sandbox is closed. Never throws. */

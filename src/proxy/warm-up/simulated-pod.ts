@@ -170,7 +170,7 @@ function simulatedSockets(send: Send): Sockets {
     close: () => Promise.resolve(),
     connectionTo: () => undefined,
     hasConnection: () => false,
-    isCongested: () => false,
+    finishReading: () => 0,
     isConnected: () => false,
     open: () => undefined,
     tlsFailureOf: () => undefined,

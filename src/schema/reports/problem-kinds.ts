@@ -48,6 +48,11 @@ export const PROBLEM_KINDS = {
     action: 'Stop no pod now. Restore the members without a vote, or add a third one.',
     afterMs: SETTLING_MS,
   },
+  Overloaded: {
+    severity: 'critical',
+    cost: 'Some new calls and registrations get 503. Established calls go on.',
+    action: 'Add pods or CPU time, unless the log names the source of a flood.',
+  },
   MeshStuck: {
     severity: 'critical',
     cost: 'Copies of calls and forwarded requests do not pass between these pods, and rollouts wait.',

@@ -7,7 +7,15 @@ import { numbers } from './number-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, object, type Schema } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
-import { integer, listenerName, matching, name, targetName, withoutRule } from '../base/schema-value.ts';
+import {
+  flag,
+  integer,
+  listenerName,
+  matching,
+  name,
+  targetName,
+  withoutRule,
+} from '../base/schema-value.ts';
 import { ask, clusterHook, hook } from './service-settings.ts';
 
 /** Each gets a `q` that is a tenth lower. */
@@ -104,6 +112,11 @@ const routeFields = {
   },
   rewrite,
   ...callLimits,
+  admitFirst: {
+    schema: flag,
+    doc: 'An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Meant for emergency calls. Limits such as `maxCalls` still apply.',
+    optional: true,
+  },
   ask,
 } as const;
 

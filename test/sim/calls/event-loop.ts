@@ -8,7 +8,7 @@ interface Task {
   readonly isMessage?: true;
 }
 
-/** libuv reads this many datagrams from each socket in one turn. */
+/** libuv reads this many datagrams from each socket in one turn, and up to 2 MiB from each stream of the mesh. */
 const READS_PER_TURN = 32;
 /** Timers and messages of the mesh take less time than SIP messages. */
 const LIGHT = 0.1;
@@ -211,8 +211,9 @@ export class EventLoop {
     // After a pause, the sockets may come before the overdue timers, or after them.
     const isTimersFirst = this.#timers.length > 0 && this.#random() < 0.5;
     this.#turn = isTimersFirst ? this.#timers.splice(0) : [];
-    for (const queue of this.#sockets.values())
-      if (queue.length > 0) this.#turn.push(...queue.splice(0, READS_PER_TURN));
+    for (const [socket, queue] of this.#sockets)
+      if (queue.length > 0)
+        this.#turn.push(...queue.splice(0, socket === 'streams' ? Infinity : READS_PER_TURN));
     this.#turn.push(...this.#immediates.splice(0), ...this.#timers.splice(0));
     this.#queued -= this.#turn.length;
     return this.#turn.shift();

@@ -163,7 +163,7 @@ export class SimProxy implements Program {
     const connectionTo = ({ address, transport }: Flow) =>
       transport === 'UDP' ? undefined : this.#connections.get(address);
     return {
-      isCongested: () => false,
+      finishReading: () => this.pod.runtime.lag.messages,
       start: (receive) => {
         this.#receive = receive;
         return Promise.resolve();
@@ -211,6 +211,11 @@ export class SimProxy implements Program {
     };
     return {
       ...fakeRuntime(clock),
+      loop: {
+        nowMs: clock.nowMs,
+        idleMs: () => this.loop.idleMs,
+        afterTurn: this.loop.immediate.bind(this.loop),
+      },
       log: Object.assign(newLogger('silent', {}), { error }),
       random: {
         hex: (digits) => {

@@ -17,7 +17,7 @@ import {
   type RecordCopy,
 } from '../../../src/proxy/cluster/pod-message.ts';
 import { Servers } from '../../../src/proxy/routes/servers.ts';
-import type { Clock } from '../../../src/runtime/clock.ts';
+import { idleLoop, type Clock } from '../../../src/runtime/clock.ts';
 import { Lag } from '../../../src/runtime/lag.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { TimingWheel } from '../../../src/runtime/timing-wheel.ts';
@@ -101,6 +101,7 @@ export function fakeRuntime(clock: Clock, lines: string[] = []): Runtime {
     decisions: new Decisions(),
     wheel,
     lag: new Lag(wheel, () => clock.nowMs()),
+    loop: idleLoop(clock),
     random: {
       hex: (digits) => (++drawn).toString(16).padStart(digits, '0').slice(-digits),
       next: () => (++drawn * GOLDEN_RATIO) % 1,

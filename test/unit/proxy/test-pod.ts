@@ -51,8 +51,8 @@ export class TestPod {
   readonly opened: string[] = [];
   /** How long that takes, by host. Others refuse at once. */
   readonly connectMs: Map<string, number> = new Map();
-  /** Whether datagrams arrive faster than the pod reads them. */
-  isCongested = false;
+  /** What the sockets report as their count of messages. */
+  messagesRead = 0;
   /** Datagrams that the pod handles when it closes its sockets. */
   readonly lastBatch: string[] = [];
   /** What the pod has sent. */
@@ -96,7 +96,7 @@ export class TestPod {
         connectionTo: ({ address, port }) =>
           this.connections.has(`${address}:${String(port)}`) ? this.connections : undefined,
         hasConnection: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
-        isCongested: () => this.isCongested,
+        finishReading: () => this.messagesRead,
         isConnected: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
         open: ({ address, port }, settled) => {
           const delayMs = this.connectMs.get(address);

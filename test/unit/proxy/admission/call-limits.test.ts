@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { CONGESTED_CALLS_PER_SECOND } from '../../../../src/proxy/admission/call-limits.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { routeKey } from '../../../../src/proxy/routes/route-key.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
@@ -46,51 +45,6 @@ describe.each([
     cancelLast();
     sent++;
     expect([call(), call()]).toEqual(['100', '503']);
-  });
-});
-
-describe('a congested pod', () => {
-  let responses: Set<string>;
-
-  beforeEach(() => {
-    const limits = { callsPerSource: 1000, callsPerSecondPerSource: 1000 };
-    const routes = [{ ...ROUTE, match: { methods: ['INVITE', 'PUBLISH'] } }];
-    pod = new TestPod(proxyConfig({ limits, routes, targets: [TARGET] }));
-    pod.isCongested = true;
-    responses = new Set(Array.from({ length: CONGESTED_CALLS_PER_SECOND }, () => call()));
-  });
-
-  test('accepts a low rate of calls, and rejects the others until it has caught up', async () => {
-    expect([...responses, call()]).toEqual(['100', '503']);
-    expect(await pod.metric('rehome_drops_total{reason="overload"}')).toBe(1);
-    pod.isCongested = false;
-    expect(call()).toBe('100');
-  });
-
-  test('keeps accepting that rate, however many calls it rejects', () => {
-    for (let count = 0; count < 10; count++) call();
-    pod.clock.advance(1000 / CONGESTED_CALLS_PER_SECOND);
-    expect([call(), call()]).toEqual(['100', '503']);
-  });
-
-  test('starts no call for the retransmission of an INVITE that it has rejected', () => {
-    call();
-    pod.isCongested = false;
-    sent--;
-    expect(call()).toBe('503');
-    expect(pod.sentTo('10.0.0.9')).toEqual([]);
-  });
-
-  test('keeps no transaction for a call that it rejects', () => {
-    const { count } = pod.pod.transactions;
-    expect([call(), pod.pod.transactions.count]).toEqual(['503', count]);
-  });
-
-  test('still relays other requests, and lets callers cancel', () => {
-    cancelLast();
-    expect(pod.sent.map(({ text }) => text.slice(0, 11))).toContain('SIP/2.0 487');
-    call(CALLER.address, 'PUBLISH');
-    expect(pod.sentTo('10.0.0.9')).toHaveLength(1);
   });
 });
 

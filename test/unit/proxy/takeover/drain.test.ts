@@ -5,7 +5,7 @@ import type { PlannedMove } from '../../../../src/proxy/takeover/handovers.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
 import { settled } from '../../kube/virtual-clock.ts';
 import { SHARD } from '../fakes.ts';
-import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
+import { message, requestText, TestPod } from '../test-pod.ts';
 
 const DELETION_WAIT_MS = 30_000;
 const RELAY_WAIT_MS = 32_000;

@@ -1,10 +1,8 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { connect } from 'node:net';
 import { createSocket, type Socket } from 'node:dgram';
-import { DATAGRAMS_PER_MARKER, MAX_DELAY_MS } from '../../../../src/proxy/transport/congestion-detector.ts';
 import { BURST } from '../../../../src/proxy/transport/message-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
-import { loopClock } from '../../../../src/runtime/clock.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
 
 const closers: (() => unknown)[] = [];
@@ -32,29 +30,12 @@ async function startPeer(address: string): Promise<{ socket: Socket; port: numbe
   return { socket, port: socket.address().port, received };
 }
 
-it.each([
-  ['127.0.77.1', '127.0.77.1'],
-  ['0.0.0.0', '127.0.77.1'],
-  ['::', '::1'],
-])('a listener on %s detects that it falls behind, and passes on no markers', async (bind, address) => {
-  const pod = await startPod(bind);
-  const peer = await startPeer(address);
-  let nowMs = loopClock.nowMs();
-  // Each reading of the clock is later than the last, so that all markers are late, and the pod never waits.
-  const clock = jest.spyOn(loopClock, 'nowMs').mockImplementation(() => (nowMs += MAX_DELAY_MS + 1));
-  const idle = jest.spyOn(loopClock, 'idleMs').mockReturnValue(0);
-  closers.push(() => {
-    clock.mockRestore();
-    idle.mockRestore();
-  });
-  for (let markers = 1; markers <= 15; markers++) {
-    for (let index = 0; index < DATAGRAMS_PER_MARKER; index++) peer.socket.send('x', pod.port, address);
-    await until(() => pod.received.length >= markers * DATAGRAMS_PER_MARKER, 'all datagrams');
-  }
-  // Back in time, so that the congestion has not expired.
-  clock.mockReturnValue(0);
-  expect(pod.transports.isCongested()).toBe(true);
-  expect(new Set(pod.received.map(({ text }) => text))).toEqual(new Set(['x']));
+it('the sockets count the messages that they have read', async () => {
+  const pod = await startPod('127.0.77.1');
+  const peer = await startPeer('127.0.77.1');
+  for (let index = 0; index < 3; index++) peer.socket.send('x', pod.port, '127.0.77.1');
+  await until(() => pod.received.length === 3, 'all datagrams');
+  expect(pod.transports.finishReading()).toBe(3);
 });
 
 describe.each(['127.0.77.1', '::1'])('UDP on %s', (address) => {
