@@ -11,7 +11,7 @@ interface Task {
 /** libuv reads this many datagrams from each socket in one turn, and up to 2 MiB from each stream of the mesh. */
 const READS_PER_TURN = 32;
 /** Timers and messages of the mesh take less time than SIP messages. */
-const LIGHT = 0.1;
+export const LIGHT = 0.1;
 /** The CPU time of each step, as a share of that of a SIP message that is read, handled and passed on. */
 export const COSTS = { read: 0.2, locate: 0.1, request: 0.5, response: 0.6, send: 0.2 } as const;
 

@@ -205,8 +205,8 @@ test.each(['A', 'B'])(
     call.callee.send('INFO');
     await run.run(5);
     call.caller.state.nextHop = addressOf(pod, PHONES);
-    for (let phone = 0; phone < 400; phone++)
-      run.people.phones.register(`phone${phone}`, addressOf(pod, PHONES));
+    const stranger = { listener: 'public', transport: 'UDP', address: '198.51.100.7', port: 5060 } as const;
+    for (let count = 0; count < 2_000; count++) run.proxy(pod).receive('junk', stranger);
     await run.run(600);
     call.caller.hangUp();
     await run.settle(() => run.people.areDone);

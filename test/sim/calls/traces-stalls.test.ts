@@ -4,6 +4,7 @@ import { describeViolations, type Rule } from './judge.ts';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { alongPath } from './endpoints/phones.ts';
+import { finishUnderLoad } from './saturated-stalls.ts';
 import { addressOf, PHONES, podAt, SERVICE } from './sip-network.ts';
 
 let run: CallWorld;
@@ -102,9 +103,12 @@ describe('Trace 36: a pod is slower than its calls arrive', () => {
     for (let call = 0; call < 60; call++) run.call('A', { ringMs: 100 });
     await run.run(20_000);
     run.proxy('A').loop.messageMs = 0;
-    // Some INVITEs wait for as long as the pod is overloaded.
-    await expectNoHarm('a new call rings or is refused within seconds');
-    expect(rings()).toBe(60);
+    for (const { caller } of run.people.calls) caller?.hangUp();
+    expect(describeViolations({ violations: await finishUnderLoad(run) })).toEqual([]);
+    const answered = run.cdrs.filter(({ rule }) => rule !== 'overload');
+    expect(answered.map(({ status }) => status)).toEqual(Array(rings()).fill(200));
+    expect(rings() + run.proxy('A').pod.overloadRefusals.recent).toBe(60);
+    expect(rings()).toBeGreaterThanOrEqual(10);
   });
 });
 

@@ -92,7 +92,11 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'held requests leave in reverse order': {
     edits: [
-      ['proxy/inbound/sender-queues.ts', 'const entry of [...this.#entries.values()]', '$&.reverse()'],
+      [
+        'proxy/inbound/sender-queues.ts',
+        'string): void {\n    for (const entry of [...this.#entries.values()]',
+        '$&.reverse()',
+      ],
       ['proxy/inbound/sender-queues.ts', 'this.#bySender.size === 0 ||', 'true ||'],
     ],
     faults: 'drain',

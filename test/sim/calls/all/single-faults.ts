@@ -36,8 +36,19 @@ export function beginSingleFault(stage: Stage, kind: SingleFault, pod: string, s
   if (kind === 'join') join(stage, stage.run.pods[1]);
   else if (stage.scenario.traits.has('coldStart')) joinWithoutDns(stage, stage.run.pods[1]);
   else if (isLasting(kind)) atAnyPoint(stage, pod, () => beginLasting(stage, kind, pod));
+  else if (kind === 'saturation') saturate(stage);
   else if (kind in OUTAGES) OUTAGES[kind](stage, pod);
   else if (kind !== 'none') TROUBLES[kind](stage, pod, servers);
+}
+
+/** All pods have too little CPU time for their calls. */
+function saturate(stage: Stage): void {
+  const forMs = stage.between(4_000, 12_000);
+  for (const pod of stage.run.pods) {
+    const { loop } = stage.run.proxy(pod);
+    loop.messageMs = stage.between(15, 60);
+    stage.note('saturation', pod, forMs, () => (loop.messageMs = 0));
+  }
 }
 
 function beginLasting(stage: Stage, kind: LastingFailure, pod: string): void {
