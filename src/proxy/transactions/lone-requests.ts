@@ -30,9 +30,9 @@ export class LoneRequests {
     this.#expiry = new RepeatedTask(wheel, REPORT_MS, () => this.#emitted.size > 0);
   }
 
-  /** Sends any message. A sender that passes `failed` walks the paths itself. */
+  /** Sends any message. A sender that passes `failed` walks the paths itself, and a response must keep its Via. */
   readonly send = (path: Path, text: string, failed?: () => void): void => {
-    if (failed || !path.list) this.#send(path, text, failed);
+    if (failed || !path.list || text.startsWith('SIP/')) this.#send(path, text, failed);
     else this.#try(path.list, [path], path, text);
   };
 
