@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { KubeLease, Pod } from '../../src/kube/objects.ts';
+import type { Pod } from '../../src/kube/objects.ts';
 import type { CallSummary } from '../../workbench/phones/program/run-type.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { IS_NIGHTLY } from '../nightly.ts';
 import { CLUSTER, E2eCluster } from './e2e-cluster.ts';
-import { kubectl, listObjects } from './kubectl.ts';
+import { kubectl } from './kubectl.ts';
 import { doToNode, nodeReady, nodesCan } from './nodes.ts';
-import { installOperator, OPERATOR_NAMESPACE } from './operator-release.ts';
 import { isAt } from './verdict.ts';
+import { victimIn } from './victim.ts';
 
 const START_MS = 300_000;
 const TIMEOUT_MS = 600_000;
@@ -46,12 +46,6 @@ async function powerOn(node: string): Promise<void> {
 }
 
 /** The operator that holds the Lease; undefined while none does. */
-async function leaderPod(): Promise<Pod | undefined> {
-  const [lease] = await listObjects<KubeLease>('leases', OPERATOR_NAMESPACE);
-  const operators = await listObjects<Pod>('pods', OPERATOR_NAMESPACE);
-  return operators.find(({ metadata }) => lease?.spec.holderIdentity === `${metadata.name}_${metadata.uid}`);
-}
-
 withPower('new calls through the Service', () => {
   let cluster: E2eCluster;
   let runs = 0;
@@ -64,23 +58,6 @@ withPower('new calls through the Service', () => {
     for (const node of cluster.spareNodes(0)) await powerOn(node).catch(() => undefined);
     await cluster.stop();
   }, START_MS);
-
-  /** A pod on a node that may be lost, and that has the leading operator or not. */
-  async function victim(hasLeader: boolean): Promise<Pod> {
-    let found: Pod | undefined;
-    const isFound = async (): Promise<boolean> => {
-      await installOperator();
-      const leader = await leaderPod();
-      if (leader === undefined) return false;
-      const nodes = cluster.spareNodes(2).filter((node) => (node === leader.spec.nodeName) === hasLeader);
-      found = (await cluster.pods()).find(({ spec }) => nodes.includes(spec.nodeName ?? ''));
-      if (found === undefined) await kubectl('delete', 'pod', '-n', OPERATOR_NAMESPACE, leader.metadata.name);
-      return found !== undefined;
-    };
-    await until(isFound, START_MS, 'the leader to be on a suitable node');
-    if (found === undefined) throw new Error('there is no such pod');
-    return found;
-  }
 
   /** Starts calls from one UDP socket that the Service has tied to this pod; resolves to the name of their run. */
   async function trunkTo({ status }: Pod): Promise<string> {
@@ -118,7 +95,7 @@ withPower('new calls through the Service', () => {
     async (what, hasLeader) => {
       await cluster.settled(REPLICAS);
       await cluster.spread(REPLICAS);
-      const pod = await victim(hasLeader);
+      const pod = await victimIn(cluster, hasLeader);
       const node = pod.spec.nodeName ?? '';
       const trunk = await trunkTo(pod);
       await powerOff(node);

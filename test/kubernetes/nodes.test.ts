@@ -6,6 +6,7 @@ import { E2eCluster } from './e2e-cluster.ts';
 import { kubectl, kubectlWith, tryKubectl } from './kubectl.ts';
 import { doToNode, nodeReady, nodesCan } from './nodes.ts';
 import { faultsWhile, Scene } from './scene.ts';
+import { victimIn } from './victim.ts';
 
 const START_MS = 300_000;
 const TIMEOUT_MS = 600_000;
@@ -85,12 +86,14 @@ describe('nodes that are lost during live calls', () => {
   });
 
   withMtu('with REHOME_E2E_NODE_LOWER_MTU and _RESTORE_MTU', () => {
-    test(
-      'a node with a wrong MTU: only its pod is unready, cannot be evicted, and returns with its calls',
-      async () => {
+    test.each([false, true])(
+      'a node with a wrong MTU: only its pod is unready, cannot be evicted, and returns with its calls; with the leading operator: %s',
+      async (hasLeader) => {
         await cluster.spread(REPLICAS);
-        const node = await victim();
-        const [{ metadata }] = await podsOn(node);
+        const { metadata, spec } = await victimIn(cluster, hasLeader);
+        const node = spec.nodeName;
+        // An operator on that node gets no reports of the pods.
+        const [kind, what] = hasLeader ? ['PodsSilent', 'the operator'] : ['MeshStuck', metadata.name];
         const unready = async (): Promise<string> =>
           (await cluster.pods()).flatMap((pod) => (isReady(pod) ? [] : pod.metadata.name)).join();
         const owners = await cluster.owners();
@@ -101,7 +104,7 @@ describe('nodes that are lost during live calls', () => {
           await pause(HARM_SHOWS_MS);
           expect([await unready(), await cluster.owners()]).toEqual([metadata.name, owners]);
           expect((await cluster.sipCluster()).status?.problems).toContainEqual(
-            expect.objectContaining({ kind: 'MeshStuck', what: expect.stringContaining(metadata.name) }),
+            expect.objectContaining({ kind, what: expect.stringContaining(what) }),
           );
           const input = JSON.stringify({
             apiVersion: 'policy/v1',
