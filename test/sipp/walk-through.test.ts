@@ -61,7 +61,7 @@ function startPod(pod: string): void {
   Object.assign(env, { REHOME_URL: http.bind, REHOME_TOKEN: http.adminToken });
 }
 
-test('docs/start/walk-through.md leads from rehome init to the bill for a call that has changed its pod', async () => {
+test('docs/start/walk-through.md leads from rehome init to the bill for a call that has passed a drill', async () => {
   const network = await testNetwork();
   const page = readFile('docs/start/walk-through.md')
     .replaceAll(/10\.0\.0\.|198\.51\.100\./g, `127.0.${network}.`)
@@ -91,7 +91,7 @@ test('docs/start/walk-through.md leads from rehome init to the bill for a call t
   const call = pbx.place(at(network, 11, 5070), '+4915112345678');
   expect(await call.established).toBe(200);
   expect(await shell(calls)).toContain('answered');
-  await shell(drill);
+  expect(await shell(drill)).toMatch(/^PASSED/m);
   expect((await call.bye()).status).toBe(200);
 
   writeFileSync(join(folder, 'bill.sql'), blocksOf(readFile('docs/configure/recipes/billing.md'), 'sql')[0]);
