@@ -8,6 +8,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -25,6 +26,7 @@ export interface InheritedCalleeParts {
   readonly gateways: Gateways;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
+  readonly nextHops: NextHops;
   readonly pacer: Pacer;
   readonly requests: OwnRequests;
   readonly transactions: Transactions;
@@ -94,14 +96,19 @@ export class InheritedCallee {
       done();
       return;
     }
-    sendCancel(this.#parts.transactions, this.#cancel, flowTo(legs[1]), (toTag) => {
+    const answered = (toTag: string): void => {
       const isNew = toTag !== '' && toTag !== legs[1].remoteTag;
       this.isCancelled = toTag !== '' && !isNew;
       if (isNew) this.#tags.add(toTag);
       if (legs[1].remoteTag === '') legs[1] = answeredLeg(legs[1], toTag);
       if (this.#state === 'ended') this.hangUp();
       done();
-    });
+    };
+    const send = sendCancel.bind(undefined, this.#parts.transactions, this.#cancel, answered);
+    // A registered phone may have another connection by now.
+    if (legs[1].transport !== 'UDP' && legs[1].account !== '')
+      this.#parts.nextHops.ofLeg(this.#record, 1, send);
+    else send(flowTo(legs[1]));
   }
 
   ask(question: CalleeQuestion): void {
@@ -201,8 +208,8 @@ function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg {
 function sendCancel(
   transactions: Transactions,
   cancel: SipMessage,
-  flow: Flow,
   done: (toTag: string) => void,
+  flow: Flow,
 ): void {
   const response = ({ status, toTag }: SipMessage): void => {
     if (status >= 200) done(status < 300 ? flat(toTag) : '');

@@ -1,7 +1,8 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import type { EditableRecord, Leg, LegIndex, PassedRequest, PeerAddress } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { parseMessage, serverKey, SipMessage } from '../../sip/index.ts';
+import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
@@ -9,15 +10,17 @@ import type { NextHops } from '../routes/next-hop.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import { pathKey } from '../transport/path.ts';
 import type { Call } from './call.ts';
 import type { Calls } from './call-table.ts';
 import type { CallWriter } from './call-writer.ts';
 
-const ROUND_MS = 500;
+const ROUND_MS = 1_000;
 /** How long a response waits for a new connection, or over UDP for a repeat of its request, in ms. Its receiver waits for 32 s. */
 const PATIENCE_MS = 12_000;
 /** The response to a request of this age may be lost with a pod that has just been found dead, in ms. */
 const RECENT_MS = 5_000;
+/** For the recent requests, and for the responses that wait. */
 const MAX_RECENT = 10_000;
 
 export interface OwedResponsesParts {
@@ -37,12 +40,15 @@ interface ForwardedRequest extends Pick<ServerHandle, 'flow' | 'tx'> {
   readonly from: LegIndex;
 }
 
+/** A response whose receiver may still connect again. */
 interface OwedResponse {
-  readonly call: Call;
+  readonly record: EditableRecord;
   readonly to: LegIndex;
-  readonly response: SipMessage;
-  /** It stands for a response that no living pod knows. */
-  readonly isSubstitute: boolean;
+  /** That of the leg, which may get another endpoint. */
+  readonly callId: string;
+  readonly text: string;
+  /** The keys of the paths that it has taken. */
+  readonly tried: Set<string>;
   readonly untilMs: number;
 }
 
@@ -58,7 +64,7 @@ export class OwedResponses {
     this.#parts = parts;
     this.#recent = new BoundedMap({ count: MAX_RECENT, age: { ms: RECENT_MS, nowMs: monotonicMs } });
     this.#rounds = new RepeatedTask(wheel, ROUND_MS, () => {
-      for (const owed of this.#owed) if (this.#isDue(owed)) this.#send(owed);
+      for (const owed of this.#owed) this.#tryPath(owed);
       return this.#owed.size > 0;
     });
     parts.mesh.onDeath((pod) => {
@@ -78,10 +84,39 @@ export class OwedResponses {
     const { stalled, writer } = this.#parts;
     const { passed = [] } = call.record;
     const done = (isBack: boolean): void => {
-      if (!isBack) for (const { from, response } of passed) this.#add(call, from, response, true);
+      if (!isBack) for (const request of passed) this.#substitute(call, request);
     };
     writer.edit(call, (record) => (record.passed = undefined));
     if (former) stalled.wait(former.pod, done, former.boot);
+  }
+
+  /**
+   * Sends a response without a transaction to `peer`. If the endpoint depends on its connection, the response takes the best path to its
+   * leg instead, and any better one that appears soon. The caller of this method repeats a response that `isRepeated`.
+   */
+  deliver(
+    dialog: Dialog,
+    to: LegIndex,
+    text: string,
+    how: { peer?: PeerAddress; isRepeated?: boolean } = {},
+  ): void {
+    const { runtime, send } = this.#parts;
+    const record = editableOf(dialog);
+    const leg = record.legs[to];
+    if (!this.needsPath(leg)) {
+      send(this.#alive({ ...flowTo(leg), ...how.peer }), text);
+      return;
+    }
+    const untilMs = runtime.monotonicMs() + PATIENCE_MS;
+    const owed = { record, to, callId: leg.callId, text, tried: new Set<string>(), untilMs };
+    if (how.isRepeated !== true && this.#owed.size < MAX_RECENT) this.#owed.add(owed);
+    this.#tryPath(owed);
+    this.#rounds.wake();
+  }
+
+  /** Whether a new connection to the source of a request may miss its sender, because of a NAT or load balancer. */
+  needsPath(leg: Leg): boolean {
+    return leg.transport !== 'UDP' && this.#parts.nextHops.isAwaited(leg);
   }
 
   #podDied(pod: string): void {
@@ -93,38 +128,39 @@ export class OwedResponses {
   }
 
   #repeat({ flow, from, id, tx: { response } }: ForwardedRequest): void {
-    const known = this.#parts.calls.get(id);
+    const call = this.#parts.calls.get(id);
     if (response === '') return;
-    if (known) this.#add(known, from, response, false);
+    if (call) this.#answer(call, from, response, false);
     else this.#parts.send(this.#alive(flow), response);
   }
 
-  #add(call: Call, to: LegIndex, text: string, isSubstitute: boolean): void {
+  /** A datagram may be repeated to a restarted pod, and then gets its true response. */
+  #substitute(call: Call, { from, response }: PassedRequest): void {
+    const waitMs = call.record.legs[from].transport === 'UDP' ? PATIENCE_MS : 0;
+    this.#parts.runtime.wheel.set(waitMs, this.#answer.bind(this, call, from, response, true));
+  }
+
+  #answer(call: Call, to: LegIndex, text: string, isSubstitute: boolean): void {
+    const { runtime, transactions } = this.#parts;
     const response = parseMessage(text);
-    if (!(response instanceof SipMessage)) return;
-    const untilMs = this.#parts.runtime.monotonicMs() + PATIENCE_MS;
-    this.#owed.add({ call, to, response, isSubstitute, untilMs });
-    this.#rounds.wake();
+    if (!(response instanceof SipMessage) || response.callId !== call.record.legs[to].callId) return;
+    if (isSubstitute && transactions.hasServer(serverKey(response) ?? '')) return;
+    const note = `answers ${response.method} with ${String(response.status)}: the response may be lost with a pod`;
+    runtime.decisions.aboutCall(call.record, 'takeover', note);
+    this.deliver(call, to, text);
   }
 
-  /** The re-home of a leg finds the way to its endpoint. A datagram may be repeated to a restarted pod, and then gets its true response. */
-  #isDue({ call, to, untilMs }: OwedResponse): boolean {
-    if (this.#parts.runtime.monotonicMs() >= untilMs) return true;
-    return call.record.legs[to].transport !== 'UDP' && call.slot.offers?.isDue(to) !== true;
-  }
-
-  #send(owed: OwedResponse): void {
-    const { call, isSubstitute, response, to } = owed;
-    const { nextHops, runtime, send, transactions } = this.#parts;
-    const leg = call.record.legs[to];
-    const key = serverKey(response) ?? '';
-    this.#owed.delete(owed);
-    if (leg.callId !== response.callId || (isSubstitute && transactions.hasServer(key))) return;
-    const text = `answers ${response.method} with ${String(response.status)}: the response may be lost with a pod`;
-    runtime.decisions.aboutCall(call.record, 'takeover', text);
-    nextHops.ofCall(call, to, (path) => {
-      const isConnection = leg.transport !== 'UDP' && path.transport === leg.transport;
-      send(isConnection ? path : this.#alive(flowTo(leg)), response.text);
+  #tryPath(owed: OwedResponse): void {
+    const { callId, record, text, to, tried, untilMs } = owed;
+    const { mesh, nextHops, runtime, send } = this.#parts;
+    const leg = record.legs[to];
+    if (runtime.monotonicMs() >= untilMs) this.#owed.delete(owed);
+    if (leg.callId !== callId) return;
+    nextHops.allOf(record, to, ([path]) => {
+      const flow = path?.transport === leg.transport ? path : this.#alive(flowTo(leg));
+      const key = pathKey(flow, mesh.pod);
+      if (!tried.has(key)) send(flow, text);
+      tried.add(key);
     });
   }
 

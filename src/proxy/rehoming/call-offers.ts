@@ -21,6 +21,7 @@ import type { LostCalls } from '../calls/lost-calls.ts';
 import type { Run } from '../calls/operation-run.ts';
 import type { OwnOffers } from '../calls/operation-slot.ts';
 import type { Operations } from '../calls/operations.ts';
+import type { OwedResponses } from '../calls/owed-responses.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Pacer, Turn } from '../calls/pacer.ts';
 import type { Gateways } from '../cluster/gateways.ts';
@@ -29,7 +30,7 @@ import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { NextHops } from '../routes/next-hop.ts';
 import type { SilentEndpoints } from '../surveys/silent-endpoints.ts';
-import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
@@ -49,6 +50,7 @@ export interface CallOfferParts {
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly operations: Operations;
+  readonly owedResponses: OwedResponses;
   readonly pacer: Pacer;
   /** The number of legs of all calls that wait for their turn. */
   readonly queued: { legs: number };
@@ -56,7 +58,6 @@ export interface CallOfferParts {
   readonly reached: ReachedPeers;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
-  readonly send: Send;
   readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
 }
@@ -247,11 +248,12 @@ export class CallOffers implements OwnOffers {
     for (const observer of this.#observers) observer.leg?.(this.#call, effect);
   }
 
-  /** A pod that is silent would take the response along with its connection (RFC 3261 §18.2.2). */
+  /** The job repeats a 2xx until its ACK. */
   #reply({ leg, peer, text }: RehomeEffect & { type: 'reply' }): void {
-    const { mesh, send } = this.#parts;
-    const to = this.#call.record.legs[leg];
-    send(flowTo({ ...to, peer, connectedTo: mesh.isUp(to.connectedTo) ? to.connectedTo : '' }), text);
+    this.#parts.owedResponses.deliver(this.#call, leg, text, {
+      peer,
+      isRepeated: text.startsWith('SIP/2.0 2'),
+    });
   }
 
   #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {

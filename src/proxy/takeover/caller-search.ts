@@ -12,8 +12,9 @@ import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 
-/** How long a caller has to respond or to connect again, and how often it is tried meanwhile, in ms. */
+/** How long a caller has to respond, how long to connect again, and how often it is tried meanwhile, in ms. */
 const LIMIT_MS = 3_000;
+const RECONNECT_MS = 6_000;
 const RETRY_MS = 700;
 
 export interface CallerSearchParts {
@@ -59,9 +60,13 @@ export class CallerSearch {
     } else if (isWebSocket(flow.transport)) {
       this.#finish(undefined);
     } else {
-      new SilenceTimer(runtime, LIMIT_MS, this.#tryVia.bind(this));
+      new SilenceTimer(runtime, this.#mayReconnect ? RECONNECT_MS : LIMIT_MS, this.#tryVia.bind(this));
       this.#ask();
     }
+  }
+
+  get #mayReconnect(): boolean {
+    return this.#parts.nextHops.isAwaited(this.#caller.record.legs[0]);
   }
 
   #ask(): void {
@@ -96,12 +101,13 @@ export class CallerSearch {
     );
   }
 
-  /** Responses take the connection that has worked, unless that leads to another host or is less secure. */
+  /** Responses take the connection that has worked, unless that has another transport or leads to another proxy. */
   #reachedOver({ address, port, transport, via }: Flow): void {
-    const flow = { ...this.#caller.flow, port };
+    const flow = { ...this.#caller.flow, address, port };
     if (via === undefined) delete flow.via;
     else flow.via = via;
-    if (address !== flow.address || transport !== flow.transport) this.#tryVia();
+    const isSender = address === this.#caller.flow.address || this.#mayReconnect;
+    if (!isSender || transport !== flow.transport) this.#tryVia();
     else this.#finish(flow);
   }
 

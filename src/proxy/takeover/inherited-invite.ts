@@ -2,7 +2,7 @@ import { defaultPort } from '../../common/transport.ts';
 import { confirmCallee } from '../../dialog/early-dialogs.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import { flat, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
+import { buildResponse, flat, parseMessage, sdpOf, serverKey, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
@@ -13,6 +13,7 @@ import type { CallWriter } from '../calls/call-writer.ts';
 import type { CallEnd } from '../cdr/cdr.ts';
 import type { CdrWriter } from '../cdr/cdr-writer.ts';
 import type { InheritedCallee } from '../calls/inherited-callee.ts';
+import type { OwedResponses } from '../calls/owed-responses.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { resumedKey, type RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
@@ -21,7 +22,6 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Dispatcher } from '../inbound/dispatcher.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { applyCalleeResponse } from '../proxying/callee-response.ts';
-import type { Responder } from '../proxying/responder.ts';
 import type { Consents } from '../replacement/consents.ts';
 import type { Challenges } from '../routes/challenges.ts';
 import type { KeyPlaces } from '../routes/key-places.ts';
@@ -39,6 +39,8 @@ const RESPONSE_LIMIT_MS = 4_000;
 /** By then, a 503 has been sent three times, in ms. */
 const REFUSAL_MS = 2_000;
 
+const TAG_DIGITS = 16;
+
 export interface InheritedInviteParts {
   readonly calls: Calls;
   readonly callTakeover: CallTakeover;
@@ -53,8 +55,8 @@ export interface InheritedInviteParts {
   readonly media: MediaSessions;
   readonly mesh: MeshView;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly owedResponses: OwedResponses;
   readonly requests: OwnRequests;
-  readonly responder: Responder;
   readonly ringing: RingingCopies;
   readonly runtime: Runtime;
   readonly seekCaller: (caller: SoughtCaller) => void;
@@ -72,6 +74,8 @@ export class InheritedInvite {
   /** The pod at which it rang. */
   readonly #pod: string;
   readonly #settled: () => void;
+  /** The path that reaches a caller whose source is that of a load balancer. */
+  #otherPath: Flow | undefined;
 
   /** `settled` is called when the copy is no longer needed. */
   constructor(
@@ -107,7 +111,9 @@ export class InheritedInvite {
     const viaPort = this.#invite.via?.port ?? defaultPort(flow.transport);
     const found = (back: Flow | undefined): void => {
       if (back) {
-        if (back !== flow) this.#ringing.caller = back;
+        // The routes judge the INVITE by its source, which must stay the same.
+        if (back.address !== flow.address) this.#otherPath = back;
+        else if (back !== flow) this.#ringing.caller = back;
         this.#goOn();
       } else {
         this.#note('ends the ringing call: its caller has given up, or cannot be reached');
@@ -225,6 +231,7 @@ export class InheritedInvite {
     callee.routeSet = routeSet;
     callee.home = { pod: mesh.pod, epoch: record.epoch };
     const server = transactions.openServer(this.#invite, this.#callerFlow());
+    this.#useOtherPath();
     const call = calls.add(record, { name: 'ringing', setup: this.#whileRelayed() });
     this.#note('passes on the answer: the callee had picked up');
     // A pod that was only partitioned learns from this that the call has gone on.
@@ -293,6 +300,7 @@ export class InheritedInvite {
     media.end(record);
     keyPlaces.remember(record);
     if (dispatcher.resumeInvite(invite, this.#callerFlow(), record)) {
+      this.#useOtherPath();
       runtime.metrics.ringingResumed.inc();
       runtime.log.info('ringing call resumed', { callId: record.legs[0].callId, shard: record.shard });
     } else {
@@ -303,10 +311,9 @@ export class InheritedInvite {
 
   /** The dead pod may have sent the response and written the CDR. Both come again as they were. */
   #repeatRefusal(): void {
-    const { cdrs, transactions } = this.#parts;
+    const { cdrs } = this.#parts;
     const { end, status = 0, text = '' } = this.#ringing.refusal ?? {};
-    const server = transactions.openServer(this.#invite, this.#callerFlow());
-    if (server) transactions.respond(server, status, text);
+    this.#sendRefusal(status, text);
     if (end) cdrs.unanswered(this.#record, { ...end, status, offer: sdpOf(this.#invite) });
     this.#release();
   }
@@ -329,8 +336,24 @@ export class InheritedInvite {
 
   /** After a 503, the caller may try elsewhere. */
   #refuse(end: CallEnd): void {
-    this.#parts.responder.respondInTransaction(this.#invite, this.#callerFlow(), end.status);
+    const toTag = this.#parts.runtime.random.hex(TAG_DIGITS);
+    this.#sendRefusal(end.status, buildResponse(this.#invite, end.status, { toTag }));
     this.#bill(end);
+  }
+
+  #sendRefusal(status: number, text: string): void {
+    const { mesh, owedResponses, transactions } = this.#parts;
+    const flow = this.#callerFlow();
+    const server = transactions.openServer(this.#invite, flow);
+    if (server) transactions.respond(server, status, text);
+    if (!mesh.isUp(flow.via) && owedResponses.needsPath(this.#record.legs[0]))
+      owedResponses.deliver(this.#record, 0, text);
+  }
+
+  #useOtherPath(): void {
+    const [invite, path] = [this.#invite, this.#otherPath];
+    if (path)
+      this.#parts.transactions.respondAlong(serverKey(invite) ?? '', path, buildResponse(invite, 100));
   }
 
   #bill(end: CallEnd): void {

@@ -38,6 +38,7 @@ export interface Layout extends Pick<
   readonly accountTables?: SimProxyParts['accountTables'];
   /** The `contact` of a listener. */
   readonly contactOf?: (pod: string, listener: string) => string | undefined;
+  readonly contactTransports?: readonly string[] | undefined;
   /** Adds to the config of a pod what no document has, such as number tables. */
   readonly completeConfig?: (config: ProxyConfig) => ProxyConfig;
   /** Those of the listeners; by default UDP. */
@@ -213,6 +214,7 @@ export class CallWorld {
       transports: this.#layout.transports ?? ['UDP'],
       sources: ['any'],
       contact: this.#layout.contactOf?.(pod, name),
+      contactTransports: this.#layout.contactTransports,
     });
     const { sites, witnesses = [] } = this.#layout;
     const members = [...this.pods, ...witnesses].map((each) => ({

@@ -49,7 +49,7 @@ export class SimProxy implements Program {
   readonly random: () => number;
   readonly #node: SimNode;
   readonly #network: Network;
-  /** The TCP connections, by the address of the endpoint. */
+  /** The TCP connections, by the address and port of their far end. */
   readonly #connections = new Map<string, { isAccepted: boolean }>();
   #receive: Receive | undefined;
 
@@ -114,6 +114,11 @@ export class SimProxy implements Program {
     );
   }
 
+  /** The connection with this far end has ended. */
+  disconnect(farEnd: string): void {
+    this.#connections.delete(farEnd);
+  }
+
   read(shard: string, key: string): Uint8Array | undefined {
     return this.pod.records.read(shard, key);
   }
@@ -154,14 +159,21 @@ export class SimProxy implements Program {
     };
   }
 
-  #connect({ address, transport }: Flow, isAccepted: boolean): void {
-    if (transport !== 'UDP' && !this.#connections.has(address))
-      this.#connections.set(address, { isAccepted });
+  #connect(flow: Flow, isAccepted: boolean): void {
+    if (flow.transport !== 'UDP' && !this.#connections.has(farEndOf(flow)))
+      this.#connections.set(farEndOf(flow), { isAccepted });
+  }
+
+  /** A response without a connection opens one to the port in its Via (RFC 3261 §18.2.2). */
+  #flowFor(text: string, flow: Flow): Flow {
+    if (flow.transport === 'UDP' || this.#connections.has(farEndOf(flow)) || !text.startsWith('SIP/2.0 '))
+      return flow;
+    return { ...flow, port: Number(/^Via: [^:;]+:(\d+)/m.exec(text)?.[1] ?? 5060) };
   }
 
   #newSockets({ dns, send }: SimProxyParts): Sockets {
-    const connectionTo = ({ address, transport }: Flow) =>
-      transport === 'UDP' ? undefined : this.#connections.get(address);
+    const connectionTo = (flow: Flow) =>
+      flow.transport === 'UDP' ? undefined : this.#connections.get(farEndOf(flow));
     return {
       finishReading: () => this.pod.runtime.lag.messages,
       start: (receive) => {
@@ -172,16 +184,17 @@ export class SimProxy implements Program {
       connectionTo,
       hasConnection: (flow) => connectionTo(flow) !== undefined,
       isConnected: (flow) => connectionTo(flow)?.isAccepted === true,
-      // Only a large request to an endpoint on UDP asks for this.
+      // Only a large request to an endpoint on UDP, or the search for a silent caller, asks for this.
       open: (_flow, settled) => {
         this.loop.immediate(settled.bind(undefined, false));
       },
       tlsFailureOf: () => undefined,
       afterSending: this.loop.afterOutput.bind(this.loop),
-      send: (flow, text, failed) => {
+      send: (given, text, failed) => {
+        const flow = this.#flowFor(text, given);
         this.loop.charge(COSTS.send);
         const refused = (): void => {
-          this.#connections.delete(flow.address);
+          this.disconnect(farEndOf(flow));
           if (failed) this.loop.timer(failed);
         };
         const sendTo = (address: string): void => {
@@ -230,6 +243,10 @@ export class SimProxy implements Program {
       },
     };
   }
+}
+
+function farEndOf({ address, port }: Flow): string {
+  return `${address}:${port}`;
 }
 
 /** The mesh of the node. Effects follow at the end of the event loop turn, as in a `MeshNode`. */

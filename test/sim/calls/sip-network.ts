@@ -4,6 +4,7 @@ import { streamOf } from '../random.ts';
 import type { PhoneSurroundings } from './endpoints/phone-transactions.ts';
 import { SipText, writeResponse } from './endpoints/sip-text.ts';
 import type { WireEntry } from './judge.ts';
+import { Middleboxes, type Access, type SimFlow } from './middleboxes.ts';
 import type { SimProxy } from './sim-proxy.ts';
 import { TcpConnections } from './tcp-connections.ts';
 
@@ -21,6 +22,9 @@ const TCP_RETRY_MS = 400;
 
 /** After this time without an acknowledgement, an endpoint closes its connection. */
 const TCP_PATIENCE_MS = 32_000;
+
+/** After this time, a pod gives up a connection that a firewall drops. */
+const CONNECT_MS = 4_000;
 
 /** Whatever takes the messages for an address. */
 export interface Endpoint {
@@ -71,6 +75,7 @@ export class SipNetwork {
   readonly emptyServices: Set<string> = new Set();
   /** Whether the private networks of the sites are routed, instead of overlapping. */
   isRouted = false;
+  middleboxes: Middleboxes | undefined;
   readonly #sites = new Map<string, string>();
   /** What is on its way over TCP, by connection and direction. */
   readonly #streams = new Map<string, (() => void)[]>();
@@ -95,17 +100,49 @@ export class SipNetwork {
     this.#endpoints.set(address, endpoint);
   }
 
+  /** Puts middleboxes before the endpoints that have an `Access`. The Services are their balancers, which choose among the `readyPods`. */
+  addMiddleboxes(
+    accessOf: (endpoint: string) => Access | undefined,
+    readyPods: () => readonly string[],
+  ): void {
+    const { sites } = this.#network;
+    const isBalancer = (to: string): boolean =>
+      to === SERVICE || to === INNER_SERVICE || this.siteServices.has(to);
+    const podsAt = (to: string): string[] => {
+      if (!isBalancer(to)) return [podAt(to)];
+      const first = this.siteServices.get(to) ?? this.servicePod;
+      const others = readyPods().filter((pod) => pod !== first && sites.get(pod) === sites.get(first));
+      return this.emptyServices.has(to) ? [] : [first, ...others];
+    };
+    this.middleboxes = new Middleboxes({
+      network: this.#network,
+      random: streamOf(this.#seed, 'middleboxes'),
+      accessOf,
+      isBalancer,
+      podsAt,
+      isCutOff: (pod, endpoint) =>
+        this.#isBroken({ endpoint, pod: addressOf(pod, endpoint) }) ||
+        (!this.#sites.has(endpoint) && this.offline.has(sites.get(pod))),
+      proxyOf: this.#proxyOf,
+    });
+  }
+
   surroundings(address: string): PhoneSurroundings {
     return {
       address,
       after: this.#network.after.bind(this.#network),
       random: streamOf(this.#seed, address),
-      send: this.#sendToPod.bind(this, address),
+      send: (message, to) => {
+        if (this.middleboxes?.covers(address)) this.#sendAlongFlow(address, message, to);
+        else this.#sendToPod(address, message, to);
+      },
     };
   }
 
   sendFromPod(name: string, { address, port }: Flow, text: string, refused?: () => void): void {
-    const endpoint = `${address}:${String(port)}`;
+    const to = `${address}:${String(port)}`;
+    const endpoint = this.middleboxes?.endpointAt(to) ?? to;
+    const process = this.#proxyOf(name);
     const pod = addressOf(name, endpoint);
     const message = new SipText(text);
     const entry = { atMs: this.#network.nowMs, isSent: false, endpoint, pod, message };
@@ -115,8 +152,53 @@ export class SipNetwork {
     if (this.lost.at(-1) === entry) return;
     this.#carry(entry, () => {
       if (message.isOverTcp && this.#endpoints.get(endpoint)?.isRunning === false) refused?.();
-      this.#deliver(entry);
+      const fate = this.middleboxes?.covers(endpoint)
+        ? this.middleboxes.fateOf(message, { from: pod, process, to })
+        : 'read';
+      if (fate === 'read') this.#deliver(entry);
+      else this.#turnAway(entry, fate === 'dropped' ? CONNECT_MS : 0, refused);
     });
+  }
+
+  #turnAway(entry: WireEntry, afterMs: number, refused?: () => void): void {
+    this.lost.push(entry);
+    if (entry.message.isOverTcp && refused) this.#network.after(afterMs, refused);
+  }
+
+  #sendAlongFlow(endpoint: string, message: SipText, to: string): void {
+    const flow = this.middleboxes.flowFor(endpoint, message, to);
+    const pod = addressOf(flow?.pod ?? this.servicePod, endpoint);
+    const entry = { atMs: this.#network.nowMs, isSent: true, endpoint, pod, message };
+    const fail = this.#reset.bind(this, entry);
+    this.wire.push(entry);
+    if (flow) {
+      this.middleboxes.noteSent(flow, message, fail);
+      this.#carry(entry, this.#arriveAlong.bind(this, flow, entry));
+    } else this.#turnAway(entry, 1, fail);
+  }
+
+  #arriveAlong(flow: SimFlow, entry: WireEntry): void {
+    if (this.middleboxes.reachesPod(flow, entry.message))
+      this.#read(entry, flow.source, this.middleboxes.textOf(flow, entry.message));
+    else this.lost.push(entry);
+  }
+
+  /** Gives a message to the socket of its pod. */
+  #read(entry: WireEntry, source: string, text: string): void {
+    const [address = '', port] = source.split(':');
+    const flow: Flow = {
+      listener: isInside(entry.endpoint) ? 'trunk' : 'public',
+      transport: entry.message.isOverTcp ? 'TCP' : 'UDP',
+      address,
+      port: Number(port),
+    };
+    // The pod may respond before `receive` returns.
+    this.tap.push({ ...entry, atMs: this.#network.nowMs });
+    const place = this.tap.length - 1;
+    for (const watcher of this.watchers) watcher(entry);
+    if (this.#proxyOf(podAt(entry.pod))?.receive(text, flow)) return;
+    this.tap.splice(place, 1);
+    this.lost.push(entry);
   }
 
   #deliver(entry: WireEntry): void {
@@ -138,13 +220,6 @@ export class SipNetwork {
     const isToService = to === SERVICE || to === INNER_SERVICE;
     const behind = isToService ? this.#behindService(endpoint, message) : this.siteServices.get(to);
     const pod = behind === undefined ? to : addressOf(behind, endpoint);
-    const [address = ''] = endpoint.split(':');
-    const flow: Flow = {
-      listener: isInside(endpoint) ? 'trunk' : 'public',
-      transport: message.isOverTcp ? 'TCP' : 'UDP',
-      address,
-      port: 5060,
-    };
     const entry = { atMs: this.#network.nowMs, isSent: true, endpoint, pod, message };
     this.wire.push(entry);
     const meant = message.isOverTcp ? this.connections.endOf(`${endpoint} ${pod}`) : undefined;
@@ -155,15 +230,7 @@ export class SipNetwork {
       if (message.isOverTcp) this.#network.after(1, () => this.#reset(entry));
       return;
     }
-    const read = (): void => {
-      // The pod may respond before `receive` returns.
-      this.tap.push({ ...entry, atMs: this.#network.nowMs });
-      const place = this.tap.length - 1;
-      for (const watcher of this.watchers) watcher(entry);
-      if (this.#proxyOf(podAt(pod))?.receive(message.text, flow)) return;
-      this.tap.splice(place, 1);
-      this.lost.push(entry);
-    };
+    const read = this.#read.bind(this, entry, endpoint, message.text);
     this.#carry(entry, message.isOverTcp ? this.#offer.bind(this, entry, meant, read) : read);
   }
 
@@ -191,7 +258,7 @@ export class SipNetwork {
     this.#deliver({ ...entry, isSent: false, message: error });
   }
 
-  #isBroken({ endpoint, pod }: WireEntry): boolean {
+  #isBroken({ endpoint, pod }: Pick<WireEntry, 'endpoint' | 'pod'>): boolean {
     return this.brokenPaths.has(podAt(pod)) || this.brokenPaths.has(`${podAt(pod)} ${endpoint}`);
   }
 

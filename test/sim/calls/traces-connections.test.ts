@@ -1,16 +1,16 @@
-import { describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
 import { isNewCall, once } from './rules/history.ts';
-import { addressOf, PBX, PHONES } from './sip-network.ts';
+import { addressOf, PBX, PHONES, SERVICE } from './sip-network.ts';
 
 let run: CallWorld;
 
-async function start(habits = {}): Promise<void> {
+async function start(habits = {}, further = {}): Promise<void> {
   const layout = { transports: ['UDP', 'TCP'], habits: { ...PLAIN_HABITS, usesTcp: true, ...habits } };
-  run = new CallWorld(1, 3, {}, layout);
+  run = new CallWorld(1, 3, {}, { ...layout, ...further });
   await run.run(4_000);
 }
 
@@ -97,4 +97,32 @@ describe.each([false, true])('a pod with connections dies, with its node: %s', (
 it('Trace 122: the next owner answers a request whose repeats over UDP go to a lost node', async () => {
   await start({ usesTcp: false });
   expect(await statusAfterDeath(await callThroughA('A'), 'INFO', true)).toBe(500);
+});
+
+describe('Trace 122: behind a balancer with source NAT, responses take the path of their leg', () => {
+  beforeEach(async () => {
+    const contactOf = (_pod, listener) => (listener === 'public' ? SERVICE : undefined);
+    await start({}, { contactOf, contactTransports: ['TCP'] });
+    run.sip.addMiddleboxes(
+      (endpoint) => (endpoint === PHONES ? { resets: true, translatedTo: '203.0.8.1' } : undefined),
+      () => run.pods,
+    );
+  });
+
+  it.each([
+    ['INFO', 500],
+    ['UPDATE', 491],
+  ])('so an open %s gets %d', async (method, status) => {
+    const call = run.call('A', { to: SERVICE });
+    await run.run(1_000);
+    expect(await statusAfterDeath(call, method, true)).toBe(status);
+  });
+
+  it('so a call rings on', async () => {
+    const call = run.call('A', { to: SERVICE, ringMs: 3_000 });
+    await run.run(1_000);
+    run.world.node('A').crash();
+    await run.run(5_000);
+    expect([call.caller?.isOver, call.callee?.isOver]).toEqual([false, false]);
+  });
 });

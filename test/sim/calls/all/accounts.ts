@@ -20,6 +20,7 @@ export const ACCOUNT_TABLE = new AccountTable([
 export function keepRegistered(stage: Stage): void {
   const { network, run } = stage;
   if (run.people.areSilent) return;
+  if (stage.scenario.traits.has('onlyListens') && run.people.phones.registered.has(LOGIN.username)) return;
   run.people.phones.register(LOGIN.username, SERVICE, 'pods.test');
   network.after(REGISTER_MS, () => keepRegistered(stage));
 }

@@ -83,12 +83,13 @@ function wasOutOfReach(request: WireEntry, each: Case): boolean {
   return wasOnItsWay(request, each) && copies.every(diesLater) && !wasPassedOn(request, each);
 }
 
-/** With UDP and a Contact that outlives pods, its repeats reach a living one. */
+/** With UDP and a Contact that outlives pods, its repeats reach a living one. A balancer that resets dead flows must prevent the timeout, too. */
 function followsRequestAtDeath(each: Case): boolean {
   const { harm, history, run } = each;
   const id = harm.entry.message.get(GAVE_UP).split(' ')[1];
   const request = id && history.sent.find((entry) => idOf(entry) === id);
-  if (harm.rule !== 'no endpoint has to give a call up' || !request) return false;
+  if (harm.rule !== 'no endpoint has to give a call up' || !request || run.scenario.traits.has('resets'))
+    return false;
   const hasLastingContact = run.lastingContacts.some((contact) =>
     request.message.requestUri.includes(contact),
   );

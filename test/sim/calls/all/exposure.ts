@@ -6,7 +6,13 @@ import type { Fault } from './stage.ts';
 /** A request of this age may still be open when a failure begins. */
 const OPEN_MS = 1_000;
 
-export const TRANSPORTS = ['UDP with `contact`', 'UDP without `contact`', 'TCP on a side'] as const;
+export const TRANSPORTS = [
+  'UDP with `contact`',
+  'UDP without `contact`',
+  'TCP on a side',
+  'TCP, balancer resets',
+  'balancer keeps dead flows',
+] as const;
 
 /** An answered call that depended on the part that failed. */
 export interface Exposure {
@@ -51,6 +57,9 @@ function dependsOn(history: History, { atMs, calls, kind, peer, pod, untilMs }: 
 }
 
 function transportOf({ ends }: History, { scenario }: Recording): Exposure['transport'] {
-  if (ends.some(({ message }) => message.isOverTcp)) return 'TCP on a side';
-  return scenario.traits.has('lastingContact') ? 'UDP with `contact`' : 'UDP without `contact`';
+  const { traits } = scenario;
+  if (traits.has('balancer') && !traits.has('resets')) return 'balancer keeps dead flows';
+  if (ends.some(({ message }) => message.isOverTcp))
+    return traits.has('resets') ? 'TCP, balancer resets' : 'TCP on a side';
+  return traits.has('lastingContact') ? 'UDP with `contact`' : 'UDP without `contact`';
 }

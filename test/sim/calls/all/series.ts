@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { isLasting } from '../lasting-failures.ts';
 import { DropTable } from './drop-table.ts';
-import { drawScenario, type Faults } from './scenario.ts';
+import { drawScenario, hasMiddleboxes, type Faults } from './scenario.ts';
 import { playSeed, type Played } from './seeds.ts';
 import { Tally, type Rates } from './tally.ts';
 
@@ -22,7 +22,7 @@ export interface Series {
   readonly threads?: number;
 }
 
-/** Those of `one`, `lasting` and `storm`. */
+/** Those of `one`, `lasting` and `storm`, each also `with middleboxes`. */
 export function recordedRates(): Record<string, Rates> {
   return JSON.parse(readFileSync(RATES_FILE, 'utf8'));
 }
@@ -34,9 +34,11 @@ export async function playSeries(series: Series, print: (line: string) => void):
   const drops = new DropTable();
   const failed: number[] = [];
   await playAll(series, ({ ladders, seed, ...verdict }) => {
-    const { only } = drawScenario(seed, faults);
-    // In one count, the harm of lasting failures would hide a rise of the others.
-    const group = faults === 'one' && isLasting(only) ? 'lasting' : faults;
+    const scenario = drawScenario(seed, faults);
+    const { only } = scenario;
+    // In one count, the harm of lasting failures and of middleboxes would hide a rise of the others.
+    const kind = faults === 'one' && isLasting(only) ? 'lasting' : faults;
+    const group = hasMiddleboxes(scenario) ? `${kind} with middleboxes` : kind;
     if (!tallies.has(group)) tallies.set(group, new Tally());
     tallies.get(group).add(verdict, seed);
     drops.add(only, verdict.exposures, seed);

@@ -83,7 +83,8 @@ function targetsOfServers({ traits }: Scenario): object[] {
       ? { account: LOGIN.username }
       : { addresses: [PHONES + (traits.has('tcpPhones') ? ';transport=tcp' : '')] }),
   };
-  return [...(traits.has('transfers') ? [desk] : []), ...(traits.has('outbound') ? [carrier] : [])];
+  const isTrunk = traits.has('outbound') || (traits.has('firewall') && !traits.has('accounts'));
+  return [...(traits.has('transfers') ? [desk] : []), ...(isTrunk ? [carrier] : [])];
 }
 
 function routesOfServers({ traits }: Scenario, from: string): object[] {

@@ -197,6 +197,7 @@ export class Stage {
       isRouted: servers === 'routed',
       transports: ['UDP', 'TCP'],
       contactOf: this.#contactOf.bind(this),
+      contactTransports: traits.has('balancer') ? ['UDP', 'TCP'] : undefined,
       habits: { ...habitsOf(this.scenario, PHONES), fieldsFor: () => [] },
       askRelay: (pod, text, host) => this.relays.get(this.siteOf(pod) + host)?.answer(text),
       hookClientOf: this.#hookClientOf.bind(this),

@@ -68,6 +68,6 @@ describe('the verdict on a lost node', () => {
     const table = new DropTable();
     table.add('gone', exposures, 1);
     expect(harms.map(({ exception }) => exception)).toContain('the sender of such a request hung up');
-    expect(table.markdown).toContain(`| a node is lost |${' 0 of 0 |'.repeat(5)} 1 of 1 |`);
+    expect(table.markdown).toContain(`| a node is lost |${' 0 of 0 |'.repeat(7)} 1 of 1 | 0 of 0 | 0 of 0 |`);
   });
 });

@@ -2,6 +2,7 @@ import {
   contactOf,
   PhoneDialog,
   PLAIN_HABITS,
+  REQUEST_ID,
   tagIn,
   writeRequest,
   type DialogParts,
@@ -9,7 +10,7 @@ import {
 } from './phone-dialog.ts';
 import { PhoneTransactions, type PhoneSurroundings } from './phone-transactions.ts';
 import { OutgoingCall, type CallerPlan } from './outgoing-call.ts';
-import { addressIn, uriIn, writeResponse, type Field, type SipText } from './sip-text.ts';
+import { addressIn, SipText, uriIn, writeResponse, type Field } from './sip-text.ts';
 import { loginFor } from './login.ts';
 
 const RELIABLY: readonly Field[] = [
@@ -97,6 +98,14 @@ export class Phones {
       if (login) this.register(account, to, domain, [login]);
       if (response?.isSuccess) this.registered.add(account);
     });
+  }
+
+  /** Sends an OPTIONS as a trunk does, and does not wait for its response. Without an id, the judge ignores it. */
+  ping(to: string): void {
+    const id = this.#parts.newId();
+    const start = { callId: id, cseq: 1, local: `<sip:caller.test>;tag=${id}`, remote: `<sip:${to}>` };
+    const { text } = writeRequest(this.#parts, `OPTIONS sip:${to}`, start, {});
+    this.#parts.around.send(new SipText(text.replace(REQUEST_ID, 'X-Ping')), to);
   }
 
   receive(message: SipText, from: string): void {
