@@ -76,6 +76,8 @@ export class InheritedInvite {
   readonly #settled: () => void;
   /** The path that reaches a caller whose source is that of a load balancer. */
   #otherPath: Flow | undefined;
+  /** Whether the callee has responded to the CANCEL in time, or those who wait for that; undefined before it is sent. */
+  #cancelled: boolean | ((hasResponded: boolean) => void)[] | undefined;
 
   /** `settled` is called when the copy is no longer needed. */
   constructor(
@@ -121,6 +123,8 @@ export class InheritedInvite {
       }
     };
     this.#parts.seekCaller({ record: this.#record, flow, viaPort, found });
+    // The search takes seconds. A pod that is only partitioned would pass on a 2xx that is still repeated by then (protocol §4).
+    if (this.#cancelled === undefined) this.#cancel(this.#callee.acknowledge.bind(this.#callee));
   }
 
   #goOn(): void {
@@ -177,7 +181,19 @@ export class InheritedInvite {
   }
 
   #cancel(done: (hasResponded: boolean) => void): void {
-    this.#callee.cancel(this.#inTime(done));
+    if (typeof this.#cancelled === 'boolean') {
+      done(this.#cancelled);
+    } else if (this.#cancelled) {
+      this.#cancelled.push(done);
+    } else {
+      const waiting = [done];
+      const settle = (hasResponded: boolean): void => {
+        this.#cancelled = hasResponded;
+        for (const each of waiting) each(hasResponded);
+      };
+      this.#cancelled = waiting;
+      this.#callee.cancel(this.#inTime(settle));
+    }
   }
 
   #ask(): void {

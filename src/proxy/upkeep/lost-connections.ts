@@ -1,7 +1,9 @@
+import { hasStableContact } from '../../dialog/hop.ts';
 import { lacksFirstAck } from '../../dialog/open-request.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { formatReason } from '../../sip/index.ts';
+import { editableOf } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { CallCloser, Ending } from '../calls/call-closer.ts';
@@ -11,12 +13,15 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
+import { flowTo, type Send } from '../transport/flow.ts';
+import { pathKey } from '../transport/path.ts';
 
 const ROUND_MS = 100;
 /** So many re-homes begin in one round. */
 const MAX_PER_ROUND = 1_000;
-/** Over a connection, an ACK that takes longer is missing, in ms. */
+/** An ACK that takes longer counts as missing, in ms. */
 const LATE_ACK_MS = 1_000;
 
 const NO_ACK: Ending = {
@@ -29,9 +34,11 @@ export interface LostConnectionsParts {
   readonly closer: CallCloser;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
+  readonly nextHops: NextHops;
   readonly reachability: Reachability;
   readonly rehoming: Rehoming;
   readonly runtime: Runtime;
+  readonly send: Send;
   readonly stalled: StalledPods;
 }
 
@@ -72,8 +79,27 @@ export class LostConnections {
   /** To be called at intervals for a call that has come from another pod. If it rang there, its caller may have left with the connection. */
   checkAnswer(call: Call, nowMs: number): void {
     const { record } = call;
-    if (record.legs[0].transport === 'UDP' || !lacksFirstAck(record)) return;
-    if (nowMs - record.answeredMs > LATE_ACK_MS) this.#rehome(call, 0);
+    const ageMs = nowMs - record.answeredMs;
+    if (!lacksFirstAck(record) || ageMs <= LATE_ACK_MS) return;
+    if (record.legs[0].transport !== 'UDP') this.#rehome(call, 0);
+    else if (hasStableContact(record.legs[0]) && ageMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
+  }
+
+  /** A balancer or firewall may admit only the dead pod to the source of the INVITE. */
+  #repeatAnswer(call: Call): void {
+    const { mesh, nextHops, send } = this.#parts;
+    const {
+      legs,
+      open: [first],
+      shard,
+    } = call.record;
+    if (!first || call.phase.name !== 'up' || call.outbox.isWaiting || !mesh.mayAct(shard)) return;
+    const { answer } = first;
+    const usual = pathKey(flowTo(legs[0]), mesh.pod);
+    nextHops.allOf(editableOf(call), 0, (paths) => {
+      for (const path of paths)
+        if (path.transport === 'UDP' && pathKey(path, mesh.pod) !== usual) send(path, answer);
+    });
   }
 
   #podDied(pod: string, lostMs: number): void {

@@ -3,6 +3,7 @@ import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
+import { LASTING_FAILURES } from './lasting-failures.ts';
 import { isNewCall, once } from './rules/history.ts';
 import { addressOf, PBX, PHONES, SERVICE } from './sip-network.ts';
 
@@ -125,4 +126,39 @@ describe('Trace 122: behind a balancer with source NAT, responses take the path 
     await run.run(5_000);
     expect([call.caller?.isOver, call.callee?.isOver]).toEqual([false, false]);
   });
+});
+
+it('Trace 121: a caller over UDP behind source NAT gets the answer at its Contact', async () => {
+  await start(
+    { usesTcp: false },
+    { contactOf: (_pod, listener) => (listener === 'public' ? SERVICE : undefined) },
+  );
+  run.sip.addMiddleboxes(
+    (endpoint) => (endpoint === PHONES ? { resets: true, translatedTo: '203.0.8.1' } : undefined),
+    () => run.pods,
+  );
+  const call = run.call('A', { to: SERVICE, ringMs: 3_000 });
+  await run.run(1_000);
+  run.world.node('A').crash();
+  await run.run(40_000);
+  expect([call.caller?.isOver, call.callee?.isOver]).toEqual([false, false]);
+});
+
+it('Trace 121: a partitioned pod passes no answer on while the next owner seeks the caller', async () => {
+  await start(
+    {},
+    {
+      contactOf: (_pod, listener) => (listener === 'public' ? SERVICE : undefined),
+      contactTransports: ['TCP'],
+    },
+  );
+  run.sip.addMiddleboxes(
+    (endpoint) => (endpoint === PHONES ? { admitsOnlyFlows: true } : undefined),
+    () => run.pods,
+  );
+  const call = run.call('A', { to: SERVICE, ringMs: 1_200 });
+  await run.run(1_000);
+  LASTING_FAILURES.longCut(run, { pod: 'A', forMs: 30_000 });
+  await run.run(20_000);
+  expect([call.caller, call.callee.isOver]).toEqual([undefined, true]);
 });
