@@ -5,7 +5,7 @@ import { transportParameter } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { flat, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { NextHops } from '../routes/next-hop.ts';
@@ -18,6 +18,8 @@ import { peersOf, type Pacer, type Turn } from './pacer.ts';
 /** How often a callee is asked, if it challenges that or is still busy with the first INVITE. */
 const MAX_QUESTIONS = 4;
 const QUESTION_PAUSE_MS = 500;
+/** By then, a re-INVITE has been sent twice, in ms. */
+const IGNORED_MS = 1_000;
 
 /** The numbers of the early dialogs that a copy may lack. */
 const EARLY_DIALOGS = [1, 2, 3];
@@ -156,7 +158,16 @@ export class InheritedCallee {
     const { gateways, listeners, requests, wheel } = this.#parts;
     const record = this.#record;
     const [, callee] = record.legs;
-    const failed = question.failed.bind(undefined, 0);
+    let state: 'silent' | 'heard' | 'denied' = 'silent';
+    const failed = (): void => {
+      if (state !== 'denied') question.failed(0);
+      state = 'heard';
+    };
+    const denied = (): void => {
+      if (state !== 'silent') return;
+      state = 'denied';
+      question.failed(481);
+    };
     const hop = listeners.newHop(callee.listener, callee.transport);
     if (!hop) {
       failed();
@@ -172,6 +183,8 @@ export class InheritedCallee {
     });
     const response: OwnRequestUser['response'] = (message, flow, credentials) => {
       const { status } = message;
+      if (state === 'denied' && status >= 300) return;
+      if (state === 'silent') state = 'heard';
       const mayPass = credentials !== undefined || status === 491 || status === 500;
       gateways.noteResponse(callee, flow, message);
       if (status === 481) this.#tags.delete(callee.remoteTag);
@@ -191,6 +204,32 @@ export class InheritedCallee {
     this.acknowledge();
     const text = question.edit?.(written) ?? written;
     requests.open(record, 1, { method: 'INVITE', text, branch: hop.branch }, { response, failed });
+    wheel.set(IGNORED_MS, () => {
+      if (state === 'silent' && this.isOpen && this.isCancelled) this.#askByUpdate(question, denied);
+    });
+  }
+
+  /**
+   * PJSIP ignores a re-INVITE in a dialog that it has just cancelled, but answers an UPDATE with 500. In a live dialog, a 500 has a
+   * Retry-After (RFC 3311 §5.2).
+   */
+  #askByUpdate({ edit }: CalleeQuestion, denied: () => void): void {
+    const { listeners, mesh, requests } = this.#parts;
+    const record = this.#record;
+    const [, callee] = record.legs;
+    const hop = listeners.newHop(callee.listener, callee.transport);
+    if (!hop || !mesh.mayAct(record.shard)) return;
+    const written = buildLegRequest(record, 1, {
+      method: 'UPDATE',
+      hop,
+      cseq: takeCSeq(callee, record.epoch),
+    });
+    const response = (message: SipMessage): void => {
+      if (message.status === 481 || (message.status === 500 && message.get(H.RetryAfter) === undefined))
+        denied();
+    };
+    const request = { method: 'UPDATE', text: edit?.(written) ?? written, branch: hop.branch };
+    requests.open(record, 1, request, { response, failed: () => undefined });
   }
 }
 

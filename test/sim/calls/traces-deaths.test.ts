@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
-import type { SipText } from './endpoints/sip-text.ts';
+import { writeResponse, type SipText } from './endpoints/sip-text.ts';
 import { describeViolations } from './judge.ts';
 import { addressOf, PBX, PHONES } from './sip-network.ts';
 
@@ -95,4 +95,23 @@ it('Trace 103: the ACK of a re-INVITE goes to a lost node, and the owner sends o
   call.caller.state.nextHop = addressOf('A', PHONES);
   await run.run(40_000);
   expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
+});
+
+it('Trace 95: a cancelled callee that ignores the re-INVITE rings again within two seconds', async () => {
+  await start();
+  const { pbx } = run.people;
+  const { send } = run.sip.surroundings(PBX);
+  let rings = 0;
+  run.sip.connect(PBX, {
+    receive: (message, from) => {
+      if (message.isInitial) rings++;
+      if (message.method === 'UPDATE') send(writeResponse(message, 500), from);
+      else if (message.isInitial || message.method !== 'INVITE') pbx.receive(message, from);
+    },
+  });
+  run.call('A', { ringMs: 10_000 });
+  await run.run(1_000);
+  run.world.node('A').crash();
+  await run.run(2_000);
+  expect(rings).toBe(2);
 });
