@@ -38,11 +38,11 @@ export class LateByes {
     // A Service may have led the BYE to any pod.
     const pods = new Set([...mesh.alivePods(), ...stalled.since(-Infinity)]);
     this.note(call, leg);
-    if (pods.size === 0) this.#waitHere(call, done);
+    if (pods.size === 0) this.#waitHere(call, leg, done);
     for (const pod of [...pods])
       stalled.wait(pod, () => {
         pods.delete(pod);
-        if (pods.size === 0) this.#waitHere(call, done);
+        if (pods.size === 0) this.#waitHere(call, leg, done);
       });
   }
 
@@ -56,12 +56,14 @@ export class LateByes {
     return this.#missed.has(id);
   }
 
-  #waitHere(call: Call, done: () => void): void {
+  #waitHere(call: Call, leg: LegIndex, done: () => void): void {
     const { mesh } = this.#parts;
     const wasBlocked = mesh.isBlocked(call.record.shard);
     new SilenceTimer(this.#runtime, LATE_BYE_MS, () => {
-      const mayHoldBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.repeats?.early !== undefined;
-      if (mayHoldBye || call.phase.name === 'ending') this.#waitHere(call, done);
+      // Only the requests of a callee wait for the first ACK.
+      const isEarly = leg === 1 && call.repeats?.early !== undefined;
+      const mayHoldBye = wasBlocked || mesh.isBlocked(call.record.shard) || isEarly;
+      if (mayHoldBye || call.phase.name === 'ending') this.#waitHere(call, leg, done);
       else done();
     });
   }

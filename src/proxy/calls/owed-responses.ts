@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
+import { hasStableContact } from '../../dialog/hop.ts';
 import type { EditableRecord, Leg, LegIndex, PassedRequest, PeerAddress } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { parseMessage, serverKey, SipMessage } from '../../sip/index.ts';
@@ -105,6 +106,7 @@ export class OwedResponses {
     const leg = record.legs[to];
     if (!this.needsPath(leg)) {
       send(this.#alive({ ...flowTo(leg), ...how.peer }), text);
+      this.copyToOtherPaths(dialog, to, text);
       return;
     }
     const untilMs = runtime.monotonicMs() + PATIENCE_MS;
@@ -112,6 +114,19 @@ export class OwedResponses {
     if (how.isRepeated !== true && this.#owed.size < MAX_RECENT) this.#owed.add(owed);
     this.#tryPath(owed);
     this.#rounds.wake();
+  }
+
+  /** Over UDP with a lasting Contact, a balancer or firewall may admit only the dead pod to the source of a request. */
+  copyToOtherPaths(dialog: Dialog, to: LegIndex, text: string): void {
+    const { mesh, nextHops, send } = this.#parts;
+    const record = editableOf(dialog);
+    const leg = record.legs[to];
+    if (leg.transport !== 'UDP' || !hasStableContact(leg)) return;
+    const usual = pathKey(flowTo(leg), mesh.pod);
+    nextHops.allOf(record, to, (paths) => {
+      for (const path of paths)
+        if (path.transport === 'UDP' && pathKey(path, mesh.pod) !== usual) send(path, text);
+    });
   }
 
   /** Whether a new connection to the source of a request may miss its sender, because of a NAT or load balancer. */

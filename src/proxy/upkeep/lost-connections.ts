@@ -3,26 +3,28 @@ import { lacksFirstAck } from '../../dialog/open-request.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { formatReason } from '../../sip/index.ts';
-import { editableOf } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { CallCloser, Ending } from '../calls/call-closer.ts';
 import type { Calls } from '../calls/call-table.ts';
+import type { CallWriter } from '../calls/call-writer.ts';
+import type { OwedResponses } from '../calls/owed-responses.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Pacer, Turn } from '../calls/pacer.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { NextHops } from '../routes/next-hop.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
-import { flowTo, type Send } from '../transport/flow.ts';
-import { pathKey } from '../transport/path.ts';
 
 const ROUND_MS = 100;
 /** So many re-homes begin in one round. */
 const MAX_PER_ROUND = 1_000;
 /** An ACK that takes longer counts as missing, in ms. */
 const LATE_ACK_MS = 1_000;
+/** By then, a balancer has ended the connections of a lost node, and their endpoints have new ones, in ms. */
+const BALANCER_MS = 12_000;
 
 const NO_ACK: Ending = {
   cause: 'lost',
@@ -34,12 +36,14 @@ export interface LostConnectionsParts {
   readonly closer: CallCloser;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
-  readonly nextHops: NextHops;
+  readonly owedResponses: OwedResponses;
+  readonly pacer: Pacer;
   readonly reachability: Reachability;
   readonly rehoming: Rehoming;
+  readonly requests: OwnRequests;
   readonly runtime: Runtime;
-  readonly send: Send;
   readonly stalled: StalledPods;
+  readonly writer: CallWriter;
 }
 
 interface LostLeg {
@@ -65,6 +69,7 @@ export class LostConnections {
     mesh.onDeath((pod) => {
       // A pod that has drained has passed on all that it has read.
       if (leaving.has(pod) && mesh.bootOf(pod) === '') return;
+      if (mesh.bootOf(pod) !== '') runtime.wheel.set(BALANCER_MS, this.#askBalanced.bind(this, pod));
       const lostMs = runtime.wallMs();
       const done = (isBack: boolean): void => {
         if (!isBack) this.#podDied(pod, lostMs);
@@ -82,24 +87,43 @@ export class LostConnections {
     const ageMs = nowMs - record.answeredMs;
     if (!lacksFirstAck(record) || ageMs <= LATE_ACK_MS) return;
     if (record.legs[0].transport !== 'UDP') this.#rehome(call, 0);
-    else if (hasStableContact(record.legs[0]) && ageMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
+    else if (ageMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
   }
 
-  /** A balancer or firewall may admit only the dead pod to the source of the INVITE. */
   #repeatAnswer(call: Call): void {
-    const { mesh, nextHops, send } = this.#parts;
-    const {
-      legs,
-      open: [first],
-      shard,
-    } = call.record;
-    if (!first || call.phase.name !== 'up' || call.outbox.isWaiting || !mesh.mayAct(shard)) return;
-    const { answer } = first;
-    const usual = pathKey(flowTo(legs[0]), mesh.pod);
-    nextHops.allOf(editableOf(call), 0, (paths) => {
-      for (const path of paths)
-        if (path.transport === 'UDP' && pathKey(path, mesh.pod) !== usual) send(path, answer);
-    });
+    const { mesh, owedResponses } = this.#parts;
+    const { outbox, phase, record } = call;
+    const [first] = record.open;
+    if (first && phase.name === 'up' && !outbox.isWaiting && mesh.mayAct(record.shard))
+      owedResponses.copyToOtherPaths(call, 0, first.answer);
+  }
+
+  /** Until it had found the node lost, a balancer may have led the BYE of any call there, even after a re-home. */
+  #askBalanced(pod: string): void {
+    const { calls, mesh, pacer } = this.#parts;
+    if (mesh.isAlive(pod)) return;
+    for (const call of calls.values())
+      for (const leg of BOTH_LEGS) {
+        const side = call.record.legs[leg];
+        if (side.transport !== 'UDP' && hasStableContact(side))
+          pacer.add({ priority: 'retry', peers: [side.peer], run: this.#ask.bind(this, call, leg) });
+      }
+  }
+
+  /** Many endpoints accept an OPTIONS in any dialog. A re-home confirms a 481 to the INFO, and ends the call. */
+  #ask(call: Call, leg: LegIndex): Turn {
+    const { mesh, requests, writer } = this.#parts;
+    const { phase, record, slot } = call;
+    if (phase.name !== 'up' || record.subscription || slot.offers?.isDue(leg) || !mesh.mayAct(record.shard))
+      return 'needless';
+    if (!writer.prepareCSeq(call, leg)) return 'later';
+    const answered = (status: number): void => {
+      if (status !== 481) return;
+      this.#lost.add({ call, leg, lostMs: Infinity });
+      this.#rounds.wake();
+    };
+    requests.ping(call, leg, answered, 'INFO');
+    return 'sent';
   }
 
   #podDied(pod: string, lostMs: number): void {

@@ -119,6 +119,18 @@ describe('Trace 122: behind a balancer with source NAT, responses take the path 
     expect(await statusAfterDeath(call, method, true)).toBe(status);
   });
 
+  it('and a BYE that the balancer leads to the lost node after the re-home still ends its call', async () => {
+    const call = run.call('A', { to: SERVICE });
+    await run.run(1_000);
+    run.world.node('A').crash(true);
+    await run.run(2_500);
+    call.caller.hangUp();
+    await run.run(5_000);
+    expect(call.callee.isOver).toBe(false);
+    await run.run(8_000);
+    expect(call.callee.isOver).toBe(true);
+  });
+
   it('so a call rings on', async () => {
     const call = run.call('A', { to: SERVICE, ringMs: 3_000 });
     await run.run(1_000);
