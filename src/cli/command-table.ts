@@ -291,9 +291,12 @@ const SPECS = {
       site: { value: 'SITE', help: 'drain all pods of this site, in static mode' },
       to: { value: 'SITE', help: 'with --site, the site that gets the calls; any other one by default' },
       reason: { value: 'TEXT', default: 'rehome cordon', help: 'reason that status and Events show' },
+      force: { help: 'move the calls of POD even if their peers do not follow' },
+      'no-wait': { help: 'do not wait to see whether the peers follow' },
       ...CHANGE_OPTIONS,
     },
     notes: [
+      'A few calls of each peer move first. If the peer does not follow, the others stay, and the exit code is 1.',
       '"kubectl cordon" and "kubectl drain" do the same for the pods of a node.',
       'In Kubernetes, POD can also be the pod of a media relay, or a node.',
       'POD can also be a server of a target, as ADDRESS:PORT. It keeps its calls.',
@@ -313,8 +316,12 @@ const SPECS = {
   restart: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],
-    summary: 'restart the pods one at a time, without losing a call',
-    options: { 'no-wait': { help: 'in Kubernetes, only begin the rollout' }, ...CHANGE_OPTIONS },
+    summary: 'restart the pods one at a time, and stop if calls do not follow',
+    options: {
+      force: { help: 'go on even if peers do not follow, which may drop their calls' },
+      'no-wait': { help: 'in Kubernetes, only begin the rollout' },
+      ...CHANGE_OPTIONS,
+    },
     notes: [
       'In Kubernetes, the operator replaces the pods. The command waits for that, and exits with 1 if the rollout is stuck.',
       'Elsewhere, each proxy drains and then runs its own command again, with the installed release and its config file. The token has to be http.adminToken.',

@@ -3,9 +3,11 @@ import { mergedProblems, type ClusterProblem } from '../schema/reports/listed-pr
 import { criticalKeys, newProblems, TRIAL_MS } from '../schema/reports/new-problems.ts';
 import { RESTART_CHECK_MS, RESTART_PAGE } from '../schema/reports/orders.ts';
 import { SITE_DRAINED, type PodDetails, type ShardStatus } from '../schema/reports/pod-report.ts';
+import { BRAKE_HOLDING } from '../schema/reports/rehome-outcome.ts';
 import { reasonOf, PageError, askStatus, askPod, type DirectPod } from './ask-pods.ts';
 import type { ConsoleContext } from './console-context.ts';
 import { OrderError } from './give-order.ts';
+import { FORCE_HINT, harmSince } from './move-harm.ts';
 import { whyUnableToStart } from './restart-obstacles.ts';
 import { WATCH_EVERY_MS } from './show-reports.ts';
 
@@ -17,26 +19,35 @@ const CLEARED_WITHIN_MS = 12_000;
 
 /**
  * Restarts proxies without an operator, each when all are settled and all calls have their copies. Stops at the first pod that comes back with
- * a new critical problem. Rejects with OrderError.
+ * a new critical problem, or whose calls do not follow, unless it `isForced`. Rejects with OrderError.
  */
-export async function restartProcesses(pods: readonly DirectPod[], context: ConsoleContext): Promise<void> {
+export async function restartProcesses(
+  pods: readonly DirectPod[],
+  context: ConsoleContext,
+  isForced = false,
+): Promise<void> {
+  const sinceMs = Date.now();
   const settled = (): Promise<void> => until(() => whyUnsettled(pods), SETTLED_WITHIN_MS, context);
   await until(async () => whyUnableToStart(await problemsOf(pods)), CLEARED_WITHIN_MS, context);
   await settled();
   const known = criticalKeys(await problemsOf(pods));
   for (const [index, pod] of pods.entries()) {
-    await restartProcess(pod, context);
+    await restartProcess(pod, context, isForced);
     await settled();
+    const harm = isForced ? '' : harmSince((await askStatus(pods)).reports, sinceMs);
+    if (harm !== '') throw brakeError(harm);
     const [restarted, old] = [pods.slice(0, index + 1), pods.slice(index + 1)];
     if (await isFirstProxy(restarted)) await context.pause(TRIAL_MS).then(settled);
     await until(() => whyWorse(restarted, old, known), CLEARED_WITHIN_MS, context);
   }
 }
 
-async function restartProcess(pod: DirectPod, context: ConsoleContext): Promise<void> {
+async function restartProcess(pod: DirectPod, context: ConsoleContext, isForced: boolean): Promise<void> {
   if (context.interrupted.aborted) throw new OrderError('interrupted; no further pod is restarted');
-  const { boot, pod: name } = await askPod<PodDetails>(pod, '/debug/status').catch(failureOf(pod));
-  await pod.put(RESTART_PAGE, '', RESTART_CHECK_MS).catch(failureOf(pod));
+  const ask = (): Promise<PodDetails> => askPod(pod, '/debug/status');
+  // A busy machine may miss one question.
+  const { boot, pod: name } = await ask().catch(ask).catch(failureOf(pod));
+  await pod.put(RESTART_PAGE, isForced ? 'force' : '', RESTART_CHECK_MS).catch(failureOf(pod));
   context.stdout.write(`pod/${printable(name)} drains\n`);
   const whyAway = async (): Promise<string> => {
     const [status] = (await askStatus([pod])).reports;
@@ -97,10 +108,15 @@ async function until(
   }
 }
 
+function brakeError(why: string): OrderError {
+  return new OrderError(`${printable(why)}\nno further pod is restarted; ${FORCE_HINT}`);
+}
+
 function failureOf({ name }: DirectPod): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof PageError))
       throw new OrderError(`${name}: ${printable(reasonOf(error as Error))}`);
+    if (error.body.startsWith(BRAKE_HOLDING)) throw brakeError(`${name}: ${error.body}`);
     const why =
       error.status === 404 ? 'this pod is of an earlier release; restart it with SIGTERM' : error.body;
     throw new OrderError(`${name}: ${printable(why)}`);

@@ -7,7 +7,10 @@ import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import { sipClusterStatusSchema } from '../schema/status/cluster-status-schema.ts';
 import type { Condition } from '../schema/status/status-schema.ts';
 import type { Session, ConsoleContext } from './console-context.ts';
+import { proxiesIn } from './find-pods.ts';
+import { setForced } from './force-moves.ts';
 import { OrderError } from './give-order.ts';
+import { FORCE_HINT } from './move-harm.ts';
 import { whyUnableToStart } from './restart-obstacles.ts';
 import { WATCH_EVERY_MS } from './show-reports.ts';
 
@@ -21,7 +24,7 @@ const HALTED_MS = 30_000;
 export async function restartSipCluster(
   session: Session,
   given: string | undefined,
-  context: ConsoleContext & { waits: boolean },
+  context: ConsoleContext & { isForced: boolean; waits: boolean },
 ): Promise<void> {
   const { api, namespace } = session;
   const ref = { namespace, name: given ?? (await onlyCluster(session)) };
@@ -30,6 +33,7 @@ export async function restartSipCluster(
     throw new OrderError(`the operator is paused for ${ref.name}, and replaces no pods`);
   const obstacle = whyUnableToStart(sipClusterStatusSchema.sanitise(status)?.problems ?? []);
   if (obstacle !== '') throw new OrderError(`${printable(obstacle)}; no pod is restarted`);
+  if (context.isForced) await forceAll(session, ref.name);
   const { podTemplate = {} } = spec as { podTemplate?: { annotations?: object } };
   const annotations = { ...podTemplate.annotations, [RESTARTED_AT]: new Date().toISOString() };
   const patched = await api.patch(SIP_CLUSTERS, ref, [
@@ -39,6 +43,12 @@ export async function restartSipCluster(
   context.stdout.write(`sipcluster.sip.rehome.dev/${ref.name} restarts\n`);
   if (context.waits)
     await untilRolledOut(() => api.get(SIP_CLUSTERS, ref), patched.metadata.generation ?? 0, context);
+}
+
+/** The annotation goes with the old pods, so the next rollout has its brake again. */
+async function forceAll(session: Session, cluster: string): Promise<void> {
+  for (const { name } of await proxiesIn(session, session.namespace, cluster))
+    await setForced(session, name, true);
 }
 
 async function onlyCluster({ api, namespace }: Session): Promise<string> {
@@ -78,6 +88,7 @@ function conditionsSince(generation: number, { status }: SipCluster): readonly C
 }
 
 function throwIfStopped(stalled: Condition | undefined, halted: Condition | undefined): void {
+  if (stalled?.reason === 'MovesHeld') throw new OrderError(`${printable(stalled.message)}\n${FORCE_HINT}`);
   if (stalled?.status === 'True') throw new OrderError(printable(stalled.message));
   if (halted) throw new OrderError(`${printable(halted.message)}; it goes on when that is fixed`);
 }

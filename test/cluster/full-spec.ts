@@ -302,6 +302,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     rehoming: {
       method: 'Auto',
       body: 'Inbound',
+      brake: false,
       checkCalls: false,
       checkTargets: false,
       legsPerSecond: 100,

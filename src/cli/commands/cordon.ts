@@ -10,8 +10,11 @@ import type { DirectPod } from '../ask-pods.ts';
 import { bareName, type CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
 import { cordonServer } from '../cordon-server.ts';
-import { directPods } from '../find-pods.ts';
+import { directPods, proxiesIn, withPeers } from '../find-pods.ts';
+import { setForced } from '../force-moves.ts';
 import { giveOrder } from '../give-order.ts';
+import { MissingRoleError } from '../missing-role.ts';
+import { awaitDeparture } from '../move-harm.ts';
 
 const NO_REASON = 'no reason given';
 
@@ -38,22 +41,61 @@ async function setCordon(
   reason: string | undefined,
 ): Promise<number> {
   const pods = await directPods(line);
-  const word = reason === undefined ? 'uncordoned' : 'cordoned';
   if (line.has('site')) {
     const isChanged = await giveOrder(pods, siteOrder(line, pods, reason), context);
-    context.stdout.write(`site/${line.text('site')} ${isChanged ? '' : 'already '}${word}\n`);
+    context.stdout.write(`site/${line.text('site')} ${changeText(isChanged, reason)}\n`);
     return 0;
   }
+  await cordonOperands(line, context, pods, reason);
+  return 0;
+}
+
+async function cordonOperands(
+  line: CommandLine,
+  context: ConsoleContext,
+  pods: readonly DirectPod[],
+  reason: string | undefined,
+): Promise<void> {
   if (line.offers('to') && line.has('to')) throw new UsageError('--to needs --site');
   if (line.operands.length === 0) throw new UsageError('POD is missing');
   const session = pods.length > 0 ? undefined : await context.connect(line);
+  const names: string[] = [];
   for (const operand of line.operands) {
     const { kind, isChanged } = session
       ? await cordonInKubernetes(session, operand, reason)
       : await cordonByOrder(pods, operand, reason, context);
-    context.stdout.write(`${kind}/${bareName(operand)} ${isChanged ? '' : 'already '}${word}\n`);
+    context.stdout.write(`${kind}/${bareName(operand)} ${changeText(isChanged, reason)}\n`);
+    if (kind === 'pod') names.push(bareName(operand));
   }
-  return 0;
+  for (const name of names) await followUp(name, line, context, { pods, session });
+}
+
+function changeText(isChanged: boolean, reason: string | undefined): string {
+  return `${isChanged ? '' : 'already '}${reason === undefined ? 'uncordoned' : 'cordoned'}`;
+}
+
+/** Forces the calls off a cordoned pod, or waits to see whether they can leave. An uncordon ends the force. */
+async function followUp(
+  name: string,
+  line: CommandLine,
+  context: ConsoleContext,
+  { pods, session }: { pods: readonly DirectPod[]; session: Session | undefined },
+): Promise<void> {
+  if (!line.offers('force')) {
+    if (session) await setForced(session, name, false);
+  } else if (line.has('force')) {
+    await (session
+      ? setForced(session, name, true)
+      : giveOrder(pods, { kind: 'force', name, value: 'rehome cordon --force' }, context));
+  } else if (!line.has('no-wait')) {
+    const all = session ? proxiesIn(session, session.namespace, undefined) : withPeers(pods)();
+    // A cordon needs no right to read the pages of pods.
+    await all
+      .then((sources) => awaitDeparture(name, sources, context))
+      .catch((error: unknown) => {
+        if (!(error instanceof MissingRoleError)) throw error;
+      });
+  }
 }
 
 /** Throws UsageError. */

@@ -8,8 +8,12 @@ import { restartSipCluster } from '../restart-sip-cluster.ts';
 export async function runRestart(line: CommandLine, context: ConsoleContext): Promise<number> {
   const [name] = line.operands.map(bareName);
   const named = await directPods(line, name);
-  if (named.length > 0) await restartProcesses(await withPeers(named)(), context);
+  if (named.length > 0) await restartProcesses(await withPeers(named)(), context, line.has('force'));
   else
-    await restartSipCluster(await context.connect(line), name, { ...context, waits: !line.has('no-wait') });
+    await restartSipCluster(await context.connect(line), name, {
+      ...context,
+      isForced: line.has('force'),
+      waits: !line.has('no-wait'),
+    });
   return 0;
 }

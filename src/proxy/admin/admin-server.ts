@@ -53,7 +53,7 @@ export interface AdminSource {
   /** Both take the id of a call. */
   outcomes(id: string): OutcomesReport;
   reach(id: string): Promise<ReachReport | OrderRefusal>;
-  restart(client: string): Promise<OrderReceipt | OrderRefusal>;
+  restart(client: string, isForced: boolean): Promise<OrderReceipt | OrderRefusal>;
   candidates(filter: PagedFilter): HangUpCandidates;
   /** Undefined under an operator, which alone may ask for them. */
   readonly hangUps: HangUps | undefined;
@@ -227,7 +227,7 @@ function orderPage(take: (body: string, client: string) => Result | Promise<Resu
 }
 
 function restartPage(source: AdminSource): Page {
-  const page = orderPage((_body, client) => source.restart(client));
+  const page = orderPage((body, client) => source.restart(client, body.trim() === 'force'));
   const answer: Page['answer'] = (query, body, client) => {
     client.request.socket.setTimeout(RESTART_CHECK_MS);
     return page.answer(query, body, client);

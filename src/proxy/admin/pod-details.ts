@@ -10,9 +10,11 @@ import type { Replacements } from '../replacement/replacements.ts';
 import type { Targets } from '../routes/targets.ts';
 import type { CallMoveOrder } from '../steering/call-move-order.ts';
 import type { Orders } from '../steering/orders.ts';
+import type { MoveBrake } from '../takeover/move-brake.ts';
 import { httpAddresses } from './http-addresses.ts';
 
 export interface PodDetailsParts {
+  readonly brake: MoveBrake;
   readonly callMove: CallMoveOrder;
   readonly config: ProxyConfig;
   readonly events: CapturedEvents;
@@ -33,6 +35,7 @@ export function podDetails(pod: PodDetailsParts, status: PodStatus): PodDetails 
     targets: targets.reports,
     mediaRelays: relays.reports,
     traffic: events.rates.reports,
+    brake: pod.brake.why,
     peers: peerReports(config, pod.outcomes, pod.monotonicMs()),
     sources: Object.fromEntries(
       live.current.listeners.flatMap(({ name, sources }) => (sources ? [[name, sources]] : [])),

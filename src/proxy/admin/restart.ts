@@ -5,8 +5,10 @@ import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { hasOperator } from '../steering/has-operator.ts';
 import type { OrderRefusal } from '../steering/order-desk.ts';
+import type { MoveBrake } from '../takeover/move-brake.ts';
 
 export interface RestartParts {
+  readonly brake: MoveBrake;
   readonly config: ProxyConfig;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
@@ -33,12 +35,17 @@ export class Restart {
     });
   }
 
-  /** `client` is the address that asks. */
-  async request(client: string): Promise<OrderReceipt | OrderRefusal> {
+  /** `client` is the address that asks. If it `isForced`, the calls move even if their peers do not follow. */
+  async request(client: string, isForced = false): Promise<OrderReceipt | OrderRefusal> {
     // Another pod may stop while large tables are checked.
-    const problem = this.#obstacle() ?? (await this.#problemOfConfig()) ?? this.#obstacle();
+    const problem =
+      this.#obstacle() ??
+      (await this.#problemOfConfig()) ??
+      (isForced ? undefined : await this.#parts.brake.rehearse()) ??
+      this.#obstacle();
     if (problem !== undefined) return { status: 409, problem };
     this.#parts.runtime.log.info('order taken', { kind: 'restart', client });
+    this.#parts.brake.forced.byRestart = isForced;
     this.isRequested = true;
     this.#begin();
     return { changed: true };

@@ -10,6 +10,7 @@ import type { ReplacementServices } from '../replacement/services.ts';
 import type { ServersServices } from '../servers/services.ts';
 import { hasOperator } from '../steering/has-operator.ts';
 import type { SteeringServices } from '../steering/services.ts';
+import type { TakeoverServices } from '../takeover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { AdminServer, type AdminSource } from './admin-server.ts';
 import { reportBindings } from './binding-reports.ts';
@@ -46,7 +47,8 @@ type Given = Core &
   RehomingServices &
   ReplacementServices &
   ServersServices &
-  SteeringServices;
+  SteeringServices &
+  TakeoverServices;
 
 export function buildAdmin(
   given: Given,
@@ -67,7 +69,7 @@ export function buildAdmin(
     dialogs: (filter) => reportWithPackets(given, filter, runtime.wallMs()),
     outcomes: (id) => ({ pod: config.pod, outcomes: given.outcomes.ofCall(id) }),
     reach: (id) => reach.of(id),
-    restart: (client) => restart.request(client),
+    restart: (client, isForced) => restart.request(client, isForced),
     candidates: (filter) => reportCandidates(given, filter, runtime.wallMs()),
     hangUps: hasOperator(config) ? undefined : given.hangUps,
     endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),

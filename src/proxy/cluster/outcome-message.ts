@@ -17,6 +17,7 @@ const outcome = struct<RehomeOutcome>({
   hasStableContact: [12, flag],
   byeTo: [13, ownText],
   requestTo: [14, ownText],
+  isReturn: [15, flag],
 });
 
 /** An outcome, and how long ago its re-home began, in ms. */

@@ -186,6 +186,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `standing`: whether the sender has stepped back or wants to. It is repeated while a path of the sender is broken.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `outcomes`: how endpoints have followed re-homes. A pod sends its own as they change, and all that it knows to a new pod.
+ * - `giveBack`: an endpoint of this call has not followed it from the sender to the receiver, which moves the call back.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
  * - `siteStatus`: in a cluster with sites, each second and after a change.
@@ -285,6 +286,7 @@ const podMessage = union({
   standing: [122, { standing: [1, oneOf('serving', 'candidate', 'out')] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
   outcomes: [170, { outcomes: [1, list(agedOutcome)] }],
+  giveBack: [171, { id: [1, text] }],
   registered: [
     32,
     {

@@ -14,6 +14,7 @@ import type { NewCallPlacement } from '../cluster/placement.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
 import type { HangUps } from '../steering/hang-ups.ts';
 import type { Handovers } from '../takeover/handovers.ts';
+import type { MoveBrake } from '../takeover/move-brake.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
 import { withAddresses, type AddressAssignment, type Listeners } from '../transport/listeners.ts';
 
@@ -55,6 +56,7 @@ export class DesiredState {
 /** The parts of a pod that a state changes. Its settings reach the services through `live`. */
 export interface ConfiguredPod {
   readonly assignment: AddressAssignment;
+  readonly brake: MoveBrake;
   readonly handovers: Handovers;
   readonly hangUps: HangUps;
   readonly listeners: Listeners;
@@ -87,6 +89,7 @@ export class StateApplier {
     this.#pod.listeners.learnNames(state.renamedListeners ?? []);
     this.#applySettings(state);
     if (state.hangUp) this.#pod.hangUps.request(state.hangUp, 'operator');
+    this.#pod.brake.forced.byOrder = state.forceMoves === true;
     if (state.paused === true) return;
     if (state.siteList) this.#publishList(state, state.siteList);
     else this.#applyMesh(state);

@@ -45,7 +45,7 @@ export function buildProblems(
     AdmissionServices &
     CaptureServices &
     RehomingServices &
-    Pick<TakeoverServices, 'lastCalls'>,
+    Pick<TakeoverServices, 'brake' | 'lastCalls'>,
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
 ): ProblemServices {
   const { cdrQueue, live, runtime } = given;
@@ -75,6 +75,7 @@ export function buildProblems(
     () => deckProblems(numbers.tables, runtime.wallMs()),
     () => pathProblems(given),
     () => peerProblems(given),
+    () => (given.brake.isHolding ? [{ kind: 'MovesHeld', what: given.brake.why }] : []),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
   );

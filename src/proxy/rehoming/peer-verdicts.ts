@@ -93,7 +93,7 @@ function faultOf(
 }
 
 function lastRound(all: readonly DatedOutcome[], sinceMs: number): RehomeOutcome[] {
-  const recent = all.filter(({ beganMs }) => beganMs >= sinceMs);
+  const recent = all.filter(({ beganMs, outcome }) => beganMs >= sinceMs && !outcome.isReturn);
   const first = recent.findLastIndex(
     ({ beganMs }, index) => beganMs - (recent[index - 1]?.beganMs ?? -Infinity) > PAUSE_MS,
   );

@@ -144,6 +144,9 @@ export class RehomedCall implements RequestWatcher {
         attempt: version,
         version: 0,
         isPlanned,
+        isReturn: legs.some(
+          ({ home, rehomeResult }) => home.pod === this.#parts.mesh.pod && rehomeResult.state !== 'settled',
+        ),
         result: 'unreachable',
         status: 0,
         sentThrough: '',

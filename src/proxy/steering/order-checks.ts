@@ -63,6 +63,11 @@ export class OrderChecks {
     return isPodName(name) ? (this.#proxy(name) ?? this.#release(name)) : this.#server(name);
   }
 
+  force({ name }: OrderRequest): string | undefined {
+    const isCordoned = this.#parts.orders.valueOf('cordon', name) !== undefined;
+    return this.#proxy(name) ?? (isCordoned ? undefined : `${name} is not cordoned`);
+  }
+
   cordonSite({ name, value }: OrderRequest): string | undefined {
     // The site may have left the roster since.
     if (value === undefined && this.#parts.orders.valueOf('cordonSite', name) !== undefined) return undefined;

@@ -65,8 +65,9 @@ export class Orders {
     for (const listener of this.#listeners) listener(changed);
   }
 
-  /** A cordon ends the moves to its pod, also after it has been withdrawn. */
-  #isOverruled({ kind, value = '', version }: Order): boolean {
+  /** A cordon ends the moves to its pod, also after it has been withdrawn. A `force` ends with the cordon before it. */
+  #isOverruled({ kind, name, value = '', version }: Order): boolean {
+    if (kind === 'force') return (this.find('cordon', name)?.version ?? 0) > version;
     return kind === 'move' && (this.find('cordon', value)?.version ?? 0) > version;
   }
 

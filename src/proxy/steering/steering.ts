@@ -7,6 +7,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';
 import { SHUTDOWN } from '../takeover/drain.ts';
 import type { Handovers, PlannedMove } from '../takeover/handovers.ts';
+import type { MoveBrake } from '../takeover/move-brake.ts';
 import type { TakeoverHistory } from '../takeover/takeover-progress.ts';
 import type { CallMoveOrder } from './call-move-order.ts';
 import { OrderFile } from './order-file.ts';
@@ -20,6 +21,7 @@ const ROUND_MS = 1_000;
 const REHOMING_LIMIT_MS = 60_000;
 
 export interface SteeringParts {
+  readonly brake: MoveBrake;
   readonly callMove: CallMoveOrder;
   readonly handovers: Handovers;
   readonly history: TakeoverHistory;
@@ -87,6 +89,7 @@ export class Steering {
     if (cordon === undefined && readiness.cordon !== undefined)
       this.#parts.runtime.log.info('pod uncordoned');
     readiness.cordon = cordon;
+    this.#parts.brake.forced.byOrder = orders.valueOf('force', mesh.pod) !== undefined;
     for (const { kind, name } of changed) if (kind === 'move') moves.asked(name);
     callMove.apply();
     this.#planHandovers();

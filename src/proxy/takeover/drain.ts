@@ -15,6 +15,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { FinalByes, type FinalByesParts } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
+import type { MoveBrake } from './move-brake.ts';
 import { RehomingWatch } from './rehoming-watch.ts';
 
 /** How long calls may ring on before they get 503, in ms. */
@@ -42,6 +43,7 @@ export type SiteRemainder = () => Pick<SiteDrainStatus, 'callsThroughPods' | 'sh
 
 export interface DrainParts extends FinalByesParts {
   readonly backlog: Backlog;
+  readonly brake: MoveBrake;
   readonly calls: Calls;
   readonly cdrQueue: CdrQueue;
   readonly choices: TargetChoices;
@@ -93,6 +95,7 @@ export class Drain {
     const { calls, leaving, mesh, placement } = this.#parts;
     placement.isCordoned = true;
     this.#beganMs = this.#runtime.monotonicMs();
+    this.#parts.brake.stopsAtMs = this.#beganMs + this.#parts.config.drain.deletionWaitMs;
     const owned = mesh.ownedShards();
     if (owned.length > 0)
       await this.#until(CORDON_GRACE_MS, () => placement.isPastGrace() || !this.#hasSuccessor());
@@ -205,7 +208,7 @@ export class Drain {
       if (this.#parts.mesh.isRemoved) return true;
       return !this.#needsSuccessor() || this.#isOverdue;
     }
-    if (this.#successorSinceMs === undefined || this.#awaitsTables()) this.#successorSinceMs = nowMs;
+    if (this.#successorSinceMs === undefined || this.#keepsShards()) this.#successorSinceMs = nowMs;
     return nowMs - this.#successorSinceMs >= HANDOVER_LIMIT_MS;
   }
 
@@ -213,10 +216,12 @@ export class Drain {
     return this.#runtime.monotonicMs() - this.#beganMs >= this.#parts.config.drain.deletionWaitMs;
   }
 
-  /** Whether this pod keeps its shards, and so takes the new calls, until a successor has its number tables. */
-  #awaitsTables(): boolean {
-    const { mesh, missingTables } = this.#parts;
-    return !this.#isOverdue && mesh.alivePods().some((pod) => missingTables.isBehind(pod));
+  /** Whether this pod keeps its shards for now: a peer would not follow, or a successor lacks its number tables. */
+  #keepsShards(): boolean {
+    const { brake, mesh, missingTables } = this.#parts;
+    return (
+      !this.#isOverdue && (brake.isHolding || mesh.alivePods().some((pod) => missingTables.isBehind(pod)))
+    );
   }
 
   /** Plans to hand over all shards; true if none is left. */

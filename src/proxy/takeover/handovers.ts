@@ -1,4 +1,5 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import { BRAKE_TRYING } from '../../schema/reports/rehome-outcome.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Calls } from '../calls/call-table.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
@@ -6,11 +7,14 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MissingTables } from '../cluster/missing-tables.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { Standings } from '../cluster/standings.ts';
+import type { MoveBrake } from './move-brake.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
 /** When a handover that did not happen is tried again, in ms. */
 const RETRY_MS = 2_000;
+/** A trial that ends sooner than this is not reported as a refusal, in ms. */
+const QUIET_TRIAL_MS = 3_000;
 const CHECK_INTERVAL_MS = 50;
 /** Handovers in progress. Their calls are held, and receivers could not claim many more in time. */
 const MAX_PAUSED = 64;
@@ -37,6 +41,7 @@ export interface RefusedMove {
 }
 
 export interface HandoversParts {
+  readonly brake: MoveBrake;
   readonly calls: Calls;
   /** Called when a handover is refused, or no longer refused. */
   readonly changed: () => void;
@@ -52,6 +57,8 @@ interface Work extends PlannedMove {
   /** When the mesh was last told to hand over; -Infinity before that. */
   triedMs: number;
   hasBegun: boolean;
+  /** Since when the brake has made it wait. */
+  brakedMs?: number;
 }
 
 /**
@@ -133,7 +140,9 @@ export class Handovers {
       this.#check();
     });
     const owned = new Set(this.#parts.mesh.ownedShards());
-    const due = [...this.#work.values()].filter((work) => owned.has(work.shard) && this.#isDue(work));
+    const due = this.#unbraked(
+      [...this.#work.values()].filter((work) => owned.has(work.shard) && this.#isDue(work)),
+    );
     let paused = [...this.#work.values()].filter((work) => work.hasBegun && !owned.has(work.shard)).length;
     const busy = due.length > 0 && paused < MAX_PAUSED ? this.#busyShards() : new Set<string>();
     for (const work of due) {
@@ -141,6 +150,21 @@ export class Handovers {
       if (!busy.has(work.shard) || this.#isLate(work)) this.#begin(work);
       if (work.hasBegun) paused++;
     }
+  }
+
+  /** The wait for open exchanges begins when the brake lets a shard go. */
+  #unbraked(due: readonly Work[]): Work[] {
+    const nowMs = this.#runtime.monotonicMs();
+    const waits = this.#parts.brake.review(due);
+    for (const work of due) {
+      const why = waits.get(work.shard);
+      if (why === undefined) continue;
+      work.sinceMs = nowMs;
+      work.brakedMs ??= nowMs;
+      if (why !== BRAKE_TRYING || nowMs - work.brakedMs > QUIET_TRIAL_MS)
+        this.#refuse(work, work.to ?? '', why);
+    }
+    return due.filter(({ shard }) => !waits.has(shard));
   }
 
   #begin(work: Work): void {

@@ -9,6 +9,7 @@ import type { SwitchingServices } from '../switching/services.ts';
 import { CallMoves } from './call-moves.ts';
 import { CallRecords } from './call-records.ts';
 import { CallRelease } from './call-release.ts';
+import { returnCall } from './call-returns.ts';
 import { CallTakeover } from './call-takeover.ts';
 import { CallerSearch, type SoughtCaller } from './caller-search.ts';
 import { CarriedCalls } from './carried-calls.ts';
@@ -17,6 +18,7 @@ import { Drain, type NewDrain } from './drain.ts';
 import { Handovers } from './handovers.ts';
 import { InheritedInvite } from './inherited-invite.ts';
 import { MeshEvents } from './mesh-events.ts';
+import { MoveBrake } from './move-brake.ts';
 import { MoveNotices } from './move-notices.ts';
 import { MoveResults } from './move-results.ts';
 import { MovedCalls } from './moved-calls.ts';
@@ -29,6 +31,7 @@ import { TakeoverHistory } from './takeover-progress.ts';
 
 /** Shards and single calls that come to this pod or leave it: failovers, handovers, moves and the drain. */
 export interface TakeoverServices {
+  readonly brake: MoveBrake;
   readonly callMoves: CallMoves;
   readonly handovers: Handovers;
   readonly history: TakeoverHistory;
@@ -53,13 +56,17 @@ export function buildTakeover(given: Given): TakeoverServices {
   const { runtime, touchReport } = given;
   const moved = new MovedCalls(runtime, given);
   const history = new TakeoverHistory(touchReport);
+  const callMoves = new CallMoves({ ...given, moved });
+  const moveResults = new MoveResults(given);
+  const brake = new MoveBrake({ ...given, callMoves, moveResults });
   const parts = {
     ...given,
-    callMoves: new CallMoves({ ...given, moved }),
-    handovers: new Handovers(runtime, { ...given, changed: touchReport }),
+    brake,
+    callMoves,
+    handovers: new Handovers(runtime, { ...given, brake, changed: touchReport }),
     history,
     moved,
-    moveResults: new MoveResults(given),
+    moveResults,
     owners: buildOwnerChanges(given, moved, history),
   };
   const lastCalls = { ended: 0 };
@@ -119,6 +126,9 @@ function handlePodMessages(services: Given & TakeoverServices): void {
   });
   inbox.on('moved', (_from, { record, shard }) => {
     notices.learn(shard, record);
+  });
+  inbox.on('giveBack', (from, { id }) => {
+    returnCall(services, id, from);
   });
   inbox.on('needed', (from, { offerId }) => {
     peers.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });

@@ -4,6 +4,7 @@ import { rosterOf } from '../../schema/resources/cluster-sites.ts';
 import type { ControlPeer, ControlState } from '../../schema/reports/control.ts';
 import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { Decisions } from '../shards/moves.ts';
+import { isForced } from '../views/brake.ts';
 import { routesOfPods } from './config-map.ts';
 import { missingShards } from '../cluster-objects.ts';
 import { SHARED_CONFIG } from './config-map.ts';
@@ -71,7 +72,7 @@ function hasState({ object, report }: PodView, state: StateForPod, term: number)
 
 type OwnState = Pick<
   StateForPod,
-  'handOver' | 'cordoned' | 'cordonReason' | 'addresses' | 'changeAddresses' | 'hangUp'
+  'handOver' | 'cordoned' | 'cordonReason' | 'addresses' | 'changeAddresses' | 'hangUp' | 'forceMoves'
 >;
 type SharedState = Omit<StateForPod, keyof OwnState>;
 
@@ -134,10 +135,17 @@ function ownState(world: StateView, pod: PodView): OwnState {
       .map(({ shard, to, cause, reason }) => ({ shard: shard.name, to: to.member, cause, reason }))
       .sort((left, right) => compareText(left.shard, right.shard)),
     ...addressState(world, pod, draining),
+    ...forceState(pod),
     ...(hangUp && { hangUp }),
     cordoned,
     cordonReason: cordoned && found !== undefined ? found.reason : '',
   };
+}
+
+function forceState(pod: PodView): Pick<OwnState, 'forceMoves'> {
+  return isForced(pod) && pod.report?.understands?.includes('forceMoves') === true
+    ? { forceMoves: true }
+    : {};
 }
 
 function hangUpsFor({ observed }: World, { report }: PodView): string[] | undefined {

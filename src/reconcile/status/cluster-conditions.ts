@@ -1,4 +1,5 @@
 import { answering, isLeavingSite } from '../sites/site-reports.ts';
+import { whyHeld } from '../views/brake.ts';
 import {
   disagreement,
   isLost,
@@ -131,6 +132,8 @@ function movingFinding(world: Decisions): Finding {
   const { moves, paused } = world;
   if (paused !== undefined)
     return undecided('OperatorPaused', `sip.rehome.dev/paused is set${paused === '' ? '' : `: ${paused}`}`);
+  const held = heldDrains(world);
+  if (held.length > 0) return unmet('MovesHeld', listed(held));
   if (moves.length > 0) {
     const message = listed(
       moves.map(({ shard, from, to }) => `${shard.name} from ${from.name} to ${to.name}`),
@@ -140,6 +143,15 @@ function movingFinding(world: Decisions): Finding {
   const rehoming = unsettled(world).map((shard) => shard.name);
   if (rehoming.length > 0) return met(`re-homing calls of ${listed(rehoming)}`, 'RehomingCalls');
   return unmet('NothingMoves', 'no shard is moving');
+}
+
+/** A rebalance that waits is in the way of no change. */
+function heldDrains({ draining, pods, spec }: Decisions): string[] {
+  if (spec.rehoming.brake === false) return [];
+  return pods.flatMap((pod) => {
+    const why = draining.has(pod.name) && !pod.terminating ? whyHeld(pod) : undefined;
+    return why === undefined ? [] : `${pod.name}: ${why}`;
+  });
 }
 
 function nodesFinding(world: World): Finding {

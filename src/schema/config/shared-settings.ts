@@ -137,6 +137,11 @@ export const sharedSettings = {
         doc: 'The session description in a re-INVITE that re-homes a leg. Outbound: what this endpoint was last sent. Inbound: what the other endpoint sent last; the media relay translates it again, and a call without a relay gets one if its route names some by now. None: none; the endpoint makes an offer, and gets what it was last sent as the answer. Inbound and None need method Reinvite or Auto.',
         default: 'Outbound',
       },
+      brake: {
+        schema: flag,
+        doc: 'Whether a restart, rollout, cordon or rebalance first moves a few calls of each peer, and stops if the peer does not follow. Default: true.',
+        optional: true,
+      },
       checkCalls: {
         schema: flag,
         doc: 'Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Default: true.',

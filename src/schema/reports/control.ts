@@ -192,6 +192,11 @@ export const controlStateSchema = object({
     doc: 'Which servers of targets drain or are unready; absent without Services and cordons.',
     optional: true,
   },
+  forceMoves: {
+    schema: flag,
+    doc: 'Whether the pod hands over its calls even if their peers do not follow.',
+    optional: true,
+  },
   hangUp: { schema: list(anyText), doc: 'Keys of the calls that a user wants to end.', optional: true },
   callMove: {
     schema: startedCallMoveSchema,

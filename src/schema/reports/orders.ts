@@ -22,15 +22,18 @@ export const MAX_HANG_UPS = 1_000;
 
 const name = {
   schema: anyLine,
-  doc: 'The pod of an `admit`, the pod of a `cordon` or the host:port of its server, the site of a `cordonSite`, or the shard of a `move`; empty for `moveCalls`.',
+  doc: 'The pod of an `admit` or `force`, the pod of a `cordon` or the host:port of its server, the site of a `cordonSite`, or the shard of a `move`; empty for `moveCalls`.',
   default: '',
 } as const;
 
 const valueDoc =
-  'The reason of a `cordon`, the pod of a `move`, or the JSON of `cordonSite` or `moveCalls`; absent to withdraw it.';
+  'The reason of a `cordon` or `force`, the pod of a `move`, or the JSON of `cordonSite` or `moveCalls`; absent to withdraw it.';
 
 const orderRequest = object({
-  kind: { schema: choice('admit', 'cordon', 'cordonSite', 'move', 'moveCalls'), doc: 'What is asked for.' },
+  kind: {
+    schema: choice('admit', 'cordon', 'cordonSite', 'force', 'move', 'moveCalls'),
+    doc: 'What is asked for.',
+  },
   name,
   value: { schema: line, doc: valueDoc, optional: true },
 });

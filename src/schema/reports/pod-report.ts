@@ -285,6 +285,8 @@ export interface PodDetails extends PodStatus {
   traffic?: TargetTraffic[];
   /** How each peer has followed its latest re-homes; absent before 0.6. */
   peers?: PeerReport[];
+  /** Why the planned moves of this pod wait for a peer; empty if they do not, and absent before 0.6. */
+  brake?: string;
   /** The `sources` of each listener that has some, by its name. */
   sources?: Record<string, readonly string[]>;
   /** In static mode, host:port at which the other members probably serve HTTP, by name. */

@@ -137,6 +137,12 @@ export const PROBLEM_KINDS = {
     cost: 'Anybody can use the routes of this listener that have no match.account, at your expense.',
     action: 'Remove that entry from sources. Accounts can log in from anywhere without it.',
   },
+  MovesHeld: {
+    severity: 'warning',
+    cost: 'The restart, rollout, cordon or rebalance waits until these calls have ended.',
+    action:
+      'Repair the peer and run "rehome drill", or move the calls anyway with --force or rehoming.brake: false.',
+  },
   ContactIgnored: {
     severity: 'warning',
     cost: 'Once the old pod is gone, these requests are lost. After a lost BYE, the other party stays connected for a while.',

@@ -2,6 +2,10 @@
 export const OUTCOMES_PAGE = '/debug/rehomes';
 export const REACH_PAGE = '/debug/reach';
 
+/** How the reason of a handover begins that waits for the trial calls, and that of one which they have stopped. */
+export const BRAKE_TRYING = 'a few calls move first';
+export const BRAKE_HOLDING = 'calls stay at their pod';
+
 /** `stale`: the endpoint has accepted the re-home, but still sends to a former pod. Pods send the index, so append new results. */
 export const FOLLOW_RESULTS = ['followed', 'refused', 'unreachable', 'dropped', 'stale'] as const;
 export type FollowResult = (typeof FOLLOW_RESULTS)[number];
@@ -23,6 +27,8 @@ export interface RehomeOutcome {
   version: number;
   /** False after a failover. */
   isPlanned: boolean;
+  /** The call has come back to a pod that one of its endpoints had never left, which says nothing about the peer. */
+  isReturn: boolean;
   result: FollowResult;
   /** The last final response of the endpoint; 0 if there was none. */
   status: number;

@@ -5,7 +5,7 @@ import { fieldsOf, usedFields } from '../base/field-names.ts';
 
 /** The parts of a desired state that come from the spec. */
 type Part = 'routes' | 'targets' | 'capture' | 'settings';
-const ASKED = /^(routes|targets|capture|settings|paused|hangUp)\b/;
+const ASKED = /^(routes|targets|capture|settings|paused|hangUp|forceMoves)\b/;
 
 /** What a pod of this version reports as `understands`. */
 export const UNDERSTOOD_FIELDS: readonly string[] = fieldsOf(controlStateSchema.json).filter((name) =>

@@ -8,6 +8,14 @@ export const ANNOTATIONS = {
     meaning:
       'Drains the pod: its shards move, and other pods get new calls. On the pod of a media relay: its calls move to other relays. Remove it to uncordon the pod.',
   },
+  forceMoves: {
+    key: 'sip.rehome.dev/force-moves',
+    on: 'Pod',
+    by: 'you',
+    value: 'any text',
+    meaning:
+      'The pod hands over its calls even if their peers do not follow. `--force` of `rehome cordon` and `rehome restart` writes it.',
+  },
   cordonServers: {
     key: 'sip.rehome.dev/cordon-servers',
     on: 'SipCluster',

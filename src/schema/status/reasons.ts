@@ -219,6 +219,12 @@ export const CONDITION_REASONS = {
     action: 'Set `image` to the release of the operator, or remove the fields in the message.',
   },
   RollingOut: { meaning: 'Pods are being replaced, one at a time.', action: 'Wait.' },
+  MovesHeld: {
+    meaning:
+      'A peer has not followed the first calls of a drain, so the pod keeps the others. The remaining pods are not touched.',
+    action:
+      'Repair the peer and run `rehome drill`, wait until the calls have ended, or give the pod the annotation `sip.rehome.dev/force-moves`.',
+  },
   RolloutHalted: {
     meaning:
       'A new pod has a critical problem that the old pods do not have. The remaining pods are not touched.',

@@ -53,7 +53,7 @@ describe('on three pods with an operator,', () => {
     async () => {
       const pod = await scene.busiest();
       const faults = await scene.fleet.faultsWhile(scene.calls, async () => {
-        await scene.fleet.rehome('cordon', pod.metadata.name);
+        await scene.fleet.rehome('cordon', pod.metadata.name, '--no-wait');
         await scene.fleet.killOperator();
         await scene.fleet.untilLed();
         await scene.fleet.untilAway(scene.calls, [pod]);

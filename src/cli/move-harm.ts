@@ -1,0 +1,45 @@
+import { printable } from '../common/printable.ts';
+import { SECOND_MS } from '../common/time-units.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
+import type { PodDetails } from '../schema/reports/pod-report.ts';
+import { BRAKE_HOLDING, BRAKE_TRYING, type PeerReport } from '../schema/reports/rehome-outcome.ts';
+import { askStatus, type PodSource } from './ask-pods.ts';
+import type { ConsoleContext } from './console-context.ts';
+import { OrderError } from './give-order.ts';
+
+export const FORCE_HINT = 'after the repair, "rehome drill" lets moves go on; --force moves the calls anyway';
+
+const POLL_MS = 500;
+/** Without a trial, a command waits so long for the calls of a pod to leave and be re-homed, in ms. */
+const PATIENCE_MS = 6_000;
+
+/** Names a peer that has failed several re-homes since this time, in ms since 1970; '' if there is none. */
+export function harmSince(pods: readonly PodDetails[], sinceMs: number): string {
+  const isHarmed = ({
+    ageSeconds = Infinity,
+    results: { dropped = 0, refused = 0, unreachable = 0 },
+  }: PeerReport): boolean =>
+    ageSeconds <= Math.ceil((Date.now() - sinceMs) / SECOND_MS) && dropped + refused + unreachable > 1;
+  const harmed = pods.flatMap(({ peers = [] }) => peers.filter(isHarmed).map(({ peer }) => peer));
+  const all = pods.flatMap(({ problems = [] }) => problems);
+  return all.find(({ kind, subject }) => kind === 'PeerNotFollowing' && harmed.includes(subject))?.what ?? '';
+}
+
+/** Waits until it is clear that the calls of a pod that was just cordoned can leave. Rejects with OrderError if they cannot. */
+export async function awaitDeparture(
+  name: string,
+  pods: readonly PodSource[],
+  { interrupted, pause }: ConsoleContext,
+): Promise<void> {
+  const sinceMs = Date.now();
+  for (let waitedMs = 0; waitedMs < PATIENCE_MS && !interrupted.aborted; waitedMs += POLL_MS) {
+    const { reports } = await askStatus(pods);
+    const own = reports.find(({ brake, pod }) => brake !== undefined && podNameOf(pod) === name);
+    if (own?.brake === undefined) return;
+    const harm = own.brake.startsWith(BRAKE_HOLDING) ? own.brake : harmSince(reports, sinceMs);
+    if (harm !== '') throw new OrderError(`${printable(`${name} stays cordoned: ${harm}`)}\n${FORCE_HINT}`);
+    if (own.brake === BRAKE_TRYING) waitedMs = 0;
+    else if (own.dialogs.confirmed === 0 && reports.every(({ legs }) => legs.away === 0)) return;
+    await pause(POLL_MS);
+  }
+}

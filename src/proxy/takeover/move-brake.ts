@@ -1,0 +1,177 @@
+import { groupBy } from '../../common/group-by.ts';
+import { sumOf } from '../../common/sum.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { BRAKE_HOLDING, BRAKE_TRYING } from '../../schema/reports/rehome-outcome.ts';
+import type { Call } from '../calls/call.ts';
+import type { Calls } from '../calls/call-table.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { failureIn, faultText, peersIn, REMEMBERED_MS, type Fault } from '../rehoming/peer-verdicts.ts';
+import { peersOfCall, TRIAL_CALLS } from './move-trial.ts';
+import { MoveTrials, type Load, type MoveTrialsParts } from './move-trials.ts';
+
+/** Causes of moves that nobody waits for. They risk no call of a peer that is listed as a problem. */
+const OPTIONAL: readonly string[] = ['Rebalance', 'Preferred'];
+/** Causes of moves that begin with a trial. The others leave a pod that is worse off, or name their shard. */
+const TRIED: readonly string[] = [
+  ...OPTIONAL,
+  'PodCordoned',
+  'NodeCordoned',
+  'TemplateChanged',
+  'ScaleIn',
+  'NodeShared',
+];
+const BRAKED: readonly string[] = [...TRIED, 'PodDeleted'];
+
+/** A failure this recent stops a move without a new trial, in ms. */
+const RECENT_MS = 600_000;
+/** Moves after a longer pause get trials of their own, in ms. */
+const PAUSE_MS = 3_000;
+/** How long a list of the calls is used, in ms. */
+const CENSUS_MS = 500;
+const POLL_MS = 100;
+
+/** A handover that is due. */
+export interface BrakedMove {
+  readonly shard: string;
+  readonly to?: string;
+  readonly cause: string;
+}
+
+/** The answered calls of one shard. */
+type ShardCalls = Pick<Load, 'byPeer' | 'calls'>;
+
+export interface MoveBrakeParts extends MoveTrialsParts {
+  readonly calls: Calls;
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+}
+
+/** Lets a few calls of each peer go ahead of a planned move, and keeps the others at this pod if the peer does not follow. */
+export class MoveBrake {
+  /** A person has ordered this pod to give up its calls anyway: for a cordon or a rollout, or for a restart. */
+  readonly forced = { byOrder: false, byRestart: false };
+  /** Until when a pod that shuts down may keep calls. It has no time for trials, and only heeds what is known. */
+  stopsAtMs: number = Infinity;
+  readonly #parts: MoveBrakeParts;
+  readonly #trials: MoveTrials;
+  /** The peers that have had more calls here than a trial takes, since the present moves began. */
+  readonly #busyPeers = new Set<string>();
+  #census: Map<string, ShardCalls> | undefined;
+  /** When the present moves began, and when they were last reviewed. */
+  #beganMs = 0;
+  #reviewedMs = -Infinity;
+  #why = '';
+
+  constructor(parts: MoveBrakeParts) {
+    this.#parts = parts;
+    this.#trials = new MoveTrials(parts);
+  }
+
+  /** Why moves wait now; '' if none does. */
+  get why(): string {
+    return this.#isOn && this.#parts.runtime.monotonicMs() - this.#reviewedMs < PAUSE_MS ? this.#why : '';
+  }
+
+  get isHolding(): boolean {
+    return this.why.startsWith(BRAKE_HOLDING);
+  }
+
+  /** Returns why each of these shards has to wait, if it has. It must be called again and again for as long as they are due. */
+  review(moves: readonly BrakedMove[], mayHandOver = true): Map<string, string> {
+    const braked = moves.filter(({ cause }) => BRAKED.includes(cause));
+    if (braked.length === 0 || !this.#isOn) return new Map();
+    this.#noteReview();
+    const waits = this.#holds(braked);
+    const untried = braked.filter(
+      ({ cause, shard }) => this.stopsAtMs === Infinity && TRIED.includes(cause) && !waits.has(shard),
+    );
+    for (const shard of this.#trials.advance(this.#loadsOf(untried), mayHandOver))
+      waits.set(shard, BRAKE_TRYING);
+    [this.#why = ''] = waits.values();
+    return waits;
+  }
+
+  /** Makes the trials for a restart while the pod can still refuse it. Resolves to why the calls have to stay; undefined if they can go. */
+  async rehearse(): Promise<string | undefined> {
+    const { mesh, runtime } = this.#parts;
+    const { receivers } = this.#trials;
+    const moves = mesh
+      .ownedShards()
+      .map((shard, index) => ({
+        shard,
+        to: receivers[index % receivers.length] ?? '',
+        cause: 'TemplateChanged',
+      }));
+    for (;;) {
+      const [why] = this.review(moves, false).values();
+      if (why !== BRAKE_TRYING) return why;
+      await new Promise<void>((resolve) => runtime.wheel.set(POLL_MS, resolve));
+    }
+  }
+
+  get #isOn(): boolean {
+    if (this.#parts.runtime.monotonicMs() >= this.stopsAtMs) return false;
+    return !this.forced.byOrder && !this.forced.byRestart && this.#parts.config.rehoming.brake !== false;
+  }
+
+  #noteReview(): void {
+    const nowMs = this.#parts.runtime.monotonicMs();
+    if (nowMs - this.#reviewedMs >= PAUSE_MS) {
+      this.#beganMs = nowMs;
+      this.#trials.reset();
+      this.#busyPeers.clear();
+    }
+    this.#reviewedMs = nowMs;
+  }
+
+  #holds(moves: readonly BrakedMove[]): Map<string, string> {
+    const holds = new Map<string, string>();
+    for (const [isOptional, some] of groupBy(moves, ({ cause }) => OPTIONAL.includes(cause))) {
+      const faults = peersIn(this.#parts.config).flatMap((peer) => this.#faultOf(peer, isOptional) ?? []);
+      for (const { shard } of some) {
+        const fault = faults.find(({ example }) => this.#shards().get(shard)?.byPeer.has(example.peer));
+        if (fault) holds.set(shard, `${BRAKE_HOLDING}, because ${faultText(fault)}`);
+      }
+    }
+    return holds;
+  }
+
+  /** The trials also count by themselves, so that good moves just before them do not outweigh them. */
+  #faultOf(peer: string, isOptional: boolean): Fault | undefined {
+    const all = this.#parts.outcomes.of(peer).filter(({ outcome }) => isOptional || outcome.isPlanned);
+    return [0, isOptional ? REMEMBERED_MS : RECENT_MS]
+      .map((agoMs) => failureIn(all, this.#beganMs - agoMs))
+      .find((fault) => fault && fault.failed > 1);
+  }
+
+  #loadsOf(moves: readonly BrakedMove[]): Load[] {
+    if (moves.length === 0) return [];
+    const shards = this.#shards();
+    for (const [peer, lists] of groupBy(
+      [...shards.values()].flatMap(({ byPeer }) => [...byPeer]),
+      ([name]) => name,
+    ))
+      if (sumOf(lists, ([, calls]) => calls.length) > TRIAL_CALLS) this.#busyPeers.add(peer);
+    return moves.map(({ shard, to = '' }) => {
+      const { byPeer = [], calls = [] } = shards.get(shard) ?? {};
+      return { shard, to, calls, byPeer: new Map([...byPeer].filter(([peer]) => this.#busyPeers.has(peer))) };
+    });
+  }
+
+  #shards(): ReadonlyMap<string, ShardCalls> {
+    const { calls, runtime } = this.#parts;
+    if (this.#census) return this.#census;
+    const up = [...calls.values()].filter(({ phase, record }) => phase.name === 'up' && !record.subscription);
+    const byShard = [...groupBy(up, ({ record }) => record.shard)];
+    this.#census = new Map(byShard.map(([shard, own]) => [shard, { calls: own, byPeer: byPeerOf(own) }]));
+    runtime.wheel.set(CENSUS_MS, () => (this.#census = undefined));
+    return this.#census;
+  }
+}
+
+function byPeerOf(calls: readonly Call[]): Map<string, Call[]> {
+  const byPeer = new Map<string, Call[]>();
+  for (const call of calls)
+    for (const peer of peersOfCall(call)) if (!byPeer.get(peer)?.push(call)) byPeer.set(peer, [call]);
+  return byPeer;
+}

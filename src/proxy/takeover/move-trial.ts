@@ -1,0 +1,87 @@
+import { publicPartOf } from '../../dialog/token.ts';
+import type { RehomeOutcome } from '../../schema/reports/rehome-outcome.ts';
+import type { Call } from '../calls/call.ts';
+import { peerOf } from '../rehoming/peer-outcomes.ts';
+import { hasFailed } from '../rehoming/peer-verdicts.ts';
+import { RESULT_WITHIN_MS } from './move-results.ts';
+
+/** So many calls of each peer move first. Two of them decide, so one odd call neither stops nor delays the others. */
+export const TRIAL_CALLS = 3;
+const DECIDING_CALLS = 2;
+
+/** The peers of a call, each once. */
+export function peersOfCall({ record: { legs } }: Call): string[] {
+  const [caller, callee] = [peerOf(legs[0]), peerOf(legs[1])];
+  return caller === callee ? [caller] : [caller, callee];
+}
+
+/** A few of these calls for each of the peers, at different endpoints if there are several. */
+export function trialCalls(calls: readonly Call[], peers: readonly string[]): Call[] {
+  const chosen = new Set<Call>();
+  for (const peer of peers) {
+    const own = [...chosen, ...calls].filter((call) => peersOfCall(call).includes(peer));
+    const byEndpoint = new Map<string, Call>();
+    for (const call of own) {
+      const { address = '', port = 0 } = call.record.legs.find((leg) => peerOf(leg) === peer)?.peer ?? {};
+      if (!byEndpoint.has(`${address} ${port}`)) byEndpoint.set(`${address} ${port}`, call);
+    }
+    for (const call of [...new Set([...byEndpoint.values(), ...own])].slice(0, TRIAL_CALLS)) chosen.add(call);
+  }
+  return [...chosen];
+}
+
+/** The calls that go to a pod ahead of the others, and how their endpoints follow. */
+export class MoveTrial {
+  readonly pod: string;
+  /** The shard that takes these calls along; undefined if they move singly. */
+  readonly shard: string | undefined;
+  readonly #beganMs: number;
+  /** For each peer, the ids of its calls, by what is known about them. */
+  readonly #byPeer = new Map<string, Record<'open' | 'followed' | 'failed', Set<string>>>();
+
+  constructor(
+    to: { pod: string; shard?: string },
+    calls: readonly Call[],
+    peers: readonly string[],
+    nowMs: number,
+  ) {
+    this.pod = to.pod;
+    this.shard = to.shard;
+    this.#beganMs = nowMs;
+    for (const peer of peers) {
+      const ids = calls
+        .filter((call) => peersOfCall(call).includes(peer))
+        .map(({ record }) => publicPartOf(record.id));
+      if (ids.length > 0)
+        this.#byPeer.set(peer, { open: new Set(ids), followed: new Set(), failed: new Set() });
+    }
+  }
+
+  /** The peers that need no further trial at this pod. A single failure, or a call that has stayed, shows nothing. */
+  get decided(): string[] {
+    return [...this.#byPeer]
+      .filter(
+        ([, { failed, followed, open }]) => followed.size + open.size > 0 || failed.size >= DECIDING_CALLS,
+      )
+      .map(([peer]) => peer);
+  }
+
+  isOver(nowMs: number): boolean {
+    if (nowMs - this.#beganMs > RESULT_WITHIN_MS) return true;
+    return [...this.#byPeer.values()].every(
+      ({ followed, open }) => open.size === 0 || followed.size >= DECIDING_CALLS,
+    );
+  }
+
+  learn(outcome: RehomeOutcome): void {
+    const ids = this.#byPeer.get(outcome.peer);
+    if (outcome.pod !== this.pod) return;
+    if (ids?.open.delete(outcome.call)) ids[hasFailed(outcome) ? 'failed' : 'followed'].add(outcome.call);
+    if (outcome.result === 'dropped') this.leaveOut(outcome.call);
+  }
+
+  /** No further outcome of this call will come. */
+  leaveOut(id: string): void {
+    for (const { open } of this.#byPeer.values()) open.delete(id);
+  }
+}

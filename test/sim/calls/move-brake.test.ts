@@ -1,0 +1,102 @@
+import { describe, expect, it } from '@jest/globals';
+import { LASTING_FAILURES } from './lasting-failures.ts';
+import { SteeredWorld } from './steered-world.ts';
+
+const CALLS = 24;
+
+async function withCalls(settings = {}) {
+  const run = await SteeredWorld.start({ settings });
+  const world = run.calls;
+  const calls = Array.from({ length: CALLS }, () => world.call('A'));
+  await run.run(2_000);
+  const cordon = () => run.order('B', { kind: 'cordon', name: 'A', value: 'test' });
+  const countAt = (pod) => calls.filter((call) => world.actors(call)[0] === pod).length;
+  return { run, world, calls, cordon, countAt, brake: world.proxy('A').pod.brake };
+}
+
+/** The callees of these calls answer each request with 481. */
+function forget(calls, isOver = true) {
+  for (const { callee } of calls) callee.isOver = isOver;
+}
+
+describe('a cordon', () => {
+  it.each([0, 1])('moves all calls if %i of the first ones had just ended', async (ended) => {
+    const { calls, cordon, countAt, run } = await withCalls();
+    forget(calls.slice(CALLS - ended));
+    await cordon();
+    await run.run(3_000);
+    expect([run.shares[0], countAt('B') + countAt('C')]).toEqual([0, CALLS - ended]);
+  });
+
+  it('risks three calls of a target that drops them, and keeps the others until it is forced', async () => {
+    const { brake, calls, cordon, countAt, run } = await withCalls();
+    forget(calls);
+    await cordon();
+    await run.run(700_000);
+    expect([countAt('A'), brake.why]).toEqual([
+      CALLS - 3,
+      expect.stringContaining('in 3 of 3 calls, target pbx'),
+    ]);
+    await run.order('B', { kind: 'force', name: 'A', value: 'test' });
+    await run.run(3_000);
+    expect(run.shares[0]).toBe(0);
+    await run.order('B', { kind: 'cordon', name: 'A' });
+    await run.run(2_000);
+    expect(brake.forced.byOrder).toBe(false);
+  });
+
+  it('goes on when one call has followed after the repair', async () => {
+    const { calls, cordon, countAt, run, world } = await withCalls();
+    forget(calls);
+    await cordon();
+    await run.run(15_000);
+    forget(calls, false);
+    world.move(calls[0], 'B');
+    await run.run(5_000);
+    expect(countAt('B') + countAt('C')).toBe(CALLS - 3);
+  });
+
+  it('loses no call behind a firewall that admits only this pod', async () => {
+    const { brake, calls, cordon, countAt, run, world } = await withCalls();
+    for (const pod of 'BC') LASTING_FAILURES.noPeer(world, { pod, forMs: 300_000 });
+    await cordon();
+    await run.run(60_000);
+    expect([countAt('A'), brake.why]).toEqual([CALLS, expect.stringContaining('did not answer the new pod')]);
+    for (const { caller } of calls) caller.hangUp();
+    await run.run(5_000);
+    expect([calls.every(({ callee }) => callee.isOver), run.shares[0]]).toEqual([true, 0]);
+  });
+
+  it('has no brake with rehoming.brake: false', async () => {
+    const { calls, cordon, run } = await withCalls({ rehoming: { brake: false } });
+    forget(calls);
+    await cordon();
+    await run.run(3_000);
+    expect(run.shares[0]).toBe(0);
+  });
+});
+
+it('a restart is refused after three dropped calls, and a pod that must stop keeps the others for drain.deletionWait', async () => {
+  const { brake, calls, countAt, run } = await withCalls({ drain: { deletionWait: '30s' } });
+  forget(calls);
+  const refusal = brake.rehearse();
+  await run.run(3_000);
+  expect(await refusal).toContain('answered the re-home with 481');
+  void run.drain('A');
+  await run.run(28_000);
+  expect(countAt('A')).toBe(CALLS - 3);
+  await run.run(5_000);
+  expect(run.shares[0]).toBe(0);
+});
+
+it('a rebalance to a pod without shards risks three calls', async () => {
+  const { run, world } = await withCalls();
+  world.world.node('C').crash();
+  await run.run(3_000);
+  const calls = Array.from({ length: 160 }, (_, index) => world.call('AB'[index % 2]));
+  await run.run(2_000);
+  forget(calls);
+  await run.restart('C');
+  await run.run(120_000);
+  expect([calls.filter(({ caller }) => caller.isOver).length, run.shares[2]]).toEqual([3, 0]);
+});
