@@ -3191,6 +3191,9 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.upperAscii() in ['OUTBOUND', 'INBOUND', 'NONE']
                           message: must be one of Outbound, Inbound, None
+                    brake:
+                      description: "Whether a restart, rollout, cordon or rebalance first moves a few calls of each peer, and stops if the peer does not follow. Default: true."
+                      type: boolean
                     checkCalls:
                       description: "Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Default: true."
                       type: boolean
@@ -4028,7 +4031,7 @@ spec:
                         description: What is wrong.
                         type: string
                       count:
-                        description: How many calls or CDRs it is about; absent if it counts none.
+                        description: Of CallsEnded, the number of calls.
                         format: int64
                         minimum: 0
                         type: integer

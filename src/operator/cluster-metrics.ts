@@ -10,9 +10,10 @@ import type { OperatorMetrics } from './metrics.ts';
  * restarts and changes of the leader.
  */
 export function sampleClusters(metrics: OperatorMetrics, clusters: readonly SipCluster[]): void {
-  const { conditions, clusterPods, callsLost, lastLossCalls, lastLossTime } = metrics;
+  const { conditions, clusterPods, callsLost, lastLossCalls, lastLossTime, problems } = metrics;
   // Removes the series of deleted clusters and of former reasons.
-  for (const metric of [conditions, clusterPods, callsLost, lastLossCalls, lastLossTime]) metric.reset();
+  for (const metric of [conditions, clusterPods, callsLost, lastLossCalls, lastLossTime, problems])
+    metric.reset();
   for (const cluster of clusters)
     if (cluster.metadata.deletionTimestamp === undefined) sampleCluster(metrics, cluster);
 }
@@ -25,6 +26,8 @@ function sampleCluster(metrics: OperatorMetrics, { metadata, status: written }: 
     metrics.conditions.set({ ...cluster, condition: type, status: value, reason }, 1);
   metrics.clusterPods.set({ ...cluster, state: 'desired' }, replicasIn(lastValidSpec(status)));
   metrics.clusterPods.set({ ...cluster, state: 'ready' }, status.readyReplicas);
+  for (const { kind, pods, severity } of status.problems ?? [])
+    if (pods.length === 0) metrics.problems.set({ ...cluster, kind, severity }, 1);
   const losses = [status.callsLost, status.callsEnded].filter((each) => each !== undefined);
   const { last = 0, at } = losses.sort((one, other) => timeOf(other.at) - timeOf(one.at))[0] ?? {};
   metrics.callsLost.inc(

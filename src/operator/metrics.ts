@@ -24,6 +24,11 @@ export class OperatorMetrics extends MetricSet {
     'Always 1, for each condition of a SipCluster. All operators report the same series of a SipCluster, so aggregate them with max.',
     [...OF_CLUSTER, 'condition', 'status', 'reason'],
   );
+  readonly problems: Gauge<ClusterLabel | 'kind' | 'severity'> = this.gauge(
+    'rehome_problems',
+    'Problems of a SipCluster that only the operator knows, by kind and severity. Its pods report the others.',
+    [...OF_CLUSTER, 'kind', 'severity'],
+  );
   readonly clusterPods: Gauge<ClusterLabel | 'state'> = this.gauge(
     'rehome_operator_cluster_pods',
     'Number of pods of a SipCluster by state: desired, ready.',

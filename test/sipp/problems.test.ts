@@ -41,7 +41,11 @@ async function untilListed(...kinds: string[]): Promise<void> {
   const isListed = async (): Promise<boolean> => {
     const statuses = await Promise.all(fleet.pods.filter((pod) => pod.running).map((pod) => pod.status()));
     const all = statuses.flatMap((status) => status?.problems?.map(({ kind }) => kind) ?? ['silence']);
-    listed = [...new Set(all)].sort().join();
+    // These tests change the config of only one pod.
+    listed = [...new Set(all)]
+      .filter((kind) => kind !== 'SettingsDiffer')
+      .sort()
+      .join();
     return listed === kinds.sort().join();
   };
   await until(isListed, WITHIN_MS, kinds.join()).catch(() => undefined);

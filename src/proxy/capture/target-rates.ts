@@ -1,9 +1,11 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { sumOf } from '../../common/sum.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TargetTraffic } from '../../schema/reports/pod-report.ts';
 import type { CallOutcome } from '../base/decisions.ts';
+import type { PodFacts } from '../cluster/facts-message.ts';
 import { hasFailed } from './recent-events.ts';
 
 /** Rates are averages over this time, in seconds. */
@@ -11,8 +13,7 @@ const WINDOW_SECONDS = 60;
 
 /** A target with few calls is judged by at least so many, as far as they are at most so old. */
 const JUDGED = { calls: 10, seconds: 300 };
-/** Fewer failures may be bad luck. */
-const MIN_FAILURES = 3;
+const MAX_STATUSES = 1_000;
 
 /** What has happened in one second, by target. */
 type Counts = Map<string, Count>;
@@ -36,6 +37,8 @@ function noCounts(): Count {
 export class TargetRates {
   readonly #nowMs: () => number;
   readonly #seconds = new Map<number, Counts>();
+  /** The response with which each target has last failed a call. */
+  readonly #statuses = new BoundedMap<string, number>({ count: MAX_STATUSES });
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
@@ -51,8 +54,8 @@ export class TargetRates {
     }));
   }
 
-  /** The targets that have failed most of their recent calls. */
-  get failing(): { target: string; calls: number; failures: number }[] {
+  /** The calls by which each target is judged. */
+  get recent(): PodFacts['targets'] {
     const now = this.#nowMs() / SECOND_MS;
     this.#forget(now);
     const sums: Counts = new Map();
@@ -63,8 +66,13 @@ export class TargetRates {
         sums.set(target, { ...sum, calls: sum.calls + calls, faults: sum.faults + faults });
       }
     return [...sums]
-      .filter(([target, { calls, faults }]) => target !== '' && faults >= MIN_FAILURES && 2 * faults > calls)
-      .map(([target, { calls, faults }]) => ({ target, calls: Math.max(calls, faults), failures: faults }));
+      .filter(([target]) => target !== '')
+      .map(([target, { calls, faults }]) => ({
+        target,
+        calls: Math.max(calls, faults),
+        failures: faults,
+        status: this.#statuses.get(target) ?? 0,
+      }));
   }
 
   /** A call goes to an address. If its INVITE is open already, the address before has failed. */
@@ -78,6 +86,7 @@ export class TargetRates {
     const isOfSubscriber =
       OF_SUBSCRIBER.has(status) || (record.ringMs > 0 && (status === 408 || cause === 'unanswered'));
     this.#failed(record.target, OF_TARGET.has(cause) && !isOfSubscriber);
+    if (!isOfSubscriber) this.#statuses.set(record.target, cause === 'rejected' ? status : 0);
   }
 
   #failed(target: string, isFault: boolean): void {

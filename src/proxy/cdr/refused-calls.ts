@@ -11,6 +11,7 @@ import { headersForCdr } from './cdr-extras.ts';
 import type { CdrQueue } from './cdr-queue.ts';
 import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
+import { RefusalTally } from './refusal-tally.ts';
 
 /** Anyone can cause such CDRs, and they take disk space. */
 const MAX_PER_SECOND = 10;
@@ -28,6 +29,7 @@ export interface RefusedCallParts {
 
 /** Writes the CDRs of calls that the pod refuses: ten in a second at most. The others are counted. */
 export class RefusedCalls {
+  readonly tally: RefusalTally;
   readonly #runtime: Runtime;
   readonly #parts: RefusedCallParts;
   /** Ids of the last CDRs: a repeated INVITE is not a new call. */
@@ -38,6 +40,7 @@ export class RefusedCalls {
   constructor(runtime: Runtime, parts: RefusedCallParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.tally = new RefusalTally(runtime.monotonicMs);
   }
 
   /** The pod answers a request itself; only new calls count. */
@@ -51,6 +54,7 @@ export class RefusedCalls {
     if (this.#ids.has(id)) return;
     this.#inSecond++;
     this.#ids.add(id);
+    this.tally.add(refusal.rule, flow);
     const { numbers } = this.#parts.routes.dialings.read(request, flow);
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;

@@ -19,6 +19,7 @@ import { TRANSPORTS } from '../../common/transport.ts';
 import { diallingType } from '../../dialog/snapshot.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
+import { podFacts } from './facts-message.ts';
 import { agedOutcome } from './outcome-message.ts';
 import { ownText } from './own-text.ts';
 import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from './server-messages.ts';
@@ -42,6 +43,8 @@ export const REACH_LEVEL = 5;
 export const TRUNK_FLOWS_LEVEL = 5;
 /** Pods of a lower level neither send nor take `outcomes`. */
 export const OUTCOME_LEVEL = 5;
+/** Pods of a lower level neither send nor take `facts`. */
+export const FACTS_LEVEL = 5;
 
 /** What a pod without an operator announces about itself. */
 export interface AnnouncedStatus {
@@ -186,6 +189,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `standing`: whether the sender has stepped back or wants to. It is repeated while a path of the sender is broken.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `outcomes`: how endpoints have followed re-homes. A pod sends its own as they change, and all that it knows to a new pod.
+ * - `facts`: counts and digests of the sender, and its system clock, from which problems of the cluster follow.
  * - `giveBack`: an endpoint of this call has not followed it from the sender to the receiver, which moves the call back.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
@@ -286,6 +290,7 @@ const podMessage = union({
   standing: [122, { standing: [1, oneOf('serving', 'candidate', 'out')] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
   outcomes: [170, { outcomes: [1, list(agedOutcome)] }],
+  facts: [172, { facts: [1, podFacts], systemMs: [2, uint] }],
   giveBack: [171, { id: [1, text] }],
   registered: [
     32,

@@ -1,8 +1,8 @@
 import type { CdrQueue } from '../cdr/cdr-queue.ts';
 import type { Finding } from './problem-list.ts';
 
-/** What keeps CDRs from their receiver. */
-export function cdrProblems({ delivery, size }: Pick<CdrQueue, 'delivery' | 'size'>): Finding[] {
+/** What keeps CDRs from their receiver. `waiting` counts those of all pods. */
+export function cdrProblems(delivery: CdrQueue['delivery'], waiting: number): Finding[] {
   const { dropped, lastError } = delivery;
   const error = lastError === undefined ? '' : `; the last error is: ${lastError}`;
   const found: Finding[] = [];
@@ -14,6 +14,6 @@ export function cdrProblems({ delivery, size }: Pick<CdrQueue, 'delivery' | 'siz
     });
   }
   if (lastError !== undefined)
-    found.push({ kind: 'CdrsWaiting', what: `the CDR receiver fails; CDRs that wait: ${size}${error}` });
+    found.push({ kind: 'CdrsWaiting', what: `the CDR receiver fails; CDRs that wait: ${waiting}${error}` });
   return found;
 }

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { isAbsolute } from 'node:path';
 import { FileError } from '../../runtime/text-file.ts';
 import type { Problem } from '../../schema/base/problem.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
@@ -104,6 +105,10 @@ class FileCheck implements NamedFiles {
   #add(path: string, file: string, error: unknown): void {
     if (!(error instanceof FileError)) throw error;
     const code = error.isReadable ? 'CONFIG_VALUE' : 'CONFIG_UNREADABLE';
-    this.unusable.push({ path, code, message: error.message, file });
+    const base =
+      error.isReadable || isAbsolute(file)
+        ? ''
+        : `; this path is relative to the working directory, ${process.cwd()}`;
+    this.unusable.push({ path, code, message: error.message + base, file });
   }
 }

@@ -16,7 +16,7 @@ export interface Finding {
   /** Tells problems of one kind apart. */
   readonly subject?: string;
   readonly what: string;
-  /** The number in `what` that the cluster adds up. */
+  /** The number of calls that the operator counts as lost. */
   readonly count?: number;
 }
 

@@ -12,7 +12,7 @@ import type { RehomingServices } from '../rehoming/services.ts';
 import { startTargetChecks } from '../surveys/target-checks.ts';
 import type { TakeoverServices } from '../takeover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
-import { cdrProblems } from './cdr-problems.ts';
+import { clusterProblems } from './cluster-problems.ts';
 import { FileProblems } from './file-problems.ts';
 import { loadProblems } from './load-problems.ts';
 import { loginProblems } from './login-problems.ts';
@@ -48,7 +48,7 @@ export function buildProblems(
     Pick<TakeoverServices, 'brake' | 'lastCalls'>,
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
 ): ProblemServices {
-  const { cdrQueue, live, runtime } = given;
+  const { live, runtime } = given;
   const problems = new ProblemList(runtime);
   const files = new FileProblems(runtime, live);
   const ofTargets = { ...given, ...network };
@@ -59,7 +59,7 @@ export function buildProblems(
   problems.watch(
     () => meshProblems(node.report(), live.current),
     () => endedCalls(given.config.pod, given.lastCalls.ended),
-    () => cdrProblems(cdrQueue),
+    clusterProblems(given),
     () => files.found,
     () =>
       [...keys.refused].map(([subject, why]) => ({

@@ -1,17 +1,17 @@
 import { groupBy } from '../../common/group-by.ts';
 import type { TargetReport } from '../../schema/reports/pod-report.ts';
-import type { TargetRates } from '../capture/target-rates.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { TargetChooser } from '../routes/target-chooser.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Targets } from '../routes/targets.ts';
+import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Finding } from './problem-list.ts';
 
 export interface TargetProblemParts {
   readonly chooser: Pick<TargetChooser, 'failing'>;
-  readonly events: { readonly rates: Pick<TargetRates, 'failing'> };
   readonly relays: Pick<MediaRelays, 'unavailable'>;
+  readonly targetHosts: Pick<TargetHosts, 'failing' | 'hasResolved'>;
   readonly targetRegistrations: Pick<TargetRegistrations, 'reports'>;
   readonly targets: Pick<Targets, 'reports'>;
   readonly targetTls: Pick<TargetTls, 'failures'>;
@@ -19,15 +19,19 @@ export interface TargetProblemParts {
 
 /** What fails between this pod and its targets, relays, hooks and redirect servers. */
 export function targetProblems(parts: TargetProblemParts): Finding[] {
-  const { chooser, events, relays, targetRegistrations, targets, targetTls } = parts;
+  const { chooser, relays, targetHosts, targetRegistrations, targets, targetTls } = parts;
   const reachable = targets.reports.filter(({ unreachable }) => !unreachable);
   return [
     ...[...groupBy(reachable, ({ target }) => target)].flatMap(serverProblems),
-    ...events.rates.failing.map(({ calls, failures, target }): Finding => ({
-      kind: 'TargetFailing',
-      subject: target,
-      what: `target ${target} has failed ${failures} of its last ${calls} calls`,
-    })),
+    ...targetHosts.failing.map((subject): Finding =>
+      targetHosts.hasResolved(subject)
+        ? { kind: 'DnsFailing', subject, what: `DNS no longer resolves the name ${subject} of a target` }
+        : {
+            kind: 'NameUnresolved',
+            subject,
+            what: `the name ${subject} of a target does not resolve in DNS`,
+          },
+    ),
     ...targetRegistrations.reports
       .filter(({ registered }) => !registered)
       .map(({ target, why }): Finding => ({

@@ -50,7 +50,9 @@ export function statusProblems(world: World, findings: readonly (Finding | undef
   const statuses = presentPods(world).flatMap(({ reachable, report }) =>
     reachable && report ? [report.status] : [],
   );
-  const all = [...findings, failingRollout(world)];
+  // The additional pod of a rollout may have to share a node.
+  const lasting = findings.filter((each) => each?.reason !== 'NodeHasMajority' || world.outdated.size === 0);
+  const all = [...lasting, failingRollout(world)];
   const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs);
   return worstFirst([...own, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
 }

@@ -3,7 +3,7 @@ import { podNameOf } from '../base/member-id.ts';
 import { object, list, type ValueOf } from '../base/schema.ts';
 import { anyText, choice } from '../base/schema-value.ts';
 import { count, time } from '../status/status-schema.ts';
-import { PROBLEM_KINDS } from './problem-kinds.ts';
+import { PROBLEM_KINDS, type ProblemKind } from './problem-kinds.ts';
 
 const fields = {
   kind: { schema: anyText, doc: 'Kind of the problem, such as CdrsWaiting.' },
@@ -16,7 +16,7 @@ const fields = {
   what: { schema: anyText, doc: 'What is wrong.', default: '' },
   count: {
     schema: count,
-    doc: 'How many calls or CDRs it is about; absent if it counts none.',
+    doc: 'Of CallsEnded, the number of calls.',
     optional: true,
   },
   cost: { schema: anyText, doc: 'What it costs.', default: '' },
@@ -38,6 +38,16 @@ export type ClusterProblem = ValueOf<typeof clusterProblemSchema>;
 
 const RANKS: readonly string[] = Object.keys(PROBLEM_KINDS);
 
+/** Pods judge these kinds from shared facts, and differ only in how recent their facts are. */
+const OF_CLUSTER: readonly string[] = [
+  'CallsRefused',
+  'ClockWrong',
+  'ContactIgnored',
+  'PeerNotFollowing',
+  'SettingsDiffer',
+  'TargetFailing',
+] satisfies ProblemKind[];
+
 /** Kinds of the operator or of a later release come first within their severity. */
 export function worstFirst<Entry extends PodProblem>(problems: readonly Entry[]): Entry[] {
   return sortedBy(problems, ({ kind, severity, subject }) => [
@@ -54,12 +64,17 @@ export function mergedProblems(
   const merged = new Map<string, ClusterProblem>();
   for (const { pod, problems = [] } of statuses)
     for (const problem of problems) {
-      const key = JSON.stringify([problem.kind, problem.subject, problem.what]);
+      const key = JSON.stringify([problem.kind, problem.subject, wordsOf(problem)]);
       const { pods = [], since = problem.since } = merged.get(key) ?? {};
       const earliest = since < problem.since ? since : problem.since;
       merged.set(key, { ...problem, since: earliest, pods: [...pods, podNameOf(pod)] });
     }
   return worstFirst([...merged.values()]);
+}
+
+function wordsOf({ kind, what }: PodProblem): string {
+  if (kind === 'CdrsWaiting') return withoutNumbers(what);
+  return OF_CLUSTER.includes(kind) ? '' : what;
 }
 
 /** A text without its numbers. Two versions of a problem that differ only in these are no news. */

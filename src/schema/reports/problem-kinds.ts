@@ -101,6 +101,11 @@ export const PROBLEM_KINDS = {
     action:
       'After the repair, run "rehome drill" with a call of this peer. A drill that passes clears the problem.',
   },
+  NameUnresolved: {
+    severity: 'critical',
+    cost: 'No call goes to this address, and calls from it are not recognised.',
+    action: 'Correct the name in the target, or repair DNS.',
+  },
   TargetDown: {
     severity: 'critical',
     cost: 'Its calls go to the overflow of their route, or fail.',
@@ -204,6 +209,29 @@ export const PROBLEM_KINDS = {
     severity: 'warning',
     cost: 'The pod still runs with the former value.',
     action: 'Run "rehome restart", or undo the change.',
+  },
+  SettingsDiffer: {
+    severity: 'warning',
+    cost: 'What becomes of a call depends on the pod that it reaches.',
+    action: 'Write the same setting into the configs of all pods of the site.',
+    afterMs: 30_000,
+  },
+  CallsRefused: {
+    severity: 'warning',
+    cost: 'These calls fail, which does no harm if their sender is a scanner.',
+    action:
+      'Read them with "rehome trace --since 5m". Correct the sources, routes or limits, or block the sender in your firewall.',
+  },
+  DnsFailing: {
+    severity: 'warning',
+    cost: 'Running pods keep the last answer, but a pod that starts now has no address for this name.',
+    action: 'Restart no pod now. Repair DNS, or correct the name in the target.',
+  },
+  ClockWrong: {
+    severity: 'warning',
+    cost: 'Its CDRs, logs and traces have wrong times.',
+    action: 'Synchronise the clocks of all machines, as with NTP.',
+    afterMs: 15_000,
   },
   OperatorSilent: {
     severity: 'warning',

@@ -57,3 +57,28 @@ test('a malformed status does not fail the scrape', async () => {
   const broken = { conditions: 'none', readyReplicas: 'x', callsLost: { total: -1, at: 5 } };
   expect((await seriesOf({ ...sipCluster('edge'), status: broken })).join()).not.toMatch(/NaN|-1/);
 });
+
+test('the calls that a stopping pod has ended count once as lost, also when the pod is gone', async () => {
+  const cluster = settled({ shards: 3 });
+  const since = '2027-01-01T00:00:00Z';
+  cluster.pods[0].problems = [
+    { kind: 'CallsEnded', severity: 'critical', subject: 'edge-0', what: 'ended', count: 10, since },
+  ];
+  cluster.run(20);
+  cluster.pods[0].problems = [];
+  cluster.run(20);
+  expect(await seriesOf({ ...sipCluster('edge'), status: cluster.status })).toEqual(
+    expect.arrayContaining(['calls_lost_total{} 10', 'last_loss_calls{} 10']),
+  );
+});
+
+test('only the problems that no pod reports are in the metric of problems', async () => {
+  const problem = { kind: 'NoPodReady', severity: 'critical', since: '2027-01-01T00:00:00Z', pods: [] };
+  await seriesOf({
+    ...sipCluster('edge'),
+    status: { ...status, problems: [problem, { ...problem, kind: 'NoCopy', pods: ['edge-0'] }] },
+  });
+  expect((await metrics.text()).match(/^rehome_problems.*/gm)).toEqual([
+    expect.stringContaining('kind="NoPodReady"'),
+  ]);
+});

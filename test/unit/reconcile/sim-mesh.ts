@@ -48,7 +48,8 @@ export class SimMesh {
     const isDrained = !isStaying(owner);
     const drained = state.inSync.find((member) => isDrained && isStaying(this.#byMember(member))) ?? '';
     const receiver = this.#byMember(state.inSync.includes(asked) ? asked : drained);
-    if (receiver !== undefined) this.#takeOver(shard, state, receiver, 'handover');
+    if (receiver !== undefined && owner.brake === undefined)
+      this.#takeOver(shard, state, receiver, 'handover');
     else this.#sync(shard, state, owner);
   }
 

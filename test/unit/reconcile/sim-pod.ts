@@ -59,6 +59,8 @@ export interface SimPod {
   granted: Record<string, number>;
   takeovers: TakeoverReport[];
   problems: PodProblem[];
+  /** Why it refuses all handovers. */
+  brake?: string;
   missingMounts?: string[];
   targetRegistrations?: TargetRegistrationStatus[];
   unavailableMediaRelays?: string[];
@@ -136,7 +138,9 @@ export function reportOf(
     ringing: 0,
     relaying: 0,
     takeovers: pod.takeovers,
-    refusedHandOvers: [],
+    refusedHandOvers: (pod.state?.handOver ?? []).flatMap(({ shard, to }) =>
+      pod.brake === undefined ? [] : { shard, to, why: pod.brake },
+    ),
     missingMounts: pod.missingMounts,
     ...(pod.state?.callMove && { callMove: callMoveReport(pod, pod.state.callMove) }),
   };

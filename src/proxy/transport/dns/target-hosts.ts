@@ -143,6 +143,11 @@ export class TargetHosts {
     return [...this.#names.keys()].filter((name) => !this.hasResolved(name));
   }
 
+  /** The names in the config whose last lookup has failed. */
+  get failing(): string[] {
+    return [...this.#names].filter(([, { isFailing }]) => isFailing).map(([name]) => name);
+  }
+
   hasResolved(name: string): boolean {
     return (this.#names.get(name)?.addresses.size ?? 0) > 0;
   }
@@ -250,9 +255,9 @@ export class TargetHosts {
       await Promise.all(searches);
       // A domain with servers needs no address of its own.
       const hasServers = [...known.domains.values()].some(({ servers }) => servers.size > 0);
-      if (hasServers && isNoRecord(error)) return;
-      this.#failed(name, `${name} A`, whyFailed(error), known.isFailing);
-      known.isFailing = true;
+      const isFailing = !hasServers || !isNoRecord(error);
+      if (isFailing) this.#failed(name, `${name} A`, whyFailed(error), known.isFailing);
+      known.isFailing = isFailing;
     } finally {
       known.isAsked = false;
     }

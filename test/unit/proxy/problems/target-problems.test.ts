@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { clusterProblems } from '../../../../src/proxy/problems/cluster-problems.ts';
 import { ProblemList } from '../../../../src/proxy/problems/problem-list.ts';
 import { targetProblems } from '../../../../src/proxy/problems/target-problems.ts';
 import { CallWorld } from '../../../sim/calls/call-world.ts';
@@ -8,7 +9,9 @@ async function watched() {
   await world.run(4_000);
   const { pod } = world.proxy('A');
   const problems = new ProblemList(pod.runtime);
-  problems.watch(() => targetProblems({ ...pod, targetTls: { failures: { reports: [] } } }));
+  problems.watch(clusterProblems(pod), () =>
+    targetProblems({ ...pod, targetTls: { failures: { reports: [] } } }),
+  );
   problems.start();
   const call = async (statuses, pauseMs) => {
     for (const status of statuses) {

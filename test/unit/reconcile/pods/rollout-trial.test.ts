@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { plan } from '../../../../src/reconcile/plan.ts';
 import { conditionIn } from '../../../../src/reconcile/status/status.ts';
+import { BRAKE_HOLDING, BRAKE_TRYING } from '../../../../src/schema/reports/rehome-outcome.ts';
 import { checkPlan } from '../invariants.ts';
 import { eventCounts, settled } from '../settled.ts';
 import { EARLIER_IMAGE } from '../sim-pod.ts';
@@ -57,6 +58,20 @@ describe.each([1, 0])('a rollout with maxSurge %i', (maxSurge) => {
       'True',
       undefined,
     ]);
+  });
+
+  test.each([
+    [BRAKE_TRYING, 'False'],
+    [`${BRAKE_HOLDING}, because target pbx drops calls`, 'True'],
+  ])('deletes no pod and drains no second one while the first says "%s"', (why, stalled) => {
+    begin();
+    for (const pod of old) pod.brake = why;
+    cluster.run(70, (_, planned) => checkPlan(cluster, planned));
+    expect([working().length, old.every((pod) => cluster.pods.includes(pod))]).toEqual([2, true]);
+    expect(condition('Stalled').status).toBe(stalled);
+    for (const pod of old) pod.brake = undefined;
+    cluster.settle(300, checkPlan);
+    expect([working(), condition('Stalled').status]).toEqual([[], 'False']);
   });
 
   test('that is halted can be rolled back without touching a working pod', () => {
