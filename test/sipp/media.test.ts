@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { runDrill } from '../../src/cli/commands/drill.ts';
 import type { RelayEngineName } from '../../src/schema/config/proxy-config.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
@@ -6,6 +7,7 @@ import { Voice } from '../../workbench/phones/voice.ts';
 import { relayOf, startRelays, useRelays, type MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
 import { nightlyDescribe } from '../nightly.ts';
+import { commandAt } from './console.ts';
 import { ENDS, Fleet, hangUp, holdAndResume, type HeldCall } from './fleet.ts';
 import { relaysThere, withRelays } from './media-relay.ts';
 import { testNetwork } from './network.ts';
@@ -184,3 +186,23 @@ function invitesOf({ ledger: { entries } }: PhoneCall): number {
     ({ method, repeat, status, way }) => way === 'received' && method === 'INVITE' && status === 0 && !repeat,
   ).length;
 }
+
+(relaysThere('rtpengine') ? nightlyDescribe : describe.skip)('a drill of a call with a relay', () => {
+  test(
+    'shows the side whose audio stops',
+    async () => {
+      const fleet = await talkingFleet('rtpengine');
+      closing.pop();
+      call.callee.rule = () => {
+        call.callee.rule = undefined;
+        voices[1].stop();
+      };
+      const { code, stdout } = await commandAt(fleet.pod(0).url, ['drill', runDrill, '--count', '1']);
+      expect([code, stdout]).toEqual([
+        1,
+        expect.stringMatching(/audio at the relay +continues +has stopped/),
+      ]);
+    },
+    TIMEOUT_MS,
+  );
+});

@@ -5,6 +5,7 @@ import type { Survey } from '../../reach/comparison.ts';
 import type { LegReach, ReachReport } from '../../schema/reports/rehome-outcome.ts';
 import { BOTH_LEGS } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { localFlow } from '../cluster/peers.ts';
 import { peerOf } from '../rehoming/peer-outcomes.ts';
@@ -19,6 +20,7 @@ const MAX_PATHS = 3;
 
 export interface ReachReportsParts {
   readonly calls: Calls;
+  readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly surveys: Surveys;
@@ -48,7 +50,7 @@ export class ReachReports {
 
   /** A connection dies with its pod, so only the other paths count. A datagram can leave from any pod. */
   async #survey(record: DialogRecord, leg: LegIndex): Promise<LegReach> {
-    const { mesh, nextHops, surveys } = this.#parts;
+    const { leaving, mesh, nextHops, surveys } = this.#parts;
     const peer = peerOf(record.legs[leg]);
     const paths = await new Promise<readonly Path[]>((resolve) => {
       nextHops.allOf(withOwnLegs(record), leg, resolve);
@@ -66,7 +68,10 @@ export class ReachReports {
       { pod: mesh.pod, reaches: survey.reaches },
       ...survey.opinions,
     ]);
-    const pods = [mesh.pod, ...surveys.neighbours].map((pod) => ({
+    // A pod that is stopping, or has given no opinion, says nothing about the endpoint.
+    const counts = (pod: string): boolean =>
+      !leaving.has(pod) && (flows.length === 0 || opinions.some((each) => each.pod === pod));
+    const pods = [mesh.pod, ...surveys.neighbours.filter(counts)].map((pod) => ({
       pod,
       reaches: opinions.some((each) => each.pod === pod && each.reaches),
     }));

@@ -51,7 +51,7 @@ export class MoveBrake {
   /** A person has ordered this pod to give up its calls anyway: for a cordon or a rollout, or for a restart. */
   readonly forced = { byOrder: false, byRestart: false };
   /** Until when a pod that shuts down may keep calls. It has no time for trials, and only heeds what is known. */
-  stopsAtMs: number = Infinity;
+  stopsAtMs: number | undefined;
   readonly #parts: MoveBrakeParts;
   readonly #trials: MoveTrials;
   /** The peers that have had more calls here than a trial takes, since the present moves began. */
@@ -83,7 +83,7 @@ export class MoveBrake {
     this.#noteReview();
     const waits = this.#holds(braked);
     const untried = braked.filter(
-      ({ cause, shard }) => this.stopsAtMs === Infinity && TRIED.includes(cause) && !waits.has(shard),
+      ({ cause, shard }) => this.stopsAtMs === undefined && TRIED.includes(cause) && !waits.has(shard),
     );
     for (const shard of this.#trials.advance(this.#loadsOf(untried), mayHandOver))
       waits.set(shard, BRAKE_TRYING);
@@ -95,13 +95,11 @@ export class MoveBrake {
   async rehearse(): Promise<string | undefined> {
     const { mesh, runtime } = this.#parts;
     const { receivers } = this.#trials;
-    const moves = mesh
-      .ownedShards()
-      .map((shard, index) => ({
-        shard,
-        to: receivers[index % receivers.length] ?? '',
-        cause: 'TemplateChanged',
-      }));
+    const moves = mesh.ownedShards().map((shard, index) => ({
+      shard,
+      to: receivers[index % receivers.length] ?? '',
+      cause: 'TemplateChanged',
+    }));
     for (;;) {
       const [why] = this.review(moves, false).values();
       if (why !== BRAKE_TRYING) return why;
@@ -110,7 +108,7 @@ export class MoveBrake {
   }
 
   get #isOn(): boolean {
-    if (this.#parts.runtime.monotonicMs() >= this.stopsAtMs) return false;
+    if (this.#parts.runtime.monotonicMs() >= (this.stopsAtMs ?? Infinity)) return false;
     return !this.forced.byOrder && !this.forced.byRestart && this.#parts.config.rehoming.brake !== false;
   }
 

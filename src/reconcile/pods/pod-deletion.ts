@@ -1,5 +1,5 @@
 import type { RosterMember } from '../../schema/resources/sip-cluster.ts';
-import { isBraking } from '../views/brake.ts';
+import { isOfBrake } from '../views/brake.ts';
 import { isLost } from '../views/evidence.ts';
 import { countedPods, countsAsReplica, inPlaceRollout, type MoveReason } from './pods-to-drain.ts';
 import { requestedSinceMs, type Decisions, type Move } from '../shards/moves.ts';
@@ -113,9 +113,10 @@ function isIdleAndAlone(pod: PodView, world: World): boolean {
 
 function isLate(move: Move, { nowMs }: World): boolean {
   const since = requestedSinceMs(move);
-  return (
-    move.requested && !isBraking(move.from) && since !== undefined && nowMs - since >= HANDOVER_TIMEOUT_MS
-  );
+  const isBraked =
+    isOfBrake(move.shard.resource.status?.pendingMove?.refused) ||
+    move.from.report?.refusedHandOvers.some(({ why }) => isOfBrake(why)) === true;
+  return move.requested && !isBraked && since !== undefined && nowMs - since >= HANDOVER_TIMEOUT_MS;
 }
 
 /** Every shard with a copy on this pod must have a complete copy on a pod that stays. */

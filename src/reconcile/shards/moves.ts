@@ -3,6 +3,7 @@ import { memoised } from '../../common/memoised.ts';
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import type { RosterStatus } from '../../schema/status/cluster-status-schema.ts';
+import { isOfBrake } from '../views/brake.ts';
 import { whyUnsettled } from '../views/settled.ts';
 import type { Assignment, PlacementView } from './assignment.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
@@ -118,14 +119,15 @@ function progressOf({ requested, shard }: Move): Rank {
   return [!requested, shard.dialogs, shard.name];
 }
 
-/** The entry in the status for a move in progress, or for a request that cannot be fulfilled. */
+/** The entry in the status for a move in progress, or for a request that cannot be fulfilled. Its time begins anew when the brake lets it go. */
 export function pendingMove(world: Decisions, { shard, refused }: Assignment): PendingMove | undefined {
   const move = world.moves.find((each) => each.shard === shard);
   const before = shard.resource.status?.pendingMove;
   const desired = move === undefined ? rejectedRequest(shard, refused) : requestedMove(move);
   if (desired === undefined) return undefined;
   const isSame = before?.to === desired.to && before.from === desired.from && before.cause === desired.cause;
-  return { ...desired, requestedAt: isSame ? before.requestedAt : new Date(world.nowMs).toISOString() };
+  const goesOn = isSame && (isOfBrake(desired.refused) || !isOfBrake(before.refused));
+  return { ...desired, requestedAt: goesOn ? before.requestedAt : new Date(world.nowMs).toISOString() };
 }
 
 /** When the move was requested, in milliseconds since 1970; undefined if the status does not have it yet. */

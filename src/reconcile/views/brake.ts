@@ -9,14 +9,11 @@ export function isForced({ object }: PodView): boolean {
 
 /** Why a pod keeps its calls, because a peer does not follow; undefined if it does not. */
 export function whyHeld(pod: PodView): string | undefined {
-  return refusalsOf(pod).find((why) => why.startsWith(BRAKE_HOLDING));
+  if (isForced(pod)) return undefined;
+  return pod.report?.refusedHandOvers.find(({ why }) => why.startsWith(BRAKE_HOLDING))?.why;
 }
 
-/** Whether a pod delays its handovers on purpose, so that they do not time out. */
-export function isBraking(pod: PodView): boolean {
-  return whyHeld(pod) !== undefined || refusalsOf(pod).includes(BRAKE_TRYING);
-}
-
-function refusalsOf(pod: PodView): string[] {
-  return isForced(pod) ? [] : (pod.report?.refusedHandOvers.map(({ why }) => why) ?? []);
+/** Whether a pod that refuses a handover with these words delays it on purpose, so that the handover does not time out. */
+export function isOfBrake(why = ''): boolean {
+  return why === BRAKE_TRYING || why.startsWith(BRAKE_HOLDING);
 }

@@ -17,7 +17,7 @@ describe('with --url', () => {
 
   test('cordon asks one pod after the other until one takes the order', async () => {
     const urls = await urlsOf([503, 'this is a witness'], [200, '{"changed":false}'], [200, '{}']);
-    const ran = await cluster.run('cordon', runCordon, ['edge-1', ...urls]);
+    const ran = await cluster.run('cordon', runCordon, ['edge-1', '--no-wait', ...urls]);
     expect(ran).toEqual({ code: 0, stdout: 'pod/edge-1 already cordoned\n', stderr: '' });
     expect(pods.map(({ asked }) => asked)).toEqual([['/orders?token=secret'], ['/orders?token=secret'], []]);
   });

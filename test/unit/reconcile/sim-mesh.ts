@@ -44,6 +44,10 @@ export class SimMesh {
       if (isFrozen !== undefined || this.#hasMajority()) this.#inherit(shard, state);
       return;
     }
+    this.#handOver(shard, state, owner);
+  }
+
+  #handOver(shard: string, state: SimShard, owner: SimPod): void {
     const asked = owner.state?.handOver.find((each) => each.shard === shard)?.to ?? '';
     const isDrained = !isStaying(owner);
     const drained = state.inSync.find((member) => isDrained && isStaying(this.#byMember(member))) ?? '';

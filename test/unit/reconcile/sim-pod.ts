@@ -138,9 +138,7 @@ export function reportOf(
     ringing: 0,
     relaying: 0,
     takeovers: pod.takeovers,
-    refusedHandOvers: (pod.state?.handOver ?? []).flatMap(({ shard, to }) =>
-      pod.brake === undefined ? [] : { shard, to, why: pod.brake },
-    ),
+    refusedHandOvers: refusalsOf(pod),
     missingMounts: pod.missingMounts,
     ...(pod.state?.callMove && { callMove: callMoveReport(pod, pod.state.callMove) }),
   };
@@ -173,4 +171,8 @@ function shardStatus(shard: string, { owner, epoch, standbys, inSync }: SimShard
     standbys: isOwner ? standbys : [],
     standbysInSync: isOwner ? inSync : [],
   };
+}
+
+function refusalsOf({ brake: why, state }: SimPod): ControlReport['refusedHandOvers'] {
+  return why === undefined ? [] : (state?.handOver ?? []).map(({ shard, to }) => ({ shard, to, why }));
 }

@@ -64,6 +64,7 @@ describe('StateApplier', () => {
   beforeEach(() => {
     pod = {
       assignment: { assign: jest.fn() },
+      brake: { forced: {} },
       listeners: { learnNames: jest.fn() },
       live: new LiveConfig(proxyConfig(), fakeRuntime(new ManualClock())),
       requestedMoves: { replace: jest.fn() },
