@@ -15,7 +15,6 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { FinalByes, type FinalByesParts } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
-import type { MoveBrake } from './move-brake.ts';
 import { RehomingWatch } from './rehoming-watch.ts';
 
 /** How long calls may ring on before they get 503, in ms. */
@@ -43,7 +42,6 @@ export type SiteRemainder = () => Pick<SiteDrainStatus, 'callsThroughPods' | 'sh
 
 export interface DrainParts extends FinalByesParts {
   readonly backlog: Backlog;
-  readonly brake: MoveBrake;
   readonly calls: Calls;
   readonly cdrQueue: CdrQueue;
   readonly choices: TargetChoices;
@@ -95,7 +93,7 @@ export class Drain {
     const { calls, leaving, mesh, placement } = this.#parts;
     placement.isCordoned = true;
     this.#beganMs = this.#runtime.monotonicMs();
-    this.#parts.brake.stopsAtMs = this.#beganMs + this.#parts.config.drain.deletionWaitMs;
+    this.#parts.handovers.stopsAtMs = this.#beganMs + this.#parts.config.drain.deletionWaitMs;
     const owned = mesh.ownedShards();
     if (owned.length > 0)
       await this.#until(CORDON_GRACE_MS, () => placement.isPastGrace() || !this.#hasSuccessor());
@@ -218,9 +216,9 @@ export class Drain {
 
   /** Whether this pod keeps its shards for now: a peer would not follow, or a successor lacks its number tables. */
   #keepsShards(): boolean {
-    const { brake, mesh, missingTables } = this.#parts;
+    const { handovers, mesh, missingTables } = this.#parts;
     return (
-      !this.#isOverdue && (brake.isHolding || mesh.alivePods().some((pod) => missingTables.isBehind(pod)))
+      !this.#isOverdue && (handovers.areHeld || mesh.alivePods().some((pod) => missingTables.isBehind(pod)))
     );
   }
 

@@ -80,6 +80,16 @@ export class Handovers {
     this.#parts = parts;
   }
 
+  /** Whether shards stay here because a peer would not follow. */
+  get areHeld(): boolean {
+    return this.#parts.brake.isHolding;
+  }
+
+  /** The pod shuts down, and may hold shards only until this time. */
+  set stopsAtMs(atMs: number) {
+    this.#parts.brake.stopsAtMs = atMs;
+  }
+
   get refused(): RefusedMove[] {
     return [...this.#refused.values()];
   }
