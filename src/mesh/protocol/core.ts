@@ -9,6 +9,8 @@ import { Peer } from './peer.ts';
 import { ShardState } from './shard-state.ts';
 
 const MAX_GUESTS = 16;
+/** For a while after its own timer was late, a pod counts only a share of a peer's silence: the peer may be as starved (protocol §2). */
+const LATE = { byMs: 100, forMs: 1000, share: 0.5 };
 /** With lists, a guest that has stayed this long makes room for a new one, which may bring the list of a site. */
 const GUEST_TURN_MS = 3000;
 const LARGE_PEERS = 8;
@@ -35,6 +37,9 @@ export class MeshCore {
   nowMs: number;
   /** Time for which this process was awake. A pause barely counts, so that peers do not seem silent after it. */
   awakeMs = 0;
+  #lateAtMs = -Infinity;
+  /** Before the first run, no timer can be late. */
+  #hasRun = false;
   /** When `tick` is due next. */
   wakeAtMs: number;
   /** The earliest time for the next run over all shards. */
@@ -93,7 +98,9 @@ export class MeshCore {
   advance(nowMs: number): number {
     const stepMs = nowMs - this.nowMs;
     if (stepMs <= 0) return 0;
-    this.awakeMs += Math.min(stepMs, this.settings.probeIntervalMs * 2);
+    const countedMs = Math.min(stepMs, this.settings.probeIntervalMs * 2);
+    if (this.#hasRun && nowMs - this.runAtMs > LATE.byMs) this.#lateAtMs = nowMs;
+    this.awakeMs += nowMs - this.#lateAtMs < LATE.forMs ? countedMs * LATE.share : countedMs;
     this.nowMs = nowMs;
     // A busy process is late, too, but not by that much.
     if (nowMs - this.runAtMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
@@ -117,6 +124,7 @@ export class MeshCore {
 
   /** Begins a run over all shards, whose parts ask for the next one. */
   beginRun(): void {
+    this.#hasRun = true;
     const { freeShards, mostIntervals, shardsPerMs } = RUN_PAUSE;
     const pauseMs = Math.max(0, this.shards.size - freeShards) / shardsPerMs;
     this.restsUntilMs = this.nowMs + Math.min(pauseMs, mostIntervals * this.settings.probeIntervalMs);
