@@ -7,6 +7,16 @@ export const SAFETY: readonly Rule[] = [
   'no call has two bills that do not say so',
 ];
 
+/** Nor may any load break these, if nothing else fails. */
+export const UNDER_ANY_LOAD: readonly Rule[] = [
+  'the messages of an endpoint keep their order',
+  'a request reaches the other end once',
+  'an INVITE has one final response',
+  'an INVITE that has got a response gets a final one',
+  'a refused call reaches no callee',
+  'a call has one CDR',
+];
+
 const REFUSED = 'a new call is not refused for a failure';
 const OUTLIVED = 'a call outlives its server';
 export const REHOMED = 'a call is re-homed within seconds';

@@ -1,7 +1,7 @@
 import { describeViolations, historiesIn, violationsIn, type Violation } from '../judge.ts';
 import { exceptionFor } from './exceptions.ts';
 import { exposureOf, type Exposure } from './exposure.ts';
-import { failuresIn, isDrop, SAFETY } from './harms.ts';
+import { failuresIn, isDrop, SAFETY, UNDER_ANY_LOAD } from './harms.ts';
 import { lateRehomes } from './late-rehomes.ts';
 import type { Recording } from './play.ts';
 
@@ -42,6 +42,7 @@ export function verdictOn(run: Recording): Verdict {
       ...run.unprotected.map((remark) => ({ ...remark, rule: 'an answer waits for its copy' })),
     ],
   };
+  const binding = run.scenario.only === 'saturation' ? [...SAFETY, ...UNDER_ANY_LOAD] : SAFETY;
   for (const history of histories) {
     const harms = [...violationsIn(history), ...failuresIn(history), ...lateRehomes(history, run)];
     const isDropped = harms.some(isDrop);
@@ -51,7 +52,7 @@ export function verdictOn(run: Recording): Verdict {
       const violation = harm as Violation;
       const [text] = describeViolations({ violations: [violation] });
       const finding = { call: harm.call, rule: harm.rule, text };
-      if (SAFETY.includes(violation.rule)) verdict.failures.push(finding);
+      if (binding.includes(violation.rule)) verdict.failures.push(finding);
       else verdict.harms.push({ ...finding, exception: exceptionFor({ harm, history, isDropped, run }) });
     }
   }
