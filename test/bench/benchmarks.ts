@@ -19,6 +19,7 @@ import { benchMove } from './move-time.ts';
 import { benchOperatorAtRest } from './operator-rest.ts';
 import { benchOverload } from './overload.ts';
 import { benchSizing } from './sizing.ts';
+import { benchSurge } from './surge.ts';
 import { benchParse } from './parse.ts';
 import { benchPeer, type PeerOptions } from './peer-ratios.ts';
 import { REAL_LOAD, SHORT_REAL_LOAD } from './real-calls.ts';
@@ -78,6 +79,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
   },
   // A short run would not reach the capacity.
   { name: 'overload', isPossible: sippThere, run: async (short) => (short ? [] : benchOverload()) },
+  { name: 'surge-udp', isPossible: sippThere, run: async (short) => (short ? [] : benchSurge('UDP')) },
+  { name: 'surge-tcp', isPossible: sippThere, run: async (short) => (short ? [] : benchSurge('TCP')) },
 
   {
     name: 'receiver',

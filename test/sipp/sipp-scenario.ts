@@ -46,6 +46,7 @@ function renderStep(step: Step, writing: Writing): string {
       return send(
         renderRequest(step.method, step.options, writing),
         step.method !== 'ACK' && !step.options.once,
+        step.options.isTimed,
       );
     case 'response':
       return send(
@@ -65,8 +66,8 @@ function renderStep(step: Step, writing: Writing): string {
   }
 }
 
-function send(text: string, repeats: boolean): string {
-  return `<send${repeats ? ' retrans="500"' : ''}><![CDATA[\n\n${text}\n]]></send>`;
+function send(text: string, repeats: boolean, isTimed = false): string {
+  return `<send${repeats ? ' retrans="500"' : ''}${isTimed ? ' start_rtd="1"' : ''}><![CDATA[\n\n${text}\n]]></send>`;
 }
 
 function renderExpectRequest(method: string, options: ExpectOptions, writing: Writing): string {
@@ -93,10 +94,11 @@ function receive(
 ): string {
   const optional = options.optional === true ? ' optional="true"' : '';
   const timeout = options.timeoutMs === undefined ? '' : ` timeout="${String(options.timeoutMs)}"`;
+  const timed = options.isTimed === true ? ' rtd="1" repeat_rtd="true"' : '';
   const checks = (options.checks ?? []).map((check) => renderCheck(check, writing));
   const all = [...(also.captures ?? []), ...checks];
   const action = all.length === 0 ? '' : `<action>\n${all.join('\n')}\n</action>`;
-  return `<recv ${what}${optional}${timeout}${also.routes ? ' rrs="true"' : ''}>${action}</recv>`;
+  return `<recv ${what}${optional}${timeout}${timed}${also.routes ? ' rrs="true"' : ''}>${action}</recv>`;
 }
 
 function renderCheck(check: Check, writing: Writing): string {

@@ -29,6 +29,8 @@ export interface SendOptions {
   repeatAfterMs?: number;
   /** For a request: Request-URI, if it is not that of the dialog. */
   uri?: string;
+  /** For a request: starts the clock that a timed response stops. */
+  isTimed?: boolean;
 }
 
 /** Options for a message to wait for. */
@@ -36,6 +38,7 @@ export interface ExpectOptions {
   optional?: boolean;
   checks?: Check[];
   timeoutMs?: number;
+  isTimed?: boolean;
 }
 
 export function request(method: string, options: SendOptions = {}): Step {

@@ -36,6 +36,8 @@ export interface SippOptions {
   /** Duration of a call of the built-in scenario in ms. */
   lengthMs?: number;
   timeoutS?: number;
+  /** Whether the result has `responsesMs`. */
+  isTimed?: boolean;
 }
 
 /** Statistics of a sipp process. */
@@ -47,6 +49,8 @@ export interface SippResult {
   unexpected: number;
   /** Contents of its error log. */
   errors: string;
+  /** How long each timed response took. */
+  responsesMs?: number[];
 }
 
 const DEFAULT_TIMEOUT_S = 30;
@@ -82,8 +86,11 @@ export class Sipp {
         clearTimeout(deadline);
         const counted = readCounts(dir);
         const errors = complaint + textOf(join(dir, 'errors.log'));
+        const times = options.isTimed && {
+          responsesMs: readTimes(join(dir, `scenario_${this.#child.pid}_rtt.csv`)),
+        };
         rmSync(dir, { recursive: true, force: true });
-        resolve({ exitCode: code ?? -1, ...counted, errors });
+        resolve({ exitCode: code ?? -1, ...counted, ...times, errors });
       });
     });
   }
@@ -138,6 +145,7 @@ function arguments_(options: SippOptions, dir: string): string[] {
     '-trace_err',
     '-error_file',
     join(dir, 'errors.log'),
+    ...(options.isTimed ? ['-trace_rtt', '-rtt_freq', '1'] : []),
     ...(options.lengthMs === undefined ? [] : ['-d', String(options.lengthMs)]),
   ];
 }
@@ -162,6 +170,11 @@ function readCounts(dir: string): Counts {
     retransmissions: count('Retransmissions(C)'),
     unexpected: count('FailedUnexpectedMessage(C)'),
   };
+}
+
+function readTimes(file: string): number[] {
+  const [, ...rows] = textOf(file).trim().split('\n');
+  return rows.map((row) => Number(row.split(';')[1]));
 }
 
 function textOf(file: string): string {
