@@ -5,13 +5,13 @@ const SHOWN_MS = 60_000;
 
 /** Counts the requests that the pod refuses for lack of CPU time. */
 export class OverloadRefusals {
-  readonly #reports: LimitReports;
+  readonly #limitReports: LimitReports;
   readonly #monotonicMs: () => number;
   #count = 0;
   #lastMs = -Infinity;
 
   constructor(reports: LimitReports, monotonicMs: () => number) {
-    this.#reports = reports;
+    this.#limitReports = reports;
     this.#monotonicMs = monotonicMs;
   }
 
@@ -23,6 +23,6 @@ export class OverloadRefusals {
   add(source: string): void {
     this.#count = this.recent + 1;
     this.#lastMs = this.#monotonicMs();
-    this.#reports.add('overload', source);
+    this.#limitReports.add('overload', source);
   }
 }

@@ -28,6 +28,7 @@ import type { SipConnections } from '../transport/sockets.ts';
 import type { EntryRules } from './entry-rules.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
+import { MAX_URI_BYTES } from './locate-request.ts';
 import { POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import type { Reception } from './reception.ts';
 import { overloaded } from './request-location.ts';
@@ -186,7 +187,9 @@ export class Intake {
   }
 
   #laneOf(request: SipMessage, flow: Flow): Lane {
-    if (this.#parts.routes.isAdmittedFirst(request, flow)) return 'first';
+    // The request has not been validated yet.
+    const mayRoute = request.requestUri.length <= MAX_URI_BYTES;
+    if (mayRoute && this.#parts.routes.isAdmittedFirst(request, flow)) return 'first';
     return request.method === 'INVITE' ? 'call' : 'other';
   }
 

@@ -76,7 +76,7 @@ export interface LocatorParts {
 type Routed = Permitted | RouteAnswered | undefined;
 
 /** Longest Request-URI outside dialogs. Each route may have to search it. */
-const MAX_URI_BYTES = 2_048;
+export const MAX_URI_BYTES = 2_048;
 /** No subscription begins when this share of the room for calls is taken. */
 const SUBSCRIPTIONS_SHARE = 0.9;
 

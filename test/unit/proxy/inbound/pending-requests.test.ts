@@ -80,6 +80,19 @@ describe('ForwardedRequests', () => {
     expect(forwarded.size).toBe(1);
   });
 
+  test('keeps a later request from another pod until the first pod has caught up', () => {
+    const first = pending('1');
+    const later = message(pending('2').request.text.replace(/CSeq: \d+/, `CSeq: ${first.request.cseq + 1}`));
+    const waits = [];
+    const stalled = { wait: (_pod, done) => waits.push(done) } as never;
+    const isHeldAt = (nowMs: number): boolean => forwarded.hasEarlierElsewhere(later, 'c', nowMs, stalled);
+    forwarded.add('b', first, 0, 0);
+    expect([1_000, 10_000, 11_000].map(isHeldAt)).toEqual([true, true, true]);
+    expect(waits).toHaveLength(1);
+    waits[0](true);
+    expect(isHeldAt(12_000)).toBe(false);
+  });
+
   test('sends a repeated request to the same pod', () => {
     forwarded.add('b', pending('1'), 0);
     expect(forwarded.podOf(pending('1').request)).toBe('b');
