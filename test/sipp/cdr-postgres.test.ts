@@ -261,10 +261,12 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
   let placed = 0;
   /** The pod that has had the last call. */
   let [carrier] = pods;
-  const call = async (talk = () => pause(10)): Promise<void> => {
+  const call = async (talk = () => pause(10), number = ++placed): Promise<void> => {
     const beganMs = Date.now();
-    const caller = fleet.ring(carrier, { from: `"=cmd|\\\0" <sip:${++placed}@callers.test>` });
+    const caller = fleet.ring(carrier, { from: `"=cmd|\\\0" <sip:${number}@callers.test>` });
     const status = await caller.established;
+    // These callers take all the CPU time that the pod gets. The row of a call that is refused for another cause fails the test below.
+    if (status === 503 && (await whyRefused(carrier)).includes('overload')) return call(talk, number);
     if (status !== 200) throw new Error(`a call got ${status}\n${await whyRefused(carrier)}`);
     const upMs = Date.now();
     await talk();
@@ -311,12 +313,13 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
   await killCarrier();
   await load(CALLS, () => database.start());
 
+  const admitted = "cdrs WHERE record->>'rule' IS DISTINCT FROM 'overload'";
   const count = async (): Promise<number> =>
-    Number((await database.query('SELECT count(*) FROM cdrs').catch(() => []))[0]?.count);
+    Number((await database.query(`SELECT count(*) FROM ${admitted}`).catch(() => []))[0]?.count);
   await until(async () => (await count()) >= CALLS, 60_000, 'all rows');
   const rows = await database.query(
     "SELECT call_id, cause, duration_ms, end_guessed, record->'pods' AS pods, record->>'from' AS caller, " +
-      'extract(epoch FROM answer_time - start_time) * 1000 AS setup_ms FROM cdrs',
+      `extract(epoch FROM answer_time - start_time) * 1000 AS setup_ms FROM ${admitted}`,
   );
   // On a busy machine a pod stalls, which the calls of that moment show. It takes the next 4.5 s of BYEs for repeated ones.
   const slow = [...spans.values()].filter(({ leastMs, mostMs }) => mostMs - leastMs >= 250);
