@@ -1,6 +1,7 @@
 import { withTables } from '../../../../src/proxy/numbers/numbered-routing.ts';
 import type { NumberTable } from '../../../../src/numbers/number-table.ts';
 import { buildResponse, H } from '../../../../src/sip/index.ts';
+import { sampleRecord } from '../../dialog/sample-record.ts';
 import { proxyConfig } from '../fakes.ts';
 import { ONE } from '../replacement/replacing-pod.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
@@ -109,7 +110,7 @@ export const WAYS: Record<string, Way> = {
   'resumed search': (plan, user) => {
     const pod = new TestPod(configOf(plan, { ...OVERFLOWING, timeouts: { ringing: '5s' } }));
     pod.pod.challenges.resume(message(inviteTo(user)), [{ target: 'carrier', address: CARRIER, port: 5060 }]);
-    pod.pod.dispatcher.resumeInvite(inviteTo(user), CALLER);
+    pod.pod.dispatcher.resumeInvite(inviteTo(user), CALLER, sampleRecord());
     return atCarrier(pod);
   },
   copyFrom: (plan, user) => atCarrier(called(configOf(copying(plan)), inviteTo('100', user))),
