@@ -77,7 +77,7 @@ export class Forwarder {
 
   /** Notes what the pod `from` knows of a message that it has forwarded. False if that has come back too late. */
   accept(from: string, { flow, request: message }: PendingRequest, sent: ForwardedWith): boolean {
-    const { forwarded, marks, phones, remote } = this.#parts;
+    const { forwarded, marks, phones } = this.#parts;
     const { binding, isResumed = false } = sent;
     const hasReturned = message.isRequest && flow.via === undefined;
     if (hasReturned && !forwarded.takeBack(message, from, isResumed, this.#runtime.monotonicMs())) {
@@ -86,9 +86,15 @@ export class Forwarder {
     }
     if (binding) phones.received(message, binding);
     marks.add(message, sent);
-    // The pod that had the request has let go of it, or is gone.
-    if (isResumed && message.toTag !== '') remote.delete(serverKey(message) ?? '');
+    if (isResumed) this.#forgetFormerPod(message);
     return true;
+  }
+
+  /** The pod that had a resumed request has let go of it, or is gone. This pod's own claim to a new call still holds. */
+  #forgetFormerPod(request: SipMessage): void {
+    const { mesh, remote } = this.#parts;
+    const key = serverKey(request) ?? '';
+    if (request.toTag !== '' || remote.podOf(key) !== mesh.pod) remote.delete(key);
   }
 
   /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
