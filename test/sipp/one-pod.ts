@@ -1,4 +1,4 @@
-import { StaticCluster } from '../../workbench/static/static-cluster.ts';
+import { placeOf, StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort, type SocketAddress } from '../../workbench/phones/phone-address.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
@@ -47,7 +47,8 @@ export class OnePod {
     const network = await testNetwork();
     const cluster = await StaticCluster.start({
       callees: [hostPort(at(network, 2, SIP_PORT))],
-      pods: 1,
+      // Linux shares the CPU among sessions. In that of all other tests, the pod may get so little that it has to refuse calls.
+      places: [{ ...placeOf(network, 0), launcher: ['setsid'] }],
       network,
     });
     return new OnePod(cluster, await LeakCheck.begin(cluster.pods), network);
