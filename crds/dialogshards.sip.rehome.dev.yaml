@@ -21,7 +21,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A shard of a SipCluster: a group of calls that one pod owns, that other pods have copies of, and that moves between pods as a whole. The operator creates as many shards as spec.shards of the SipCluster says. Create additional ones, with a group, for calls that should stay on certain pods or move separately."
+          description: "A shard of a SipCluster: a group of calls that one pod owns, that other pods have replicas of, and that moves between pods as a whole. The operator creates as many shards as spec.shards of the SipCluster says. Create additional ones, with a group, for calls that should stay on certain pods or move separately."
           required:
             - spec
           properties:
@@ -87,7 +87,7 @@ spec:
                   minimum: 0
                   type: integer
                 phase:
-                  description: "Pending: it never had an owner, or is invalid. Active: it has a working owner. Moving: it or its calls are moving to another pod. Unowned: its owner is dead and has no successor yet. Isolated: its owner cannot reach a majority of the voters and only relays."
+                  description: "Pending: it never had an owner, or is invalid. Active: it has a working owner. Moving: it or its calls are moving to another pod. Unowned: its owner is dead and has no successor yet. Isolated: its owner cannot reach a quorum of the voters and only relays."
                   enum:
                     - Pending
                     - Active
@@ -114,12 +114,12 @@ spec:
                     - rule: self >= oldSelf
                       message: epoch cannot decrease
                 standbys:
-                  description: Pods with a copy of the calls, in the order in which they would take over.
+                  description: Pods with a replica of the calls, in the order in which they would take over.
                   type: array
                   items:
                     type: string
                 standbysInSync:
-                  description: Standbys whose copy is complete.
+                  description: Standbys whose replica is complete.
                   type: array
                   items:
                     type: string
@@ -180,7 +180,7 @@ spec:
                       minimum: 0
                       type: integer
                 lastLoss:
-                  description: The last time that no copy of the calls was left; absent if that never happened.
+                  description: The last time that no replica of the calls was left; absent if that never happened.
                   type: object
                   properties:
                     dialogs:

@@ -38,7 +38,7 @@ function kindSection({ spec }: CustomResourceDefinition): string {
   const short = names.shortNames.map((name) => `\`${name}\``).join(', ');
   return [
     `## ${names.kind}\n\nShort name: ${short}.\n\n### ${names.kind}: spec\n`,
-    markdownTable(['field', 'type', 'default', 'meaning'], withRewriteOnce(rowsUnder(fields, 'spec'))),
+    ...specSections(withRewriteOnce(rowsUnder(fields, 'spec'))),
     `### ${names.kind}: status\n`,
     markdownTable(['field', 'type', 'meaning'], rowsUnder(status, 'status').map(withoutDefault)),
     `### ${names.kind}: rules\n`,
@@ -47,6 +47,17 @@ function kindSection({ spec }: CustomResourceDefinition): string {
       rulesUnder(schema).filter(isFirstOfKind),
     ),
   ].join('\n');
+}
+
+/** Returns one table of the simple fields, and a section for each field that has fields of its own. */
+function specSections(rows: readonly (readonly string[])[]): string[] {
+  const head = ['field', 'type', 'default', 'meaning'];
+  const groups = [...Map.groupBy(rows, ([path = '']) => /spec\.\w+/.exec(path)?.[0] ?? '')];
+  const simple = groups.flatMap(([, group]) => (group.length === 1 ? group : []));
+  const sections = groups.flatMap(([key, group]) =>
+    group.length > 1 ? `#### ${key}\n\n${markdownTable(head, group)}` : [],
+  );
+  return [markdownTable(head, simple), ...sections];
 }
 
 function withoutDefault([field = '', type = '', , doc = '']: readonly string[]): string[] {

@@ -32,7 +32,7 @@ export function reasonsPage(): string {
     '## Problems\n',
     'A pod looks for these every two seconds, and opens the files of its config every ten. The operator adds some of the reasons below.\n',
     markdownTable(
-      ['kind', 'severity', 'cost', 'what to do'],
+      ['kind', 'severity', 'impact', 'what to do'],
       Object.entries(PROBLEM_KINDS).map(([kind, { action, cost, severity }]) => [
         `\`${kind}\``,
         severity,

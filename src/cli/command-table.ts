@@ -16,7 +16,7 @@ const CLUSTER_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   namespace: {
     short: 'n',
     value: 'NAMESPACE',
-    help: 'namespace of the objects; that of the context by default',
+    help: 'namespace of the objects; by default the namespace of the context',
   },
   context: { value: 'NAME', help: 'context of the kubeconfig; the current one by default' },
   kubeconfig: { value: 'FILE', help: 'kubeconfig instead of $KUBECONFIG or ~/.kube/config' },
@@ -65,7 +65,7 @@ const LIST_OUTPUT: OptionSpec = {
 };
 
 const PARTIAL_MATCHES =
-  'A whole number matches in any spelling. Without --exact, so does a call that merely contains TEXT, as in a longer number, a name or a host. The command shows such calls and asks; without a terminal, it does nothing and exits with 2.';
+  'A whole number matches in any spelling. Without --exact, a call also matches if it merely contains TEXT, for example in a longer number, a name or a host. The command shows such calls and asks; without a terminal, it does nothing and exits with 2.';
 
 const ONLY_LOCAL = 'Works with "rehome local" only.';
 
@@ -129,7 +129,9 @@ const SPECS = {
       },
       ...POD_OPTIONS,
     },
-    notes: ['The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.'],
+    notes: [
+      'The pods are asked through the Kubernetes API; without SIPCLUSTER, the pods of all SipClusters are asked.',
+    ],
   },
   calls: {
     group: CALLS,
@@ -144,7 +146,7 @@ const SPECS = {
       },
       account: {
         value: 'NAME',
-        help: 'only calls from or to this account; of ended calls, those that it pays for',
+        help: 'only calls from or to this account; with --ended, only calls billed to it',
       },
       target: { value: 'NAME', help: 'only calls to this target' },
       status: {
@@ -164,9 +166,9 @@ const SPECS = {
       },
     },
     notes: [
-      'The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.',
-      'A number may be spelt in any way, such as 030 123456, 004930123456 or tel:+49-30-123456, and its beginning is enough. Times of day are those of this machine.',
-      'Of an ended call, TALK is the time from answer to end, IN>OUT the transports of caller and callee, and STATUS the final response that the caller got.',
+      'The pods are asked through the Kubernetes API; without SIPCLUSTER, the pods of all SipClusters are asked.',
+      'A number may be spelt in any way, such as 030 123456, 004930123456 or tel:+49-30-123456, and its beginning is enough. Times of day are in the time zone of this machine.',
+      'For an ended call, TALK is the time from answer to end, IN>OUT the transports of caller and callee, and STATUS the final response that the caller got.',
     ],
   },
   registrations: {
@@ -195,7 +197,7 @@ const SPECS = {
     },
     notes: [
       'Each call is one ladder, across both legs and all pods. Its last line says who ended it and why, or what is missing. A dotted arrow is a message that the pod wrote itself, "x3" counts retransmissions, and "*" is a decision (docs/operate/tracing.md).',
-      'The exit code is 1 if a pod did not answer or keeps no messages; with --url, only those in it count. The ladders of the others are still shown.',
+      'The exit code is 1 if a pod did not answer or keeps no messages; with --url, only the listed pods affect it. The ladders of the other pods are still shown.',
     ],
   },
   ui: {
@@ -223,7 +225,7 @@ const SPECS = {
     options: {
       'to-pod': { value: 'POD', help: 'pod that gets the calls' },
       'to-site': { value: 'SITE', help: 'site whose pods get the calls' },
-      'to-server': { value: 'HOST:PORT', help: 'server that takes the place of the servers of the calls' },
+      'to-server': { value: 'HOST:PORT', help: 'server that replaces the current server of each call' },
       'to-relay': { value: 'HOST:PORT', help: 'media relay that gets the media of the calls' },
       ...ACTION_OPTIONS,
       rate: {
@@ -242,9 +244,9 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
-      'Calls that begin later stay where they are. A call whose endpoint refuses another relay goes back to its own.',
+      'Calls that begin later stay where they are. A call whose endpoint refuses another relay goes back to its previous relay.',
       'A call moves only to a server of its own target, and only if its server has consented.',
-      'A call with a private address in one site does not move to another one. A SipCluster moves the calls of its own site.',
+      'A call with a private address in one site does not move to another site. A SipCluster moves the calls of its own site.',
       PARTIAL_MATCHES,
       'To empty a pod, a site or a relay, use "rehome cordon".',
     ],
@@ -278,7 +280,7 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
-      'It needs a filter, and waits until the calls have ended. Later calls go on. The exit code is 1 if none matches, or one may be left.',
+      'It needs a filter, and waits until the calls have ended. Calls that begin later are not affected. The exit code is 1 if no call matches, or if a call may still be up.',
       PARTIAL_MATCHES,
       'In Kubernetes, you need the right to patch the SipCluster. Elsewhere, the token has to be http.adminToken.',
     ],
@@ -296,7 +298,7 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
-      'A few calls of each peer move first. If the peer does not follow, the others stay, and the exit code is 1.',
+      'A few calls of each peer move first. If the peer does not follow, its other calls stay, and the exit code is 1.',
       '"kubectl cordon" and "kubectl drain" do the same for the pods of a node.',
       'In Kubernetes, POD can also be the pod of a media relay, or a node.',
       'POD can also be a server of a target, as ADDRESS:PORT. It keeps its calls.',
@@ -323,14 +325,14 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
-      'In Kubernetes, the operator replaces the pods. The command waits for that, and exits with 1 if the rollout is stuck.',
+      'In Kubernetes, the operator replaces the pods. The command waits for the rollout, and exits with 1 if the rollout is stuck.',
       'Elsewhere, each proxy drains and then runs its own command again, with the installed release and its config file. The token has to be http.adminToken.',
     ],
   },
   admit: {
     group: CALLS,
     operands: ['POD'],
-    summary: 'give a member that has lost its disk its vote back, in static mode',
+    summary: 'restore the vote of a member that has lost its disk, in static mode',
     options: { url: URL_OPTION, config: CONFIG_OPTION },
     notes: [
       'It issues the roster again, under the next number. No pod restarts. An operator does this by itself.',
@@ -341,7 +343,9 @@ const SPECS = {
     operands: [],
     summary: 'write configs, a key and a systemd unit for machines without Kubernetes',
     options: INIT_OPTIONS,
-    notes: ['Calls of the trunk go to the servers, and theirs to the trunk. It overwrites nothing.'],
+    notes: [
+      'Calls from the trunk go to the servers, and calls from the servers go to the trunk. It overwrites nothing.',
+    ],
   },
   plan: {
     group: OFFLINE,

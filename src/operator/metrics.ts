@@ -36,7 +36,7 @@ export class OperatorMetrics extends MetricSet {
   );
   readonly callsLost: Counter<ClusterLabel> = this.counter(
     'rehome_operator_cluster_calls_lost_total',
-    'Calls lost since a SipCluster was created, because no copy of them was left, or their pod had to stop without a successor.',
+    'Calls lost since a SipCluster was created, because no replica of them was left, or their pod had to stop without a successor.',
     OF_CLUSTER,
   );
   readonly lastLossCalls: Gauge<ClusterLabel> = this.gauge(

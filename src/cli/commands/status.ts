@@ -21,7 +21,8 @@ import { siteStateText } from '../ui/answers.ts';
 
 const SHORT_DIGEST = 8;
 
-const SHARDS_LEGEND = 'A shard is a share of the calls. If its pod fails, a pod with a copy takes it over.\n';
+const SHARDS_LEGEND =
+  'A shard is a share of the calls. If its pod fails, a pod with a replica takes it over.\n';
 
 /** A pod that has sent no report. */
 type MissingPod = Pick<PodStatus, 'pod' | 'reason' | 'role' | 'site'> & { state: string };

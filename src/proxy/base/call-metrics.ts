@@ -63,7 +63,10 @@ export class CallMetrics extends MetricSet {
     'Receive buffer that the pod has asked for, by socket: sip, mesh.',
     ['socket'],
   );
-  readonly dialogCopies: Gauge = this.gauge('rehome_dialog_copies', 'Copies of dialogs that other pods own.');
+  readonly dialogCopies: Gauge = this.gauge(
+    'rehome_dialog_copies',
+    'Replicas of dialogs that other pods own.',
+  );
   readonly registrations: Gauge = this.gauge(
     'rehome_registrations',
     'Registered phones in the shards of this pod.',

@@ -28,7 +28,7 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly largeRequests: Counter<'transport'> = this.counter(
     'rehome_large_requests_total',
-    'Requests of more than 1,300 bytes to peers that are reached over UDP, by the transport that they took: TCP, UDP (in fragments). One that was sent over both counts twice.',
+    'Requests of more than 1,300 bytes to peers that are reached over UDP, by the transport that they took: TCP, UDP (in fragments). A request that was sent over both counts twice.',
     { transport: ['TCP', 'UDP'] },
   );
   readonly otherPaths: Counter<'cause'> = this.counter(
@@ -66,12 +66,12 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly bans: Counter<'cause'> = this.counter(
     'rehome_bans_total',
-    'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`), password (too many wrong ones).',
+    'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`), password (too many wrong passwords).',
     { cause: ['flood', 'scanner', 'password'] },
   );
   readonly unprotectedAnswers: Counter<'reason'> = this.counter(
     'rehome_unprotected_answers_total',
-    'Messages that completed an offer and answer, and left before a standby had a copy, by reason: no_standby, timeout.',
+    'Messages that completed an offer and answer, and left before a standby had a replica, by reason: no_standby, timeout.',
     { reason: ['no_standby', 'timeout'] },
   );
   readonly serviceQuestions: Counter<'kind' | 'result'> = this.counter(
@@ -197,7 +197,7 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly targetFailed: Counter<'target'> = this.counter(
     'rehome_target_failed_total',
-    'Calls and other requests outside calls that a target did not take, because it was down, unreachable, or answered 408 or 5xx. They went to the next target in `overflow`.',
+    'Calls and other out-of-dialog requests that a target did not take, because it was down, unreachable, or answered 408 or 5xx. They went to the next target in `overflow`.',
     ['target'],
   );
   readonly replacements: Counter<'target' | 'cause' | 'result'> = this.counter(
@@ -212,7 +212,7 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly replacementAttempts: Counter<'target'> = this.counter(
     'rehome_replacement_attempts_total',
-    'Servers that were called in the place of another one.',
+    'Servers that were called to replace another server.',
     ['target'],
   );
   readonly mediaRelayUp: Gauge<'relay'> = this.gauge(
@@ -286,7 +286,7 @@ export class ProxyMetrics extends CallMetrics {
   readonly meshLinks: Gauge = this.gauge('rehome_mesh_links', 'Open streams to other members.');
   readonly shards: Gauge<'role'> = this.gauge(
     'rehome_shards',
-    'Shards by the role of this pod: owner, standby, holder (it has a copy, but is no longer a standby), none.',
+    'Shards by the role of this pod: owner, standby, holder (it has a replica, but is no longer a standby), none.',
     ['role'],
   );
   readonly shardsActing: Gauge = this.gauge('rehome_shards_acting', 'Shards whose lease this pod holds.');
@@ -319,11 +319,11 @@ export class ProxyMetrics extends CallMetrics {
   );
   readonly unacknowledgedChanges: Gauge = this.gauge(
     'rehome_replication_unacknowledged_changes',
-    'Replication lag: changes that no standby has acknowledged yet, over all shards of this pod. Those of the last 250 ms are normal.',
+    'Replication lag: changes that no standby has acknowledged yet, over all shards of this pod. Changes of the last 250 ms are normal.',
   );
   readonly callFileBytes: Gauge = this.gauge(
     'rehome_call_file_bytes',
-    'Size of the file in `dataDir` in which this pod saves its calls and copies.',
+    'Size of the file in `dataDir` in which this pod saves its calls and replicas.',
   );
   readonly callFileFailing: Gauge = this.gauge(
     'rehome_call_file_failing',

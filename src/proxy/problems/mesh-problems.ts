@@ -33,9 +33,9 @@ function rosterProblems({ members, pod: self, roster }: MeshReport, config: Sett
 
 function majorityProblems({ majorityAlive, members, roster, voter }: MeshReport): Finding[] {
   const voting = members.filter((member) => member.alive && member.voter).length + Number(voter);
-  const counted = `${voting} of ${roster.members} voters are up and have a vote, and a majority is ${roster.majority}`;
+  const counted = `${voting} of ${roster.members} voters are up and have a vote, and a quorum is ${roster.majority}`;
   if (roster.members === 0) return [];
-  if (!majorityAlive) return [{ kind: 'NoMajority', what: `no majority: ${counted}` }];
+  if (!majorityAlive) return [{ kind: 'NoMajority', what: `no quorum: ${counted}` }];
   // Whoever runs a single pod has chosen to do without failover.
   if (voting > roster.majority || roster.members === 1) return [];
   return [{ kind: 'NoFailover', what: `no failover now: ${counted}` }];
@@ -83,12 +83,12 @@ function shardProblems(
     ),
     ...of(
       'NoCopy',
-      'shards without a complete copy',
+      'shards without a complete replica',
       owned.filter(({ standbysInSync }) => wantsCopies && standbysInSync.length === 0),
     ),
     ...of(
       'NoRemoteCopy',
-      'shards without a copy in another site',
+      'shards without a replica in another site',
       owned.filter(({ remoteCopiesInSync }) => wantsRemoteCopies && remoteCopiesInSync === 0),
     ),
   ];

@@ -12,10 +12,10 @@ export const OWN_SERVICE = 'Service';
 const MAX_LENGTH = 270;
 
 const LISTENER_PURPOSE =
-  'Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports.';
+  'Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a retransmitted request reaches a living pod. It must lead to any living pod, as a load balancer does. The `contact` of a target takes precedence, and applies to all transports.';
 
 const TARGET_PURPOSE =
-  'For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls.';
+  'For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of the address of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls.';
 
 const address: Schema<string> = text({ expected: 'host:port such as 192.0.2.1:5060', parse: parseContact });
 

@@ -7,12 +7,12 @@ import { choice, flag, integer } from '../base/schema-value.ts';
 export const replicationFields = {
   factor: {
     schema: integer(0, 16),
-    doc: 'Number of standbys with a copy of each dialog.',
+    doc: 'Number of standbys with a replica of each dialog.',
     default: 2,
   },
   durability: {
     schema: choice('acknowledged', 'async'),
-    doc: 'acknowledged: an answer is relayed only when a standby has a copy of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost.',
+    doc: 'acknowledged: an answer is relayed only when a standby has a replica of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost.',
     default: 'acknowledged',
   },
   protectTimeoutMs: {
@@ -22,7 +22,7 @@ export const replicationFields = {
   },
   saveToDisk: {
     schema: flag,
-    doc: 'Whether pods save their calls and copies in dataDir, so that these survive a restart of all pods. With false, a pod removes its saved calls. Default: true.',
+    doc: 'Whether pods save their calls and replicas in dataDir, so that these survive a restart of all pods. With false, a pod removes its saved calls. Default: true.',
     optional: true,
   },
 } as const;

@@ -40,12 +40,12 @@ export const limits = {
     },
     callBytes: {
       schema: integer(1_000_000, 1_000_000_000_000),
-      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %.',
+      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their replicas 14 %.',
       optional: true,
     },
     registrations: {
       schema: integer(1, 10_000_000),
-      doc: 'Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are those that do not fit into its memory.',
+      doc: 'Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are registrations that do not fit into its memory.',
       default: 200_000,
     },
     heldMessages: {

@@ -10,7 +10,7 @@ import { siteFields } from './site-settings.ts';
 export const podSettings = object({
   ...without(sharedSettings, 'capture', 'rehoming'),
   cdr,
-  replication: { schema: object(replicationFields), doc: 'Copies of dialogs on other pods.', default: {} },
+  replication: { schema: object(replicationFields), doc: 'Replicas of dialogs on other pods.', default: {} },
   failover: {
     schema: object(failoverFields),
     doc: 'When the calls of a dead pod are taken over.',

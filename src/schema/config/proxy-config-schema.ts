@@ -119,7 +119,7 @@ const listener = object({
         optional: true,
       },
     }),
-    doc: 'Address in Contact and Via, where it is not the bound one.',
+    doc: 'Address in Contact and Via, if it differs from the bound address.',
     restart: KNOWN_TO_ENDPOINTS,
     optional: true,
     mayBeEmpty: true,
@@ -176,7 +176,7 @@ export const proxySchema = object({
   },
   site: {
     schema: siteName,
-    doc: 'Site of the pod. Default: that of its entry in the roster.',
+    doc: 'Site of the pod. Default: the site of its entry in the roster.',
     restart: IDENTITY,
     optional: true,
   },
@@ -201,7 +201,7 @@ export const proxySchema = object({
       },
       resets: {
         schema: integer(0, MAX_RESETS),
-        doc: 'Increase it, together with the number, when a majority of the former voters is lost for good.',
+        doc: 'Increase it, together with the number, when a quorum of the former voters is lost for good.',
         default: 0,
       },
       members: {
@@ -212,7 +212,7 @@ export const proxySchema = object({
             mesh: { schema: hostPort, doc: 'host:port of its mesh, TCP and UDP.' },
             site: {
               schema: siteName,
-              doc: 'Its site (docs/configure/sites.md). Either all members have one, or none.',
+              doc: 'Its site (docs/configure/sites.md). Either every member has a site, or no member has.',
               optional: true,
             },
             zone: {
@@ -270,11 +270,11 @@ export const proxySchema = object({
         restart: BINDS_SOCKET,
         optional: true,
       },
-      keys: { ...keys, doc: 'Keys of the mesh. The first one is used for connecting, all are accepted.' },
+      keys: { ...keys, doc: 'Keys of the mesh. The first key is used for connecting, all are accepted.' },
       keyFile,
       isolationAfterMs: {
         schema: duration(50, MINUTE_MS),
-        doc: 'Length of a lease: an owner that hears no majority for this long stops acting. At most 0.8 x failover.suspectAfter, which is also the default.',
+        doc: 'Length of a lease: an owner that hears no quorum for this long stops acting. At most 0.8 x failover.suspectAfter, which is also the default.',
         restart: TIMES_LEASES,
         optional: true,
       },
@@ -283,7 +283,7 @@ export const proxySchema = object({
   },
   tokens: {
     schema: object({
-      keys: { ...keys, doc: 'Keys of tokens. The first one is used for new tokens, all are accepted.' },
+      keys: { ...keys, doc: 'Keys of tokens. The first key is used for new tokens, all are accepted.' },
       keyFile,
     }),
     doc: 'Keys of the tokens in Contact headers. Default: the keys of the mesh.',
@@ -310,7 +310,7 @@ export const proxySchema = object({
     doc: 'Groups of addresses that new calls are sent to.',
     default: [],
   },
-  replication: { schema: object(replicationFields), doc: 'Copies of dialogs on other pods.', default: {} },
+  replication: { schema: object(replicationFields), doc: 'Replicas of dialogs on other pods.', default: {} },
   drain: {
     schema: object({
       deletionWaitMs: {

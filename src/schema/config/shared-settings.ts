@@ -74,7 +74,7 @@ export const endpoints = {
 /** Who may begin calls at a listener. */
 export const sources = {
   schema: list(source, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
-  doc: 'Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets. Everyone gets an answer to OPTIONS.',
+  doc: 'Networks, addresses and host names that may send out-of-dialog requests, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets. Everyone gets an answer to OPTIONS.',
   optional: true,
 } as const;
 
@@ -90,7 +90,7 @@ export const proxyProtocol = {
   schema: object({
     from: {
       schema: list(network, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
-      doc: 'Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without one. Whoever is listed here can claim any address.',
+      doc: 'Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without the header. Whoever is listed here can claim any address.',
     },
     terminatesTls: {
       schema: flag,
@@ -161,7 +161,7 @@ export const sharedSettings = {
         schema: object({
           legsPerSecond: {
             schema: integer(1, 1_000_000),
-            doc: 'Maximum number of those requests per second to one address.',
+            doc: 'Maximum number of re-home requests per second to one address.',
             default: 1_000,
           },
           maxInFlight: {
@@ -350,7 +350,7 @@ export const targetFields = {
   timeouts,
   dialing: {
     ...dialing,
-    doc: 'Takes the place of the `dialing` of a listener, for requests from this target and for the `format` of those to it.',
+    doc: 'Takes the place of the `dialing` of a listener, for requests from this target and for the `format` of requests to it.',
   },
   redirects: {
     schema: object({
@@ -364,7 +364,7 @@ export const targetFields = {
         optional: true,
       },
     }),
-    doc: 'Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.',
+    doc: 'Makes the pod follow a 300, 301 or 302 of this target to an out-of-dialog request. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.',
     optional: true,
   },
   register,
@@ -379,7 +379,7 @@ export const digestVariantsDoc =
 /** The realm of credentials. */
 export const realm = {
   schema: line,
-  doc: 'Realm that the credentials are for. Challenges for another one are not answered. Set it if the target passes on challenges of others, such as those of its customers. Default: any realm.',
+  doc: 'Realm that the credentials are for. Challenges for another realm are not answered. Set it if the target passes on challenges of others, such as its customers. Default: any realm.',
   optional: true,
 } as const;
 
@@ -392,7 +392,7 @@ export const targetCredentials = {
     },
     realm,
   }),
-  doc: `Digest credentials, with which the pod answers 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to its own. The callers do not see these responses. ${digestVariantsDoc}`,
+  doc: `Digest credentials, with which the pod answers 401 and 407 of the target: to new calls, to other out-of-dialog requests except REGISTER, to in-dialog requests, and to its own requests. The callers do not see these responses. ${digestVariantsDoc}`,
   optional: true,
 } as const;
 

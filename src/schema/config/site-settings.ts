@@ -21,7 +21,7 @@ export const siteFields = {
   },
   remoteCopies: {
     schema: integer(0, 4),
-    doc: 'Number of standbys of each shard in other sites than its owner, besides replication.factor in its own. If that has too few pods, other sites make up for them. With 0, calls die with their site. Default: 1.',
+    doc: 'Number of standbys of each shard in other sites than its owner, besides replication.factor in its own. If that site has too few pods, other sites provide the missing standbys. With 0, calls die with their site. Default: 1.',
     optional: true,
   },
   reachable: {
@@ -31,7 +31,7 @@ export const siteFields = {
   },
   drainTo: {
     schema: siteName,
-    doc: 'The site that gets the calls of this one, for maintenance. They return when the setting is removed. Pods of that site ignore it.',
+    doc: 'The site that gets the calls of this site, for maintenance. They return when the setting is removed. Pods of that site ignore it.',
     optional: true,
   },
 } as const;

@@ -24,7 +24,7 @@ const otherPurposes = {
 const CLIENTS =
   'Makes clients show a certificate that one of these CAs has issued. Without it, clients need none.';
 const LISTENER =
-  'Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart. Without them, TLS only connects to targets.';
+  'Certificates of the listener, for TLS and WSS. Renewed certificates take effect without a restart. Without them, TLS only connects to targets.';
 const MOUNTED = 'Pods mount the Secret when they start.';
 const FILES = '`tls.crt` and `tls.key`, or as `fullchain.pem` and `privkey.pem` of certbot';
 const CHOICE = 'A client gets the one for the server name that it asks for, or else the first.';

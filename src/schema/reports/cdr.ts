@@ -20,7 +20,7 @@ export const CDR_CAUSES = {
   cancelled: 'The caller hung up before the call was answered.',
   rejected: 'The callee, or the proxy in front of it, did not accept the call.',
   unauthorized:
-    'The target asked for credentials, and did not accept those of the pod. As a rule the password is wrong.',
+    'The target asked for credentials, and rejected the credentials that the pod sent. As a rule the password is wrong.',
   unanswered: 'No address of the target responded, or the call rang for too long.',
   refused:
     'The pod refused the call, for example because no route matches or a limit is reached. `rule` says which.',
@@ -176,7 +176,7 @@ export const cdrSchema = object({
   },
   account: {
     schema: anyText,
-    doc: 'The account whose password the caller has proven, or for a leg that a transfer has dialled, that of the referrer; empty if there is none.',
+    doc: 'The account whose password the caller has proven, or for a leg that a transfer has dialled, the account of the referrer; empty if there is none.',
   },
   attempts: {
     schema: list(attempt),

@@ -232,7 +232,7 @@ const takeover = object({
   lost: { schema: count, doc: 'Dialogs that ended because of the takeover.', default: 0 },
   restored: {
     schema: flag,
-    doc: 'Whether the shard came from a copy that a pod had saved to disk, even an empty one.',
+    doc: 'Whether the shard came from a replica that a pod had saved to disk, even an empty one.',
     optional: true,
   },
   durationMs: {

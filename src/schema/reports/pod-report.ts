@@ -32,20 +32,24 @@ const shardStatus = object({
   epoch: { schema: epoch, doc: 'Epoch of the owner.', default: 0 },
   role: {
     schema: choice('none', 'owner', 'standby', 'holder'),
-    doc: 'Role of this pod. A holder has a copy, but is not a standby any more.',
+    doc: 'Role of this pod. A holder has a replica, but is not a standby any more.',
     default: 'none',
   },
   acting: { schema: flag, doc: 'Whether this pod owns the shard and holds its lease.', default: false },
-  inSync: { schema: flag, doc: 'Whether the copy of this pod is complete.', default: false },
+  inSync: { schema: flag, doc: 'Whether the replica of this pod is complete.', default: false },
   standbys: { schema: list(anyText), doc: 'Member ids of the standbys.', default: [] },
-  standbysInSync: { schema: list(anyText), doc: 'Those with a complete copy.', default: [] },
+  standbysInSync: { schema: list(anyText), doc: 'Those with a complete replica.', default: [] },
   remoteCopiesInSync: {
     schema: count,
     doc: 'How many of those are in other sites than the owner. Only an owner with a site reports it.',
     optional: true,
   },
   home: { schema: anyText, doc: 'The site that the shard belongs to; absent without sites.', optional: true },
-  copies: { schema: count, doc: 'Number of dialogs of the shard that this pod has a copy of.', default: 0 },
+  copies: {
+    schema: count,
+    doc: 'Number of dialogs of the shard that this pod has a replica of.',
+    default: 0,
+  },
 });
 
 const targetRegistration = object({
@@ -123,7 +127,7 @@ export const podStatusSchema = object({
   reason: { schema: anyText, doc: 'Why the pod is not ready; empty if it is.', default: '' },
   settled: {
     schema: flag,
-    doc: 'Whether the pod is ready and has all its copies, so that a rollout may go on; absent before 0.6.',
+    doc: 'Whether the pod is ready and has all its replicas, so that a rollout may go on; absent before 0.6.',
     optional: true,
   },
   unsettledReason: {
@@ -145,7 +149,7 @@ export const podStatusSchema = object({
   roster: {
     schema: object({
       number: { schema: epoch, doc: 'Number of the roster in force.', default: 0 },
-      majority: { schema: count, doc: 'Number of voters that are a majority.', default: 0 },
+      majority: { schema: count, doc: 'Number of voters that are a quorum.', default: 0 },
       conflict: {
         schema: flag,
         doc: 'Whether another roster has the same number and other members.',

@@ -16,19 +16,19 @@ const SETTLING_MS = 5_000;
 export const PROBLEM_KINDS = {
   NoMajority: {
     severity: 'critical',
-    cost: 'No shard can fail over, and pods without a majority take no new calls.',
+    cost: 'No shard can fail over, and pods without a quorum take no new calls.',
     action: 'Start the missing members, or restore the network to them (TCP and UDP).',
     afterMs: SETTLING_MS,
   },
   RosterDiffers: {
     severity: 'critical',
-    cost: 'Whoever sees two lists of voters under one number elects no owner.',
+    cost: 'A voter that sees two lists of voters under one number elects no owner.',
     action: 'Write the same members into all configs, with a roster.number above the one in force.',
   },
   ShardsOutOfService: {
     severity: 'critical',
-    cost: 'Requests in their calls are held, and dropped after 32 s.',
-    action: 'Check that a majority of the voters runs, and the network between the pods.',
+    cost: 'In-dialog requests of their calls are held, and dropped after 32 s.',
+    action: 'Check that a quorum of the voters runs, and the network between the pods.',
     afterMs: SETTLING_MS,
   },
   CallsEnded: {
@@ -44,8 +44,8 @@ export const PROBLEM_KINDS = {
   },
   NoFailover: {
     severity: 'critical',
-    cost: 'After the next failure, no pod takes calls over or accepts new ones.',
-    action: 'Stop no pod now. Restore the members without a vote, or add a third one.',
+    cost: 'After the next failure, no pod takes calls over or accepts new calls.',
+    action: 'Stop no pod now. Restore the members without a vote, or add a third member.',
     afterMs: SETTLING_MS,
   },
   Overloaded: {
@@ -55,7 +55,7 @@ export const PROBLEM_KINDS = {
   },
   MeshStuck: {
     severity: 'critical',
-    cost: 'Copies of calls and forwarded requests do not pass between these pods, and rollouts wait.',
+    cost: 'Replicas of calls and forwarded requests do not pass between these pods, and rollouts wait.',
     action: 'Stop no pod now. Check the MTU of their nodes, and that firewalls pass TCP to the mesh port.',
     afterMs: SETTLING_MS,
   },
@@ -67,7 +67,7 @@ export const PROBLEM_KINDS = {
   },
   NoVote: {
     severity: 'critical',
-    cost: 'It does not count towards the majority, and takes no calls.',
+    cost: 'The member does not count towards the quorum, and takes no calls.',
     action:
       'If it has a new disk, run "rehome admit POD". With spec.sites, raise sites.rosterNumber instead.',
     afterMs: SETTLING_MS,
@@ -119,7 +119,7 @@ export const PROBLEM_KINDS = {
   TargetUnregistered: {
     severity: 'critical',
     cost: 'No calls come in from this target.',
-    action: 'Correct its register and credentials, or check the way to it.',
+    action: 'Correct its register and credentials, or check the network path to it.',
     afterMs: SETTLING_MS,
   },
   TlsFailing: {
@@ -129,7 +129,7 @@ export const PROBLEM_KINDS = {
   },
   RelayDown: {
     severity: 'critical',
-    cost: 'Its calls have moved to other relays. Without one, calls have no audio, and new ones fail.',
+    cost: 'Its calls have moved to other relays. If no relay is left, calls have no audio, and new calls fail.',
     action: 'Start the media relay, or open its control port for the pods.',
   },
   DiskFailing: {
@@ -156,7 +156,8 @@ export const PROBLEM_KINDS = {
   CdrsWaiting: {
     severity: 'warning',
     cost: 'Bills are late, and CDRs are dropped once cdr.buffer is full.',
-    action: 'Repair the receiver, or correct its address and credentials. What waits is then delivered.',
+    action:
+      'Repair the receiver, or correct its address and credentials. The waiting CDRs are then delivered.',
   },
   MemberDown: {
     severity: 'warning',
@@ -188,7 +189,7 @@ export const PROBLEM_KINDS = {
   CertificateExpiring: {
     severity: 'warning',
     cost: 'From then on, new TLS connections fail.',
-    action: 'Renew it. Pods take the new one without a restart.',
+    action: 'Renew it. Pods load the new certificate without a restart.',
   },
   TableRefused: {
     severity: 'warning',
@@ -202,7 +203,7 @@ export const PROBLEM_KINDS = {
   },
   ConfigRefused: {
     severity: 'warning',
-    cost: 'The previous config stays in force, and the pod cannot start with this one.',
+    cost: 'The previous config stays in force, and the pod cannot start with the new config.',
     action: 'Correct the file.',
   },
   RestartNeeded: {

@@ -105,6 +105,6 @@ export function remedyFor({
   if (result === 'stale') return `Set ${contact}`;
   if (result === 'refused') return `Try another rehoming.method or rehoming.body, or set ${contact}`;
   return status === 481
-    ? 'Have it accept requests within a call from the addresses of all pods, or try rehoming.method: Update'
+    ? 'Have it accept in-dialog requests from the addresses of all pods, or try rehoming.method: Update'
     : 'Allow the addresses of all pods in its firewall';
 }

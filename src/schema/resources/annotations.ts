@@ -52,7 +52,7 @@ export const ANNOTATIONS = {
     on: 'SipCluster',
     by: 'you',
     value: 'reason; any text that was not used before',
-    meaning: 'Resets the roster after the loss of a majority: the remaining pods become the new voters.',
+    meaning: 'Resets the roster after the loss of a quorum: the remaining pods become the new voters.',
   },
   paused: {
     key: 'sip.rehome.dev/paused',

@@ -41,7 +41,7 @@ export const clusterSites = object({
   },
   rosterResets: {
     schema: integer(0, MAX_RESETS),
-    doc: 'How often a majority of the voters was lost for good. Raise it together with `rosterNumber`, and only when they are off. Default: 0.',
+    doc: 'How often a quorum of the voters was lost for good. Raise it together with `rosterNumber`, and only when they are off. Default: 0.',
     optional: true,
   },
   keysSecretName: {
@@ -63,7 +63,7 @@ export const clusterSites = object({
         optional: true,
       },
     }),
-    doc: 'The address at which voters and pods of all sites reach a pod of this one. Default: that of the pod.',
+    doc: 'The address at which voters and pods of all sites reach a pod of this site. Default: the address of the pod.',
     optional: true,
   },
   ...siteFields,

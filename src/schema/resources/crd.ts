@@ -68,7 +68,7 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
   schema: resource(
     {
       whole:
-        'A cluster of SIP proxy pods that keeps calls alive when a pod or its node is lost: each call is copied to other pods, one of which takes it over and sends its own address to both endpoints. The operator creates the pods, a Service for new calls, and the DialogShards.',
+        'A cluster of SIP proxy pods that keeps calls alive when a pod or its node is lost: each call is replicated to other pods, one of which takes it over and sends its own address to both endpoints. The operator creates the pods, a Service for new calls, and the DialogShards.',
       spec: 'Desired state of the cluster; only listeners are required. An invalid spec changes nothing: the condition Accepted lists its problems, and the pods keep the last valid spec.',
     },
     specOf(sipClusterSchema, SIP_CLUSTER_RULES),
@@ -112,7 +112,7 @@ export const dialogShardDefinition: CustomResourceDefinition = definition({
   schema: resource(
     {
       whole:
-        'A shard of a SipCluster: a group of calls that one pod owns, that other pods have copies of, and that moves between pods as a whole. The operator creates as many shards as spec.shards of the SipCluster says. Create additional ones, with a group, for calls that should stay on certain pods or move separately.',
+        'A shard of a SipCluster: a group of calls that one pod owns, that other pods have replicas of, and that moves between pods as a whole. The operator creates as many shards as spec.shards of the SipCluster says. Create additional ones, with a group, for calls that should stay on certain pods or move separately.',
       spec: 'Cluster, calls and preferred pods of the shard.',
     },
     specOf(dialogShardSchema, DIALOG_SHARD_RULES),

@@ -182,7 +182,7 @@ const target = object({
       name: { schema: objectName, doc: 'Name of the Service.' },
       namespace: {
         schema: objectName,
-        doc: 'Namespace of the Service. Default: that of the SipCluster.',
+        doc: 'Namespace of the Service. Default: the namespace of the SipCluster.',
         optional: true,
       },
       port: {
@@ -208,7 +208,7 @@ const target = object({
       },
       realm,
     }),
-    doc: `Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses. ${digestVariantsDoc}`,
+    doc: `Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other out-of-dialog requests except REGISTER, to in-dialog requests, and to requests of the pods themselves. The callers do not see these responses. ${digestVariantsDoc}`,
     optional: true,
   },
 });
@@ -256,7 +256,7 @@ export const sipClusterSchema = object({
   },
   routes: {
     schema: list(clusterRoute, { maxItems: MAX_ROUTES }),
-    doc: 'Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. Requests inside a call need no route.',
+    doc: 'Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. In-dialog requests need no route.',
     default: [],
   },
   targets: {
@@ -327,11 +327,11 @@ export const sipClusterSchema = object({
       ...replicationFields,
       factor: {
         schema: integer(0, 16),
-        doc: 'Number of standbys with a copy of each dialog. Calls survive as long as the owner or one standby is left. It must be below replicas. Default: 2, or as many as there are other pods.',
+        doc: 'Number of standbys with a replica of each dialog. Calls survive as long as the owner or one standby is left. It must be below spec.replicas, the number of pods. Default: 2, or as many as there are other pods.',
         optional: true,
       },
     }),
-    doc: 'How dialogs are copied to other pods, which take the calls over when their pod dies.',
+    doc: 'How dialogs are replicated to other pods, which take the calls over when their pod dies.',
     default: {},
   },
   failover: {

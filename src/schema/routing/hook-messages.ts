@@ -102,12 +102,12 @@ export const hookAnswerSchema = object({
   },
   targets: {
     schema: list(targetName, { minItems: 1, maxItems: MAX_ENTRIES }),
-    doc: 'Names of configured targets, tried in this order instead of those of the route.',
+    doc: 'Names of configured targets, tried in this order instead of the targets of the route.',
     optional: true,
   },
   rewrite: {
     ...rewrite,
-    doc: `Applied after the rewrite of the route and before that of the target, for the whole call. A list has at most ${MAX_ANSWER_PREFIXES} prefixes.`,
+    doc: `Applied after the rewrite of the route and before the rewrite of the target, for the whole call. A list has at most ${MAX_ANSWER_PREFIXES} prefixes.`,
   },
   headers: {
     schema: record(headerValue, MAX_HEADERS),

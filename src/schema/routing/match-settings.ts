@@ -54,7 +54,7 @@ export const match = object({
   },
   from: {
     schema: patterns,
-    doc: 'Pattern for the URI in From, as in `requestUri`, or a list of which one matches. Any caller can forge its From.',
+    doc: 'Pattern for the URI in From (the caller ID), as in `requestUri`, or a list of which one matches. Any caller can forge its From.',
     optional: true,
   },
   to: { schema: patterns, doc: 'The same for the URI in To.', optional: true },
@@ -65,7 +65,7 @@ export const match = object({
   },
   account: {
     schema: patterns,
-    doc: "Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without one.",
+    doc: "Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without an account.",
     optional: true,
   },
   headers: {

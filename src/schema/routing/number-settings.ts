@@ -115,7 +115,7 @@ const numbersSchema = object({
   },
   order: {
     schema: order,
-    doc: 'Which rows count, and in which order. Longest: those of the longest match, by `priority`. Priority: the longest row of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without them.',
+    doc: 'Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without those columns.',
     optional: true,
   },
   lookUp: {

@@ -31,12 +31,12 @@ export const register = {
     },
     contact: {
       schema: choice('Pod', 'Listener'),
-      doc: 'The address that is registered. Pod: that of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not get it, that of the pod. Default: Pod.',
+      doc: 'The address that is registered. Pod: the address of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not use `contact`, the address of the pod. Default: Pod.',
       optional: true,
     },
     expiresSeconds: {
       schema: seconds(MINUTE_SECONDS, DAY_SECONDS),
-      doc: 'Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it.',
+      doc: 'Requested duration of the registration. The target may grant another duration. The pod registers again after 50 to 90 % of the duration.',
       default: 600,
     },
   }),

@@ -17,7 +17,7 @@ export const replacement = {
   schema: object({
     calls: {
       schema: choice('WithState', 'All'),
-      doc: 'Which calls may get another server. WithState: those whose server has sent a key in `X-Rehome-State`. All: also those whose server has sent no such header; use it only if a second call does no harm. An empty value always withdraws the consent. Default: WithState.',
+      doc: 'Which calls may get another server. WithState: calls whose server has sent a key in `X-Rehome-State`. All: also calls whose server has sent no such header; use it only if a second call does no harm. An empty value always withdraws the consent. Default: WithState.',
       optional: true,
     },
     keepHeaders: {
@@ -27,7 +27,7 @@ export const replacement = {
     },
     giveUpAfterMs: {
       schema: duration(SECOND_MS, 5 * MINUTE_MS),
-      doc: 'How long the pod looks for a new server. After that, the caller of a lost server gets a BYE, and the call of a draining one stays there. If there is a further server, one that is silent is given up after 4s, and one that rings after half of this time. Default: 10s.',
+      doc: 'How long the pod looks for a new server. After that, the caller of a lost server gets a BYE, and the call of a draining server stays there. If there is a further server, a silent server is given up after 4s, and a ringing server after half of this time. Default: 10s.',
       optional: true,
     },
     maxPerCall: {

@@ -45,7 +45,7 @@ export type UserField = ValueOf<typeof userField>;
 const address = object({
   copyFrom: {
     schema: choice(...USER_FIELDS, 'FirstCalled'),
-    doc: 'Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`.',
+    doc: 'Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`.',
     optional: true,
   },
   format: {
@@ -66,14 +66,14 @@ const address = object({
       }),
       { maxItems: MAX_TABLE_ENTRIES },
     ),
-    doc: 'Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.',
+    doc: 'Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.',
     default: [],
   },
   user: {
     schema: numberLike(
       matching('the user part of a SIP URI, such as alice', "^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$", 256),
     ),
-    doc: 'User part, instead of the given one, such as the name of an account.',
+    doc: 'New user part, such as the name of an account.',
     optional: true,
   },
   domain: {
@@ -125,7 +125,7 @@ export const rewrite = {
           name: { schema: headerName, doc: 'Name of the header.' },
           value: {
             schema: numberLike(line),
-            doc: 'Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If that lacks one, or withholds it, the header is removed.',
+            doc: 'Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If the request lacks a part, or withholds it for privacy, the header is removed.',
           },
         }),
         { maxItems: MAX_HEADERS, keys: ['name'] },
@@ -134,7 +134,7 @@ export const rewrite = {
       default: [],
     },
   }),
-  doc: 'Changes to what is sent to the target in calls to it, not in those from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
+  doc: 'Changes to what is sent to the target in calls to it, not in calls from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
   optional: true,
   mayBeEmpty: true,
 } as const;

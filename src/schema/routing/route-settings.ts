@@ -41,7 +41,7 @@ export const rejection = object({
   status: { schema: integer(400, 699), doc: 'Status code, such as 403. 401 and 407 are not possible.' },
   reason: {
     schema: phrase,
-    doc: 'Reason phrase. Without it, the usual one of the status.',
+    doc: 'Reason phrase. Without it, the standard phrase of the status.',
     optional: true,
   },
 });
@@ -78,7 +78,7 @@ const routeFields = {
   },
   overflow: {
     schema: list(withoutRule(targetName), { maxItems: MAX_ENTRIES }),
-    doc: 'Further targets, in this order, for calls and other requests outside calls that the target in `to` or `numbers` cannot take: it has no room (its `maxCalls` or `callsPerSecond`), cannot be reached, or answers 408 or 5xx before the callee rings (`nextOn` chooses other statuses). If all are full, the caller gets 503 with Retry-After. REGISTER needs a route of its own then, whose `overflow` names registrars.',
+    doc: 'Further targets, in this order, for calls and other out-of-dialog requests that the target in `to` or `numbers` cannot take: it has no room (its `maxCalls` or `callsPerSecond`), cannot be reached, or answers 408 or 5xx before the callee rings (`nextOn` chooses other statuses). If all are full, the caller gets 503 with Retry-After. REGISTER needs a route of its own then, whose `overflow` names registrars.',
     optional: true,
   },
   nextOn: {
@@ -92,7 +92,7 @@ const routeFields = {
   },
   maxDurationMs: {
     schema: callDuration,
-    doc: 'Maximum duration of its answered calls, which then get a BYE. The shortest of this, that of a hook and `calls.maxDuration` holds.',
+    doc: 'Maximum duration of its answered calls, which then get a BYE. If a hook or `calls.maxDuration` sets a shorter limit, the shortest limit applies.',
     optional: true,
   },
   via: {

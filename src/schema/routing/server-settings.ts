@@ -12,7 +12,7 @@ export const serverSettings = {
   replacement,
   transfers: {
     schema: choice('Pass', 'Handle'),
-    doc: 'What happens to a REFER that a server sends within a call. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass.',
+    doc: 'What happens to an in-dialog REFER from a server. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass.',
     optional: true,
   },
   dtmf: {

@@ -49,7 +49,7 @@ const hookFields = {
   onFailure,
   targets: {
     schema: targetNames,
-    doc: 'Targets that an answer may name, besides those of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.',
+    doc: 'Targets that an answer may name, besides the targets of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.',
     optional: true,
   },
   sendHeaders: { schema: headerNames, doc: 'Names of further headers that the hook gets.', optional: true },
@@ -109,12 +109,12 @@ export const ask = {
     onFailure,
     copyHeaders: {
       schema: headerNames,
-      doc: 'Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Those of the caller are removed, except P-Asserted-Identity.',
+      doc: 'Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Headers with these names from the caller are removed, except P-Asserted-Identity.',
       optional: true,
     },
     targets: {
       schema: targetNames,
-      doc: 'Targets to which the Contacts of a 302 may lead the call. Without it, or if no Contact names an address of one, the call keeps its targets.',
+      doc: 'Targets to which the Contacts of a 302 may lead the call. Without it, or if no Contact names an address of such a target, the call keeps its targets.',
       optional: true,
     },
   }),

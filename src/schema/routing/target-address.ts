@@ -59,7 +59,7 @@ function addressOfLength(maxLength: number): Schema<TargetAddress> {
 
 /** What an address of a target can be. */
 export const targetAddressDoc =
-  'host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); one with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others.';
+  'host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); an address with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others.';
 
 /** An address of a target as it is written in a config, without its site and weight. */
 export function formatTarget({ address, byDns, port, transport }: TargetAddress): string {

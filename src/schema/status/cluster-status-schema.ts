@@ -75,7 +75,7 @@ const roster = object({
   number: { schema: epoch, doc: 'Increases with every change.' },
   resets: {
     schema: upTo(MAX_RESETS),
-    doc: 'How often the roster was reset because a majority was lost for good (annotation sip.rehome.dev/new-roster).',
+    doc: 'How often the roster was reset because a quorum was lost for good (annotation sip.rehome.dev/new-roster).',
     default: 0,
   },
   members: {
@@ -94,7 +94,7 @@ const roster = object({
   },
   adoptedAt: {
     schema: time,
-    doc: 'When a majority of the members was known to have adopted the roster.',
+    doc: 'When a quorum of the members was known to have adopted the roster.',
     optional: true,
   },
 });
@@ -202,7 +202,7 @@ export const sipClusterStatusSchema = object({
   },
   roster: {
     schema: roster,
-    doc: 'The numbered list of voters, a majority of which elects the owner of a shard. It is stored here before it is sent to the pods.',
+    doc: 'The numbered list of voters, a quorum of which elects the owner of a shard. It is stored here before it is sent to the pods.',
     optional: true,
   },
   targetRegistrations: {
@@ -227,7 +227,7 @@ export const sipClusterStatusSchema = object({
   },
   callsLost: {
     schema: callsLost,
-    doc: 'Calls that were lost because no copy of them was left; absent if there were none.',
+    doc: 'Calls that were lost because no replica of them was left; absent if there were none.',
     optional: true,
   },
   problems: {

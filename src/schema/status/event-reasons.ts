@@ -3,7 +3,7 @@ export const EVENT_REASONS = {
   SpecAccepted: { type: 'Normal', meaning: 'The new spec is valid and in force.', action: 'Nothing.' },
   SpecRejected: {
     type: 'Warning',
-    meaning: 'The new spec is invalid. The pods keep the last valid one.',
+    meaning: 'The new spec is invalid. The pods keep the last valid spec.',
     action: 'Fix the problems in the note.',
   },
   SpecDeprecated: {
@@ -99,7 +99,7 @@ export const EVENT_REASONS = {
   CallsLost: {
     type: 'Warning',
     meaning:
-      'Calls were lost: all pods with a copy of them died. The Event of the SipCluster has the sum of its shards.',
+      'Calls were lost: all pods with a replica of them died. The Event of the SipCluster has the sum of its shards.',
     action: 'Run the pods on more nodes, or increase `replication.factor`.',
   },
   RebalanceStarted: {
@@ -110,7 +110,7 @@ export const EVENT_REASONS = {
   RelocationStarted: {
     type: 'Normal',
     meaning:
-      'Several pods shared a node whose loss would have cost the majority. A new pod on another node replaces one of them.',
+      'Several pods shared a node whose loss would have cost the quorum. A new pod on another node replaces one of them.',
     action: 'Nothing.',
   },
   RosterIssued: {
@@ -120,15 +120,15 @@ export const EVENT_REASONS = {
   },
   RosterReset: {
     type: 'Warning',
-    meaning: 'The roster was reset after the loss of a majority: the remaining pods are the new voters.',
+    meaning: 'The roster was reset after the loss of a quorum: the remaining pods are the new voters.',
     action: 'Make sure that the lost pods are off.',
   },
   QuorumLost: {
     type: 'Warning',
-    meaning: 'Fewer than a majority of the voters are alive. No shard can change its owner.',
+    meaning: 'Too few voters are alive for a quorum. No shard can change its owner.',
     action: 'Restore the missing pods. If they are lost for good, set `sip.rehome.dev/new-roster`.',
   },
-  QuorumRegained: { type: 'Normal', meaning: 'A majority of the voters is alive again.', action: 'Nothing.' },
+  QuorumRegained: { type: 'Normal', meaning: 'A quorum of the voters is alive again.', action: 'Nothing.' },
   SitesDisconnected: {
     type: 'Warning',
     meaning: 'The pods do not hear a voter, or any pod of another site.',
@@ -138,12 +138,12 @@ export const EVENT_REASONS = {
   RemoteCopiesLost: {
     type: 'Warning',
     meaning:
-      'Shards have had no complete copy in another site for 15 s. Their calls would die with this site.',
+      'Shards have had no complete replica in another site for 15 s. Their calls would die with this site.',
     action: 'See the condition SitesConnected.',
   },
   RemoteCopiesRestored: {
     type: 'Normal',
-    meaning: 'Every shard has a copy in another site again.',
+    meaning: 'Every shard has a replica in another site again.',
     action: 'Nothing.',
   },
   SitesDisagree: {
@@ -158,7 +158,7 @@ export const EVENT_REASONS = {
   },
   SiteDrainBlocked: {
     type: 'Warning',
-    meaning: 'No other site can take the calls, so this one stays in service.',
+    meaning: 'No other site can take the calls, so this site stays in service.',
     action: 'Restore the site in `sites.drainTo`, or end its own drain.',
   },
   MovedAbroad: {
@@ -208,7 +208,7 @@ export const EVENT_REASONS = {
   Resumed: { type: 'Normal', meaning: 'The operator manages this cluster again.', action: 'Nothing.' },
   NumberTableRefused: {
     type: 'Warning',
-    meaning: 'The newest content of a number table cannot be used. The pods keep the last good one.',
+    meaning: 'The newest content of a number table cannot be used. The pods keep the last valid content.',
     action: 'Correct the rows that the note names, or add their targets to the spec.',
   },
   ReferenceMissing: {

@@ -2,7 +2,7 @@
 export const CLUSTER_CONDITIONS = {
   Healthy: {
     meaning: 'Neither a pod nor the operator finds anything wrong.',
-    action: 'If False: `status.problems` says what each problem costs, and what to do.',
+    action: 'If False: `status.problems` gives the impact of each problem, and what to do.',
   },
   Accepted: {
     meaning: 'The current spec is valid, and the pods run on it.',
@@ -18,11 +18,11 @@ export const CLUSTER_CONDITIONS = {
   },
   Protected: {
     meaning:
-      'Every shard has enough complete copies: as many as `replication.factor` and the number of pods allow.',
-    action: 'If False: do not remove any pod. Some calls have fewer copies than they should.',
+      'The calls of every shard have enough complete replicas: as many as `replication.factor` and the number of pods allow.',
+    action: 'If False: do not remove any pod. Some calls have fewer replicas than they should.',
   },
   Quorum: {
-    meaning: 'A majority of the voters is alive and has adopted the roster.',
+    meaning: 'A quorum of the voters is alive and has adopted the roster.',
     action:
       'If False: restore the missing pods. If they are lost for good, set `sip.rehome.dev/new-roster`. With `sites`, restore the voters, or the network to them.',
   },
@@ -53,7 +53,7 @@ export const CLUSTER_CONDITIONS = {
     action: 'If False: see the reason.',
   },
   Spread: {
-    meaning: 'The loss of a single node would not cost the majority of the voters.',
+    meaning: 'The loss of a single node would not cost the quorum.',
     action:
       'Nothing: the operator moves a pod when another node has room. If it stays False, see the reason.',
   },
@@ -63,7 +63,7 @@ export const CLUSTER_CONDITIONS = {
   },
   TlsReady: {
     meaning:
-      'The targets with TLS are reached by it: no pod has failed its last handshake with one in the last five minutes. Only if the spec has such targets.',
+      'The targets with TLS are reachable over TLS: no pod has failed its last handshake with such a target in the last five minutes. Only if the spec has such targets.',
     action: 'If False: the message has the cause. Check the address and `tls` of the target.',
   },
   LoadBalancersReady: {
@@ -77,12 +77,12 @@ export const CLUSTER_CONDITIONS = {
     action: 'If False: check the relays in the message. Their calls have moved to the others.',
   },
   SitesConnected: {
-    meaning: 'The pods hear all voters, and a pod of every site that has some. Only with `sites`.',
+    meaning: 'The pods hear all voters, and a pod of every site that has pods. Only with `sites`.',
     action: 'If False: check what the message names, and TCP and UDP between the sites.',
   },
   RemoteCopies: {
     meaning:
-      'Every shard that a pod of this site owns has a complete copy in another site. Only with `sites`.',
+      'Every shard that a pod of this site owns has a complete replica in another site. Only with `sites`.',
     action: 'If False: the calls of these shards would die with this site. See the condition SitesConnected.',
   },
   SitesAgree: {
@@ -96,7 +96,7 @@ export const CLUSTER_CONDITIONS = {
   },
   Reconciling: {
     meaning: 'The operator is putting the spec in force. `helm --wait` and Flux wait while it is True.',
-    action: 'Nothing. The reason is that of UpToDate, Applied or Ready.',
+    action: 'Nothing. The reason comes from the condition UpToDate, Applied or Ready.',
   },
   Stalled: {
     meaning: 'The spec cannot come into force without your help. `helm --wait` and Flux then fail.',
@@ -111,7 +111,7 @@ export const SHARD_CONDITIONS = {
     action: 'If False: calls of the shard are only relayed. See the condition Quorum of the SipCluster.',
   },
   Protected: {
-    meaning: 'The shard has enough standbys with a complete copy.',
+    meaning: 'The shard has enough standbys with a complete replica.',
     action: 'If False: do not remove the owner.',
   },
 } as const;
@@ -148,25 +148,25 @@ export const CONDITION_REASONS = {
     action: 'Wait. If it lasts, look at the pod.',
   },
   LeaseLost: {
-    meaning: 'The owner cannot reach a majority of the voters and only relays.',
+    meaning: 'The owner cannot reach a quorum of the voters and only relays.',
     action: 'Check the network between the pods.',
   },
   NoOwner: { meaning: 'No pod owns the shard.', action: 'Wait. If it lasts, see the condition Quorum.' },
   StandbysMissing: {
-    meaning: 'Standbys are missing, or their copies are incomplete.',
-    action: 'Wait until the copies are complete.',
+    meaning: 'Standbys are missing, or their replicas are incomplete.',
+    action: 'Wait until the replicas are complete.',
   },
   NoStandbyPossible: {
-    meaning: 'There is no second pod that could have a copy, or `replication.factor` is 0.',
+    meaning: 'There is no second pod that could replicate calls, or `replication.factor` is 0.',
     action: 'Increase `replicas` if calls should survive the loss of a pod.',
   },
   RosterPending: {
-    meaning: 'A majority of the voters has not adopted the latest roster yet.',
+    meaning: 'A quorum of the voters has not adopted the latest roster yet.',
     action: 'Wait.',
   },
   RosterMissing: { meaning: 'There is no roster yet.', action: 'Wait until the first pods answer.' },
   MajorityLost: {
-    meaning: 'Fewer than a majority of the voters are alive.',
+    meaning: 'Too few voters are alive for a quorum.',
     action:
       'Restore the missing pods. If they are lost for good, set `sip.rehome.dev/new-roster`. With `sites`, restore the voters, or the network to them.',
   },
@@ -186,7 +186,7 @@ export const CONDITION_REASONS = {
     action: 'Create what the message lists, or correct the spec.',
   },
   NumberTableRefused: {
-    meaning: 'The newest content of a number table cannot be used. The pods keep the last good one.',
+    meaning: 'The newest content of a number table cannot be used. The pods keep the last valid content.',
     action: 'Correct the rows that the message names, or add their targets to the spec.',
   },
   NameTaken: {
@@ -221,7 +221,7 @@ export const CONDITION_REASONS = {
   RollingOut: { meaning: 'Pods are being replaced, one at a time.', action: 'Wait.' },
   MovesHeld: {
     meaning:
-      'A peer has not followed the first calls of a drain, so the pod keeps the others. The remaining pods are not touched.',
+      'A peer has not followed the first calls of a drain, so the pod keeps its other calls. The remaining pods are not touched.',
     action:
       'Repair the peer and run `rehome drill`, wait until the calls have ended, or give the pod the annotation `sip.rehome.dev/force-moves`.',
   },
@@ -268,15 +268,15 @@ export const CONDITION_REASONS = {
     action: 'Check the site, its `sites.meshAddress`, and that TCP and UDP reach the mesh ports of its pods.',
   },
   VoterUnreachable: {
-    meaning: 'A voter is not heard, or has no vote. The loss of another one may cost the majority.',
+    meaning: 'A voter is not heard, or has no vote. The loss of another voter may cost the quorum.',
     action: 'Check that it runs with the same cluster name and key, and that TCP and UDP reach its address.',
   },
   RemoteCopyMissing: {
-    meaning: 'Shards have no complete copy in another site.',
+    meaning: 'Shards have no complete replica in another site.',
     action: 'Wait. If it lasts, check that another site has pods, and the condition SitesConnected.',
   },
   RosterConflict: {
-    meaning: 'Two lists of voters have the same number. Whoever sees both elects no owner.',
+    meaning: 'Two lists of voters have the same number. A voter that sees both elects no owner.',
     action: 'Write the same voters into all SipClusters and voters, and raise `sites.rosterNumber`.',
   },
   ListConflict: {
@@ -291,11 +291,11 @@ export const CONDITION_REASONS = {
   },
   SiteInService: { meaning: 'The site is not being drained.', action: 'Nothing.' },
   SiteDraining: {
-    meaning: 'Shards are moving to another site, or calls still need a server, relay or pod of this one.',
+    meaning: 'Shards are moving to another site, or calls still need a server, relay or pod of this site.',
     action: 'Wait until these calls have moved or ended.',
   },
   DrainImpossible: {
-    meaning: 'No other site can take the calls, so this one stays in service.',
+    meaning: 'No other site can take the calls, so this site stays in service.',
     action: 'Restore the site in `sites.drainTo`, or end its own drain.',
   },
   OwnedAbroad: {

@@ -58,7 +58,7 @@ export const dialogShardStatusSchema = object({
   observedGeneration,
   phase: {
     schema: choice('Pending', 'Active', 'Moving', 'Unowned', 'Isolated'),
-    doc: 'Pending: it never had an owner, or is invalid. Active: it has a working owner. Moving: it or its calls are moving to another pod. Unowned: its owner is dead and has no successor yet. Isolated: its owner cannot reach a majority of the voters and only relays.',
+    doc: 'Pending: it never had an owner, or is invalid. Active: it has a working owner. Moving: it or its calls are moving to another pod. Unowned: its owner is dead and has no successor yet. Isolated: its owner cannot reach a quorum of the voters and only relays.',
     default: 'Pending',
   },
   owner: { schema: anyText, doc: 'Pod that owns the shard; empty if there is none.', default: '' },
@@ -75,19 +75,19 @@ export const dialogShardStatusSchema = object({
   },
   standbys: {
     schema: list(anyText),
-    doc: 'Pods with a copy of the calls, in the order in which they would take over.',
+    doc: 'Pods with a replica of the calls, in the order in which they would take over.',
     default: [],
   },
   standbysInSync: {
     schema: list(anyText),
-    doc: 'Standbys whose copy is complete.',
+    doc: 'Standbys whose replica is complete.',
     default: [],
   },
   dialogs: { schema: count, doc: 'Number of dialogs (calls) in the shard.', default: 0 },
   lastMove: { schema: lastMove, doc: 'The last change of owner, planned or not.', optional: true },
   lastLoss: {
     schema: loss,
-    doc: 'The last time that no copy of the calls was left; absent if that never happened.',
+    doc: 'The last time that no replica of the calls was left; absent if that never happened.',
     optional: true,
   },
   pendingMove: {

@@ -21,7 +21,7 @@ export const siteStatusSchema = object({
   },
   remoteCopiesInSync: {
     schema: count,
-    doc: 'How many of the shards that its pods own have a complete copy in another site; only for the own site.',
+    doc: 'How many of the shards that its pods own have a complete replica in another site; only for the own site.',
     optional: true,
   },
   drainTo: {

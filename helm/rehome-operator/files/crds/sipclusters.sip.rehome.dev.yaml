@@ -21,7 +21,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A cluster of SIP proxy pods that keeps calls alive when a pod or its node is lost: each call is copied to other pods, one of which takes it over and sends its own address to both endpoints. The operator creates the pods, a Service for new calls, and the DialogShards."
+          description: "A cluster of SIP proxy pods that keeps calls alive when a pod or its node is lost: each call is replicated to other pods, one of which takes it over and sends its own address to both endpoints. The operator creates the pods, a Service for new calls, and the DialogShards."
           required:
             - spec
           properties:
@@ -335,7 +335,7 @@ spec:
                             - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS', 'WS', 'WSS']
                               message: must be one of UDP, TCP, TLS, WS, WSS
                       sources:
-                        description: "Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
+                        description: "Networks, addresses and host names that may send out-of-dialog requests, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
                         minItems: 1
                         maxItems: 10000
                         type: array
@@ -449,7 +449,7 @@ spec:
                         type: object
                         properties:
                           from:
-                            description: Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without one. Whoever is listed here can claim any address.
+                            description: Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without the header. Whoever is listed here can claim any address.
                             minItems: 1
                             maxItems: 10000
                             type: array
@@ -461,7 +461,7 @@ spec:
                             description: "Whether the load balancers terminate TLS, and pass on plain text. All their connections then count as TLS or WSS, and the listener needs no certificate. It cannot have TCP, WS or `tls.clients`. Default: false."
                             type: boolean
                       tls:
-                        description: Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart. Without them, TLS only connects to targets.
+                        description: Certificates of the listener, for TLS and WSS. Renewed certificates take effect without a restart. Without them, TLS only connects to targets.
                         required:
                           - secretNames
                         nullable: true
@@ -565,7 +565,7 @@ spec:
                           - rule: (has(self.from) && self.from.upperAscii() in ['ANNOTATION']) == has(self.annotation)
                             message: "annotation is required for from: Annotation, and only for that"
                       contact:
-                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a request which they repeat to a dead pod reaches a living one. It must lead to any living pod, as a load balancer does. The `contact` of a target wins, and holds for all transports."
+                        description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a retransmitted request reaches a living pod. It must lead to any living pod, as a load balancer does. The `contact` of a target takes precedence, and applies to all transports."
                         maxLength: 270
                         type: string
                       contactTransports:
@@ -598,7 +598,7 @@ spec:
                       - rule: "has(self.tls) ? self.transports.exists(word, word.upperAscii() in ['TLS', 'WSS']) : !(self.transports.exists(word, word.upperAscii() in ['WSS'])) || (has(self.proxyProtocol) && has(self.proxyProtocol.terminatesTls) && self.proxyProtocol.terminatesTls)"
                         message: tls is required for WSS, and is only for TLS and WSS
                 routes:
-                  description: Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. Requests inside a call need no route.
+                  description: Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. In-dialog requests need no route.
                   maxItems: 4096
                   default: []
                   type: array
@@ -641,7 +641,7 @@ spec:
                             description: Patterns as in `requestUri`, one of which matches the Request-URI. If a route has both settings, a pattern of either is enough.
                             x-kubernetes-preserve-unknown-fields: true
                           from:
-                            description: Pattern for the URI in From, as in `requestUri`, or a list of which one matches. Any caller can forge its From.
+                            description: Pattern for the URI in From (the caller ID), as in `requestUri`, or a list of which one matches. Any caller can forge its From.
                             x-kubernetes-preserve-unknown-fields: true
                           to:
                             description: The same for the URI in To.
@@ -650,7 +650,7 @@ spec:
                             description: "The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at a listener with `trusted: false`."
                             x-kubernetes-preserve-unknown-fields: true
                           account:
-                            description: Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without one.
+                            description: Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without an account.
                             x-kubernetes-preserve-unknown-fields: true
                           headers:
                             description: Headers that the request has, by name, each with a pattern for its value or a list of which one matches. The only wildcard is `*`, so `'*'` asks only for the header. Letter case does not count. Each field of a repeated header, and each element of a comma list, is a value.
@@ -937,7 +937,7 @@ spec:
                                   maximum: 256
                                   x-kubernetes-int-or-string: true
                           order:
-                            description: "Which rows count, and in which order. Longest: those of the longest match, by `priority`. Priority: the longest row of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without them. Values: Longest, Priority, Rate."
+                            description: "Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without those columns. Values: Longest, Priority, Rate."
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -969,7 +969,7 @@ spec:
                             maximum: 699
                             type: integer
                           reason:
-                            description: Reason phrase. Without it, the usual one of the status.
+                            description: Reason phrase. Without it, the standard phrase of the status.
                             pattern: ^[^\x00-\x1f\x7f]+$
                             maxLength: 100
                             type: string
@@ -990,7 +990,7 @@ spec:
                               maxLength: 256
                               type: string
                       overflow:
-                        description: "Further targets, in this order, for calls and other requests outside calls that the target in `to` or `numbers` cannot take: it has no room (its `maxCalls` or `callsPerSecond`), cannot be reached, or answers 408 or 5xx before the callee rings (`nextOn` chooses other statuses). If all are full, the caller gets 503 with Retry-After. REGISTER needs a route of its own then, whose `overflow` names registrars."
+                        description: "Further targets, in this order, for calls and other out-of-dialog requests that the target in `to` or `numbers` cannot take: it has no room (its `maxCalls` or `callsPerSecond`), cannot be reached, or answers 408 or 5xx before the callee rings (`nextOn` chooses other statuses). If all are full, the caller gets 503 with Retry-After. REGISTER needs a route of its own then, whose `overflow` names registrars."
                         maxItems: 64
                         type: array
                         items:
@@ -1027,7 +1027,7 @@ spec:
                             maximum: 3600
                             x-kubernetes-preserve-unknown-fields: true
                       maxDuration:
-                        description: Maximum duration of its answered calls, which then get a BYE. The shortest of this, that of a hook and `calls.maxDuration` holds. A duration from 1s to 720h.
+                        description: Maximum duration of its answered calls, which then get a BYE. If a hook or `calls.maxDuration` sets a shorter limit, the shortest limit applies. A duration from 1s to 720h.
                         pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                         maxLength: 40
                         minimum: 1
@@ -1055,7 +1055,7 @@ spec:
                         maxLength: 63
                         type: string
                       rewrite:
-                        description: "Changes to what is sent to the target in calls to it, not in those from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
+                        description: "Changes to what is sent to the target in calls to it, not in calls from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
                         type: object
                         properties:
                           requestUri:
@@ -1063,7 +1063,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1077,7 +1077,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1102,7 +1102,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1133,7 +1133,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1147,7 +1147,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1172,7 +1172,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1203,7 +1203,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1217,7 +1217,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1242,7 +1242,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1273,7 +1273,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1287,7 +1287,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1312,7 +1312,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1343,7 +1343,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1357,7 +1357,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1382,7 +1382,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1413,7 +1413,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1427,7 +1427,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1452,7 +1452,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1483,7 +1483,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1497,7 +1497,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1522,7 +1522,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1577,7 +1577,7 @@ spec:
                                   maxLength: 128
                                   type: string
                                 value:
-                                  description: Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If that lacks one, or withholds it, the header is removed.
+                                  description: Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If the request lacks a part, or withholds it for privacy, the header is removed.
                                   x-kubernetes-validations:
                                     - rule: type(self) in [string]
                                       message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -1624,7 +1624,7 @@ spec:
                               - rule: self.upperAscii() in ['DEFAULT', 'REJECT']
                                 message: must be one of Default, Reject
                           copyHeaders:
-                            description: Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Those of the caller are removed, except P-Asserted-Identity.
+                            description: Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Headers with these names from the caller are removed, except P-Asserted-Identity.
                             maxItems: 16
                             type: array
                             items:
@@ -1632,7 +1632,7 @@ spec:
                               maxLength: 128
                               type: string
                           targets:
-                            description: Targets to which the Contacts of a 302 may lead the call. Without it, or if no Contact names an address of one, the call keeps its targets.
+                            description: Targets to which the Contacts of a 302 may lead the call. Without it, or if no Contact names an address of such a target, the call keeps its targets.
                             maxItems: 64
                             type: array
                             items:
@@ -1666,7 +1666,7 @@ spec:
                               - rule: self.upperAscii() in ['DEFAULT', 'REJECT']
                                 message: must be one of Default, Reject
                           targets:
-                            description: Targets that an answer may name, besides those of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.
+                            description: Targets that an answer may name, besides the targets of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.
                             maxItems: 64
                             type: array
                             items:
@@ -1846,7 +1846,7 @@ spec:
                         type: object
                         properties:
                           calls:
-                            description: "Which calls may get another server. WithState: those whose server has sent a key in `X-Rehome-State`. All: also those whose server has sent no such header; use it only if a second call does no harm. An empty value always withdraws the consent. Default: WithState. Values: WithState, All."
+                            description: "Which calls may get another server. WithState: calls whose server has sent a key in `X-Rehome-State`. All: also calls whose server has sent no such header; use it only if a second call does no harm. An empty value always withdraws the consent. Default: WithState. Values: WithState, All."
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1861,7 +1861,7 @@ spec:
                               maxLength: 128
                               type: string
                           giveUpAfter:
-                            description: "How long the pod looks for a new server. After that, the caller of a lost server gets a BYE, and the call of a draining one stays there. If there is a further server, one that is silent is given up after 4s, and one that rings after half of this time. Default: 10s. A duration from 1s to 5m."
+                            description: "How long the pod looks for a new server. After that, the caller of a lost server gets a BYE, and the call of a draining server stays there. If there is a further server, a silent server is given up after 4s, and a ringing server after half of this time. Default: 10s. A duration from 1s to 5m."
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 1
@@ -1873,7 +1873,7 @@ spec:
                             maximum: 100
                             type: integer
                       transfers:
-                        description: "What happens to a REFER that a server sends within a call. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass. Values: Pass, Handle."
+                        description: "What happens to an in-dialog REFER from a server. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass. Values: Pass, Handle."
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1887,7 +1887,7 @@ spec:
                           - rule: self.upperAscii() in ['PASS', 'RFC4733']
                             message: must be one of Pass, RFC4733
                       contact:
-                        description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls."
+                        description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of the address of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls."
                         maxLength: 270
                         type: string
                       nextOn:
@@ -1920,7 +1920,7 @@ spec:
                             maximum: 3600
                             x-kubernetes-preserve-unknown-fields: true
                       dialing:
-                        description: Takes the place of the `dialing` of a listener, for requests from this target and for the `format` of those to it.
+                        description: Takes the place of the `dialing` of a listener, for requests from this target and for the `format` of requests to it.
                         required:
                           - country
                         nullable: true
@@ -1943,7 +1943,7 @@ spec:
                             description: Whether a public number without `+` or `0` begins with its country code.
                             type: boolean
                       redirects:
-                        description: Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.
+                        description: Makes the pod follow a 300, 301 or 302 of this target to an out-of-dialog request. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.
                         required:
                           - to
                         nullable: true
@@ -1989,14 +1989,14 @@ spec:
                             maxLength: 63
                             type: string
                           contact:
-                            description: "The address that is registered. Pod: that of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not get it, that of the pod. Default: Pod. Values: Pod, Listener."
+                            description: "The address that is registered. Pod: the address of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not use `contact`, the address of the pod. Default: Pod. Values: Pod, Listener."
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
                               - rule: self.upperAscii() in ['POD', 'LISTENER']
                                 message: must be one of Pod, Listener
                           expiresSeconds:
-                            description: "Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it. A duration from 1m to 24h. Default: 600."
+                            description: "Requested duration of the registration. The target may grant another duration. The pod registers again after 50 to 90 % of the duration. A duration from 1m to 24h. Default: 600."
                             default: 600
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
@@ -2004,7 +2004,7 @@ spec:
                             maximum: 86400
                             x-kubernetes-int-or-string: true
                       rewrite:
-                        description: "Changes to what is sent to the target in calls to it, not in those from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
+                        description: "Changes to what is sent to the target in calls to it, not in calls from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
                         type: object
                         properties:
                           requestUri:
@@ -2012,7 +2012,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2026,7 +2026,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2051,7 +2051,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2082,7 +2082,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2096,7 +2096,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2121,7 +2121,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2152,7 +2152,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2166,7 +2166,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2191,7 +2191,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2222,7 +2222,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2236,7 +2236,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2261,7 +2261,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2292,7 +2292,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2306,7 +2306,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2331,7 +2331,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2362,7 +2362,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2376,7 +2376,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2401,7 +2401,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2432,7 +2432,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2446,7 +2446,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -2471,7 +2471,7 @@ spec:
                                       maximum: 32
                                       type: integer
                               user:
-                                description: User part, instead of the given one, such as the name of an account.
+                                description: New user part, such as the name of an account.
                                 x-kubernetes-validations:
                                   - rule: type(self) in [string]
                                     message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2526,7 +2526,7 @@ spec:
                                   maxLength: 128
                                   type: string
                                 value:
-                                  description: Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If that lacks one, or withholds it, the header is removed.
+                                  description: Its value. In a config, `{caller}`, `{called}`, `{account}` and `{header:Name}` stand for parts of the first request. If the request lacks a part, or withholds it for privacy, the header is removed.
                                   x-kubernetes-validations:
                                     - rule: type(self) in [string]
                                       message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
@@ -2544,7 +2544,7 @@ spec:
                         maximum: 1000000
                         type: integer
                       addresses:
-                        description: "host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); one with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses, a service or an account."
+                        description: "host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); an address with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses, a service or an account."
                         maxItems: 32
                         default: []
                         type: array
@@ -2568,7 +2568,7 @@ spec:
                             maxLength: 253
                             type: string
                           namespace:
-                            description: "Namespace of the Service. Default: that of the SipCluster."
+                            description: "Namespace of the Service. Default: the namespace of the SipCluster."
                             x-kubernetes-validations:
                               - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                                 message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
@@ -2604,7 +2604,7 @@ spec:
                             maxLength: 253
                             type: string
                       credentials:
-                        description: "Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses. Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760)."
+                        description: "Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other out-of-dialog requests except REGISTER, to in-dialog requests, and to requests of the pods themselves. The callers do not see these responses. Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760)."
                         required:
                           - secretName
                         nullable: true
@@ -2618,7 +2618,7 @@ spec:
                             maxLength: 253
                             type: string
                           realm:
-                            description: "Realm that the credentials are for. Challenges for another one are not answered. Set it if the target passes on challenges of others, such as those of its customers. Default: any realm."
+                            description: "Realm that the credentials are for. Challenges for another realm are not answered. Set it if the target passes on challenges of others, such as its customers. Default: any realm."
                             x-kubernetes-validations:
                               - rule: self.matches(r"^[^\r\n]+$")
                                 message: must be a single line of text
@@ -2950,17 +2950,17 @@ spec:
                         maxLength: 317
                         type: string
                 replication:
-                  description: How dialogs are copied to other pods, which take the calls over when their pod dies.
+                  description: How dialogs are replicated to other pods, which take the calls over when their pod dies.
                   default: {}
                   type: object
                   properties:
                     factor:
-                      description: "Number of standbys with a copy of each dialog. Calls survive as long as the owner or one standby is left. It must be below replicas. Default: 2, or as many as there are other pods. From 0 to 16."
+                      description: "Number of standbys with a replica of each dialog. Calls survive as long as the owner or one standby is left. It must be below spec.replicas, the number of pods. Default: 2, or as many as there are other pods. From 0 to 16."
                       minimum: 0
                       maximum: 16
                       type: integer
                     durability:
-                      description: "acknowledged: an answer is relayed only when a standby has a copy of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost. Values: acknowledged, async. Default: acknowledged."
+                      description: "acknowledged: an answer is relayed only when a standby has a replica of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost. Values: acknowledged, async. Default: acknowledged."
                       default: acknowledged
                       type: string
                       maxLength: 32
@@ -2976,7 +2976,7 @@ spec:
                       maximum: 60
                       x-kubernetes-preserve-unknown-fields: true
                     saveToDisk:
-                      description: "Whether pods save their calls and copies in dataDir, so that these survive a restart of all pods. With false, a pod removes its saved calls. Default: true."
+                      description: "Whether pods save their calls and replicas in dataDir, so that these survive a restart of all pods. With false, a pod removes its saved calls. Default: true."
                       type: boolean
                 failover:
                   description: When the calls of a dead or unready pod are taken over.
@@ -3102,7 +3102,7 @@ spec:
                       maximum: 1000000
                       type: integer
                     rosterResets:
-                      description: "How often a majority of the voters was lost for good. Raise it together with `rosterNumber`, and only when they are off. Default: 0. From 0 to 999999."
+                      description: "How often a quorum of the voters was lost for good. Raise it together with `rosterNumber`, and only when they are off. Default: 0. From 0 to 999999."
                       minimum: 0
                       maximum: 999999
                       type: integer
@@ -3114,7 +3114,7 @@ spec:
                       maxLength: 253
                       type: string
                     meshAddress:
-                      description: "The address at which voters and pods of all sites reach a pod of this one. Default: that of the pod."
+                      description: "The address at which voters and pods of all sites reach a pod of this site. Default: the address of the pod."
                       nullable: true
                       type: object
                       properties:
@@ -3144,7 +3144,7 @@ spec:
                       maximum: 3600
                       x-kubernetes-preserve-unknown-fields: true
                     remoteCopies:
-                      description: "Number of standbys of each shard in other sites than its owner, besides replication.factor in its own. If that has too few pods, other sites make up for them. With 0, calls die with their site. Default: 1. From 0 to 4."
+                      description: "Number of standbys of each shard in other sites than its owner, besides replication.factor in its own. If that site has too few pods, other sites provide the missing standbys. With 0, calls die with their site. Default: 1. From 0 to 4."
                       minimum: 0
                       maximum: 4
                       type: integer
@@ -3159,7 +3159,7 @@ spec:
                         maxLength: 49
                         type: string
                     drainTo:
-                      description: The site that gets the calls of this one, for maintenance. They return when the setting is removed. Pods of that site ignore it.
+                      description: The site that gets the calls of this site, for maintenance. They return when the setting is removed. Pods of that site ignore it.
                       x-kubernetes-validations:
                         - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?$")
                           message: must be a short name in lower case, such as fra or us-east-1
@@ -3212,7 +3212,7 @@ spec:
                       type: object
                       properties:
                         legsPerSecond:
-                          description: "Maximum number of those requests per second to one address. From 1 to 1000000. Default: 1000."
+                          description: "Maximum number of re-home requests per second to one address. From 1 to 1000000. Default: 1000."
                           minimum: 1
                           maximum: 1000000
                           default: 1000
@@ -3419,12 +3419,12 @@ spec:
                       default: 200000
                       type: integer
                     callBytes:
-                      description: Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %. From 1000000 to 1000000000000.
+                      description: Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their replicas 14 %. From 1000000 to 1000000000000.
                       minimum: 1000000
                       maximum: 1000000000000
                       type: integer
                     registrations:
-                      description: "Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are those that do not fit into its memory. From 1 to 10000000. Default: 200000."
+                      description: "Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are registrations that do not fit into its memory. From 1 to 10000000. Default: 200000."
                       minimum: 1
                       maximum: 10000000
                       default: 200000
@@ -3555,7 +3555,7 @@ spec:
                       maximum: 86400
                       x-kubernetes-preserve-unknown-fields: true
                 cdr:
-                  description: "The receiver of CDRs: `postgres` or `http`. A CDR has copies until the receiver has confirmed it (docs/reference/cdr-delivery.md)."
+                  description: "The receiver of CDRs: `postgres` or `http`. A CDR has replicas until the receiver has confirmed it (docs/reference/cdr-delivery.md)."
                   nullable: true
                   type: object
                   properties:
@@ -3798,7 +3798,7 @@ spec:
                         minimum: 0
                         type: integer
                 roster:
-                  description: The numbered list of voters, a majority of which elects the owner of a shard. It is stored here before it is sent to the pods.
+                  description: The numbered list of voters, a quorum of which elects the owner of a shard. It is stored here before it is sent to the pods.
                   required:
                     - number
                     - members
@@ -3811,7 +3811,7 @@ spec:
                       maximum: 999999999999999
                       type: integer
                     resets:
-                      description: How often the roster was reset because a majority was lost for good (annotation sip.rehome.dev/new-roster).
+                      description: How often the roster was reset because a quorum was lost for good (annotation sip.rehome.dev/new-roster).
                       format: int64
                       minimum: 0
                       maximum: 999999
@@ -3852,7 +3852,7 @@ spec:
                       description: Last value of the annotation sip.rehome.dev/new-roster that was acted on.
                       type: string
                     adoptedAt:
-                      description: When a majority of the members was known to have adopted the roster.
+                      description: When a quorum of the members was known to have adopted the roster.
                       format: date-time
                       type: string
                     generation:
@@ -3989,7 +3989,7 @@ spec:
                       format: date-time
                       type: string
                 callsLost:
-                  description: Calls that were lost because no copy of them was left; absent if there were none.
+                  description: Calls that were lost because no replica of them was left; absent if there were none.
                   type: object
                   properties:
                     total:
@@ -4151,7 +4151,7 @@ spec:
                           minimum: 0
                           type: integer
                       remoteCopiesInSync:
-                        description: How many of the shards that its pods own have a complete copy in another site; only for the own site.
+                        description: How many of the shards that its pods own have a complete replica in another site; only for the own site.
                         format: int64
                         minimum: 0
                         type: integer

@@ -127,7 +127,7 @@ describe('the reference', () => {
 
   it('marks the fields of a SipCluster that replace pods', () => {
     const marked = FIELDS.filter(({ field }) => field.restart ?? field.mount);
-    expect(rowsWith('crds.md', '**replaces the pods**')).toEqual(pathsOf(marked));
+    expect(rowsWith('crds.md', '**replaces the pods**').toSorted()).toEqual(pathsOf(marked).toSorted());
   });
 
   it('marks the settings that need a restart', () => {
