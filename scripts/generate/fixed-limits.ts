@@ -144,7 +144,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     {
       what: 'characters of a cell with a number',
       constant: ['numbers/number-cell.ts', 'MAX_CELL_LENGTH'],
-      beyond: 'The table is refused, unless 0.3 has read that cell.',
+      beyond: 'The table is refused, with [one exception](earlier-releases.md#tables-of-03).',
     },
     {
       what: 'problems of a table',
