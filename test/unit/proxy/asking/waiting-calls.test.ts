@@ -37,9 +37,11 @@ describe('a call whose pod dies while it waits for a hook', () => {
     expect([next.statuses, next.sentTo(PBX, 'CANCEL')]).toEqual([[100, 200], []]);
   });
 
-  test('gets 503 and a CDR if its connection has ended with the pod', () => {
+  test('gets 503 and a CDR if its connection has ended with the pod, and its caller does not come back', () => {
     first.receive(INVITE.replace('/UDP', '/TCP'), { ...CALLER, transport: 'TCP' });
     takeOver();
+    expect(next.statuses).toEqual([]);
+    next.clock.advance(6_500);
     expect([next.statuses, next.posted]).toEqual([[503], []]);
     expect(next.cdrs).toContainEqual(expect.objectContaining({ cause: 'lost', status: 503 }));
   });

@@ -233,7 +233,7 @@ describe('a request for another pod', () => {
     ]);
     pod.mesh.setAlive('c');
     pod.mesh.lose(SHARD, 'c');
-    pod.pod.dispatcher.retryForwarded('b');
+    pod.pod.dispatcher.retryForwarded('b', false);
     expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'c']);
   });
 });
