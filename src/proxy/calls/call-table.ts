@@ -206,6 +206,17 @@ export class CallTable {
     });
   }
 
+  /** Whether another call that has come from the same INVITE as this one is answered. */
+  hasAnsweredTwin({ id, legs: [caller], requestUri }: DialogRecord): boolean {
+    const found = this.#byCallId.get(caller.callId);
+    if (!found) return false;
+    return asList(found).some(({ phase, record }) => {
+      const [{ callId, remoteTag }] = record.legs;
+      if (record.id === id || phase.name !== 'up') return false;
+      return callId === caller.callId && remoteTag === caller.remoteTag && record.requestUri === requestUri;
+    });
+  }
+
   /** The call that a Replaces value names. */
   findReplaced(value: string): (ReplacedDialog & { record: DialogRecord }) | undefined {
     for (const { record } of asList(this.#byCallId.get(parseReplaces(value)?.callId ?? '') ?? [])) {

@@ -1,6 +1,7 @@
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import type { Calls } from '../calls/call-table.ts';
 import type { Call } from '../calls/call.ts';
 import type { RequestClaim, RequestClaims } from '../calls/request-claims.ts';
 import type { RingingCopies, RingingCopy } from '../calls/ringing-copies.ts';
@@ -24,6 +25,7 @@ export interface ExclusiveStart {
 }
 
 export interface ExclusiveInviteParts {
+  readonly calls: Calls;
   readonly claims: RequestClaims;
   readonly leaving: LeavingPods;
   readonly marks: RequestMarks;
@@ -71,6 +73,7 @@ export class ExclusiveInvite {
   beforeCalling(run: () => void): void {
     const { flow, request } = this.#start.server;
     const { leaving, marks } = this.#parts;
+    this.#leaveIfAnswered();
     if (this.#start.copy.calleeSequence !== this.#start.copy.firstSequence) this.#leaveIfSuperseded();
     // A Service turns away from a pod that stops, also from an INVITE whose 100 was lost.
     const mayBeRepeat = marks.wasLate(request) || (leaving.isAny && flow.transport === 'UDP');
@@ -85,6 +88,7 @@ export class ExclusiveInvite {
   beforeFinal({ status }: Pick<SipMessage, 'status'>, run: () => void): void {
     const { call, copy, server } = this.#start;
     const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
+    this.#leaveIfAnswered();
     if (this.#isClaiming) this.#leaveIfSuperseded();
     if (this.#awaitsRepeat) this.#release();
     this.#isAnswered ||= status < 300;
@@ -119,6 +123,13 @@ export class ExclusiveInvite {
     const { mesh, reachability, ringing } = this.#parts;
     if (!this.mayBeTakenOver || !ringing.lacksCallee(this.#start.copy) || !mesh.isCutOff()) return;
     if (mesh.silentPods().some((pod) => reachability.isNear(pod))) this.#lose(undefined);
+  }
+
+  /** The pod that had the INVITE first was only partitioned, and has given this pod the answered call (protocol §6). */
+  #leaveIfAnswered(): void {
+    const { calls, marks } = this.#parts;
+    const { call, server } = this.#start;
+    if (marks.isResumed(server.request) && calls.hasAnsweredTwin(call.record)) this.#lose(undefined);
   }
 
   #afterClaim(run: () => void): void {

@@ -124,3 +124,27 @@ it('Trace 118: a BYE goes around a deaf pod that has the connection of its recei
   await run.run(6_000);
   expect(call.caller.isOver).toBe(true);
 });
+
+it('Trace 124: an answered call reaches the next owner while that asks the hook again', async () => {
+  const answers = [];
+  const hookClientOf = (pod) => ({
+    post: (_hook, _json, use) =>
+      void answers.push(() => run.proxy(pod).loop.timer(() => use('{"targets":["pbx"]}'))),
+  });
+  const hook = { url: 'http://hook.test/', targets: ['pbx'], timeout: '2s' };
+  run = new CallWorld(
+    1,
+    2,
+    { routes: [{ from: 'public', to: 'pbx', via: 'trunk', hook }] },
+    { hookClientOf, witnesses: ['W'] },
+  );
+  await run.run(4_000);
+  run.call('A');
+  await run.run(50);
+  LASTING_FAILURES.longMute(run, { pod: 'A', forMs: 6_800 });
+  answers[0]();
+  await run.run(7_300);
+  answers[1]();
+  await run.run(5_000);
+  expect([finals('INVITE'), rung(), run.people.pbx.liveDialogs.length]).toEqual([[200], ['call0'], 1]);
+});
