@@ -22,15 +22,25 @@ export function hasStuckStream({ reachable, report }: PodView): boolean {
   return reachable && report?.status.members.some(({ stuck }) => stuck === true) === true;
 }
 
-/** Whether a pod that answers has calls of which no other pod has a complete copy. */
+/** Whether a pod has calls of which no other pod has a complete copy, or may have such calls. */
 export function hasUncopiedCalls(pod: PodView, world: World): boolean {
-  const isUncopied = (shard: ShardView): boolean =>
-    shard.dialogs > 0 && shard.standbysInSync.every((member) => deniesCopy(member, shard, world));
-  return pod.reachable && world.shards.some((shard) => shard.owner === pod && isUncopied(shard));
+  const owned = world.shards.filter(({ owner }) => owner === pod);
+  const others = world.pods.filter((each) => each !== pod && !each.dead);
+  if (pod.reachable) return owned.some((shard) => shard.dialogs > 0 && lacksStandby(shard, others));
+  // A wrong MTU also stops the reports to the operator. If the pod were dead, ready pods would have taken its shards.
+  const isRunning = others.some(({ ready }) => ready);
+  const isUnconfirmed = (shard: ShardView): boolean => others.every((each) => isInSync(each, shard) !== true);
+  return isRunning && world.spec.replication.factor !== 0 && owned.some(isUnconfirmed);
 }
 
 /** An owner before 0.6 goes on listing a standby that its changes no longer reach. */
-function deniesCopy(member: string, { name }: ShardView, { pods }: World): boolean {
-  const standby = pods.find((pod) => pod.member === member && pod.reachable);
-  return standby?.report?.status.shards.find(({ shard }) => shard === name)?.inSync === false;
+function lacksStandby(shard: ShardView, pods: readonly PodView[]): boolean {
+  return shard.standbysInSync.every((member) =>
+    pods.some((pod) => pod.member === member && isInSync(pod, shard) === false),
+  );
+}
+
+/** What a pod says of its own copy; undefined if it does not answer. */
+function isInSync({ reachable, report }: PodView, { name }: ShardView): boolean | undefined {
+  return reachable ? report?.status.shards.find(({ shard }) => shard === name)?.inSync : undefined;
 }

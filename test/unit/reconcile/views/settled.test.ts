@@ -93,6 +93,25 @@ describe('an unready pod whose changes reach no standby', () => {
     expect(cluster.budget.unhealthyPodEvictionPolicy).toBe('AlwaysAllow');
   });
 
+  it.each([[['edge-0']], [OLD]])(
+    'is neither deleted nor evicted while the operator does not reach %s',
+    (silent) => {
+      const { cluster, pod } = rollOutWith('0.6', 5);
+      const observe = cluster.observed.bind(cluster);
+      cluster.observed = () => {
+        const observed = observe();
+        for (const each of observed.pods)
+          if (silent.includes(each.metadata.name)) each.unreachableSinceMs = 0;
+        return observed;
+      };
+      cluster.run(120);
+      expect([pod.metadata.deletionTimestamp, cluster.budget.unhealthyPodEvictionPolicy]).toEqual([
+        undefined,
+        'IfHealthyBudget',
+      ]);
+    },
+  );
+
   it('is replaced if it has no calls', () => {
     expect(rollOutWith('0.6', 0).pod.metadata.deletionTimestamp).toBeDefined();
   });
