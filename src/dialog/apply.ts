@@ -317,10 +317,13 @@ function noteFlow(
   if (leg.peer.address !== peer.address || leg.peer.port !== peer.port) {
     leg.firstPeer ??= leg.peer;
     leg.peer = { ...peer };
+    leg.balancedTo = '';
   }
   leg.transport = transport ?? leg.transport;
   leg.connectedTo = connectedTo ?? leg.connectedTo;
-  leg.balancedTo = leg.transport === 'UDP' && (leg.stableContact || leg.listenerContact) ? receiver : '';
+  // A leg loses its listener's Contact in another site, but the endpoint may go on sending through the load balancer.
+  const isBalanced = leg.stableContact !== '' || leg.listenerContact !== '' || leg.balancedTo !== '';
+  leg.balancedTo = leg.transport === 'UDP' && isBalanced ? receiver : '';
   if (home !== undefined) leg.home = { ...home };
 }
 

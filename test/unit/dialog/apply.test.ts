@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { applyAck, applyNoResponse } from '../../../src/dialog/apply.ts';
+import { applyAck, applyNoResponse, applyRequest } from '../../../src/dialog/apply.ts';
 import { isBusy } from '../../../src/dialog/open-request.ts';
 import {
   calleesOk,
@@ -265,4 +265,17 @@ describe('applying the response to a BYE', () => {
     expect(call.applied.ends).toBe(ends);
     expect(call.record.state).toBe(ends ? 'ended' : 'confirmed');
   });
+});
+
+test.each([
+  ['keeps its flow while it sends through the load balancer', {}, 'b'],
+  ['needs no flow once it sends from another address', { address: '192.0.2.99' }, ''],
+])('a leg that has lost its lasting Contact %s', (_title, source, balancedTo) => {
+  const { record } = answeredCall();
+  const [leg] = record.legs;
+  leg.balancedTo = 'b';
+  const peer = { ...leg.peer, ...source };
+  const context = { cseqOut: 9, branch: 'z9hG4bK9', vias: CALLER_VIAS, peer, receiver: 'b' };
+  applyRequest(record, 0, callersRequest('INVITE', 103, CALLERS_CONTACT), context);
+  expect(leg.balancedTo).toBe(balancedTo);
 });
