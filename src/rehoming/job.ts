@@ -104,7 +104,7 @@ export interface RehomeJob {
   postponed: OpenRequest[];
   /** Whether there were any at the start; the job answers them at once. */
   readonly hasInherited: boolean;
-  /** For each leg, the INVITE whose ACK may have been lost with the former owner. */
+  /** For each leg, the INVITE whose ACK may have been lost with the former owner, or with a connection. */
   readonly lastInvites: (AcceptedInvite | undefined)[];
   /** For each leg, the CSeq numbers of INVITEs that the copy may lack; undefined once they do not matter. */
   formerCSeqs: readonly (readonly number[])[] | undefined;

@@ -178,6 +178,8 @@ function onSilence(
   const progress = job.legs[event.leg];
   // After a CANCEL the job waits for the INVITE's final response until `boundMs`.
   if (progress.phase !== 'inFlight' || progress.cseq !== event.cseq || progress.cancelled) return [];
+  // After a provisional response, the 2xx may have been lost with a connection. The next attempt acknowledges it first.
+  if (progress.boundMs < Infinity) job.lastInvites[event.leg] = { cseq: event.cseq, atMs: context.nowMs };
   return silence(job, progress, { ...context, othersReached: event.othersReached });
 }
 

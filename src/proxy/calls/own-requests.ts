@@ -93,7 +93,7 @@ export class OwnRequests {
   }
 
   /** Acknowledges a 2xx in place of the other endpoint, unless that still has to answer the offer in it. */
-  acknowledgeInstead(dialog: Dialog, leg: LegIndex, { cseq }: SipMessage): void {
+  acknowledgeInstead(dialog: Dialog, leg: LegIndex, { cseq }: Pick<SipMessage, 'cseq'>): void {
     const record = editableOf(dialog);
     const open = record.open.find(({ cseqOut, from }) => from !== leg && cseqOut === cseq);
     if (open?.lateOffer !== true) this.acknowledge(record, leg, { cseq });

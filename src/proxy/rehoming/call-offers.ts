@@ -137,12 +137,12 @@ export class CallOffers implements OwnOffers {
     this.notify({ type: 'proved', leg });
   }
 
-  /** The phone of this leg has another flow. A request that has had no response along the former one is followed by the next at once. */
+  /** The phone of this leg has another flow. A request whose response may be lost with the former flow is followed by the next at once. */
   moved(leg: LegIndex): void {
     const progress = this.#job.legs[leg];
     // The requests that wait for an absent endpoint have to leave first.
     if (this.#parts.absent.has(this.#call, leg)) return;
-    if (progress.boundMs === Infinity)
+    if (progress.boundMs === Infinity || this.#call.record.legs[leg].transport !== 'UDP')
       this.notify({ type: 'silence', leg, cseq: progress.cseq, othersReached: false });
     if (progress.silences > 0) this.notify({ type: 'awaited', leg, isBack: true });
   }

@@ -216,7 +216,10 @@ export class CallTimers {
     const moved = writer.edit(call, ({ legs }) => BOTH_LEGS.filter((leg) => reconnections.follow(legs[leg])));
     if (moved.length === 0 && call.record.clock === clock.stamp) return;
     writer.change(call, clock.adopt.bind(clock));
-    for (const leg of moved) offersOf(call)?.moved(leg);
+    for (const leg of moved) {
+      this.#parts.lostConnections.repeatAck(call, leg);
+      offersOf(call)?.moved(leg);
+    }
   }
 
   /** Ends the call of a dead site without a BYE: it may be alive after all (protocol §11). */

@@ -90,6 +90,17 @@ export class LostConnections {
     else if (ageMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
   }
 
+  /**
+   * A phone has replaced its connection, perhaps because a balancer has closed it. Some stacks retransmit no 2xx after that, and still
+   * hang up without the ACK.
+   */
+  repeatAck(call: Call, leg: LegIndex): void {
+    const { requests, runtime } = this.#parts;
+    const { lastInvite, transport } = call.record.legs[leg];
+    if (transport === 'UDP' || !lastInvite || runtime.wallMs() - lastInvite.atMs > SENDER_TIMEOUT_MS) return;
+    requests.acknowledgeInstead(call, leg, lastInvite);
+  }
+
   #repeatAnswer(call: Call): void {
     const { mesh, owedResponses } = this.#parts;
     const { outbox, phase, record } = call;

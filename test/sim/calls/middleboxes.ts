@@ -159,6 +159,11 @@ export class Middleboxes {
     for (const [key, flow] of this.#flows) if (this.#isSilent(flow)) this.#close(key, flow, false);
   }
 
+  /** The balancer ends all flows, although their pods live. */
+  resetAll(): void {
+    for (const [key, flow] of this.#flows) this.#close(key, flow, true);
+  }
+
   /** RFC 3261 §18.2.2 */
   #flowBack(endpoint: string, response: SipText, to: string): SimFlow | undefined {
     const arrival = this.#arrivals.get(transactionOf(response));

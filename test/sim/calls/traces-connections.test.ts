@@ -1,5 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { ACCOUNT_TABLE, WITH_ACCOUNTS } from './all/accounts.ts';
 import { CallWorld } from './call-world.ts';
+import { LOGIN } from './endpoints/login.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
@@ -173,4 +175,41 @@ it('Trace 121: a partitioned pod passes no answer on while the next owner seeks 
   LASTING_FAILURES.longCut(run, { pod: 'A', forMs: 30_000 });
   await run.run(20_000);
   expect([call.caller, call.callee.isOver]).toEqual([undefined, true]);
+});
+
+/** Closes the connection of the phones as their next 2xx to an INVITE arrives, after a 100. They retransmit nothing over another one. */
+function closeAtAnswer(isAnswerRead: boolean): void {
+  const { middleboxes } = run.sip;
+  const reachesPod = middleboxes.reachesPod.bind(middleboxes);
+  let lostBranch;
+  middleboxes.reachesPod = (flow, message) => {
+    if (!message.isSuccess || message.method !== 'INVITE') return reachesPod(flow, message);
+    if (lostBranch) return message.branch !== lostBranch;
+    lostBranch = message.branch;
+    const [address, port] = flow.source.split(':');
+    const source = { listener: 'public', transport: 'TCP', address, port: Number(port) };
+    flow.process.receive(writeResponse(message, 100).text, source);
+    run.world.network.after(0, () => middleboxes.resetAll());
+    return isAnswerRead;
+  };
+}
+
+it.each(['2xx', 'ACK'])('Trace 125: a phone keeps its call if a balancer loses the %s of a re-home', async (lost) => {
+  await start({}, { forPhones: WITH_ACCOUNTS, accountTables: () => ACCOUNT_TABLE });
+  run.configure({ routes: [{ from: 'public', to: 'pbx', via: 'trunk' }] });
+  const register = () => run.people.phones.register(LOGIN.username, SERVICE, 'pods.test');
+  const onClosed = () => run.world.network.after(2_000, register);
+  const access = { admitsOnlyFlows: true, correctsContact: true, sendsOnlyTo: SERVICE, onClosed };
+  run.sip.addMiddleboxes(
+    (endpoint) => (endpoint === PHONES ? access : undefined),
+    () => run.pods,
+  );
+  register();
+  await run.run(1_000);
+  const call = run.call('A', { to: SERVICE });
+  await run.run(1_000);
+  closeAtAnswer(lost === 'ACK');
+  expect(run.move(call, 'B')).toBe('A');
+  await run.run(40_000);
+  expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
 });
