@@ -95,6 +95,8 @@ export class Call implements MediaCall {
   repeats: Repeats | undefined;
   /** How long after the answer the caller's first ACK came, if to this pod; Infinity if the call ends without one. */
   ackDelayMs = 0;
+  /** Whether its INVITE first went to a pod that has died. The caller may have retransmitted it to a third pod meanwhile. */
+  isResumed = false;
   /** The balance key of the call, and the servers at which it counts. Written by `CallKeys`. */
   countedKey: { key: string; servers: Server[] } | undefined;
   hasLostMedia = false;

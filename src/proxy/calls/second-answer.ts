@@ -25,7 +25,7 @@ export function noteMissingAck(call: Call): void {
  * a load balancer turned away from it. The caller then ends the later dialog as soon as it has it (RFC 3261 §13.2.2.4), or ignores it.
  */
 export function mayBeSecondAnswer(
-  { ackDelayMs, record }: Call,
+  { ackDelayMs, isResumed, record }: Call,
   endMs: number,
   wasPodSilent: (sinceMs: number) => boolean,
 ): boolean {
@@ -35,6 +35,6 @@ export function mayBeSecondAnswer(
   const isLate = delayMs > LATE_ACK_MS;
   const isUnwanted = hangUp?.by === 0 ? talkMs - delayMs <= AT_ONCE_MS : isLate && ackDelayMs === Infinity;
   if (!isUnwanted) return false;
-  const mayBeRepeat = legs[0].transport === 'UDP' && answeredMs - createdMs >= REPEATED_MS;
+  const mayBeRepeat = legs[0].transport === 'UDP' && (isResumed || answeredMs - createdMs >= REPEATED_MS);
   return (mayBeRepeat && talkMs <= WITH_ACK_MS) || wasPodSilent(isLate ? createdMs - HELD_MS : endMs);
 }

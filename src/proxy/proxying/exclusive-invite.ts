@@ -63,6 +63,7 @@ export class ExclusiveInvite {
       ? -Infinity
       : runtime.monotonicMs() - runtime.lag.behindMs;
     parts.marks.checkLate(request);
+    start.call.isResumed = parts.marks.isResumed(request);
   }
 
   get mayBeTakenOver(): boolean {
