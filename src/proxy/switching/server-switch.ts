@@ -1,3 +1,4 @@
+import { noteInCall } from '../../dialog/last-alive.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
 import {
   otherLeg,
@@ -17,6 +18,7 @@ import {
   type NewServer,
 } from '../../replacement/steps.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { Run } from '../calls/operation-run.ts';
@@ -36,6 +38,7 @@ export interface ServerSwitchParts extends LeaseProofParts {
   readonly media: MediaSessions;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
+  readonly runtime: Runtime;
   readonly serverCalls: ServerCalls;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
@@ -75,7 +78,7 @@ export class ServerSwitch {
     this.#parts = parts;
     this.#start = start;
     this.#call = start.run.call;
-    this.#beganMs = parts.monotonicMs();
+    this.#beganMs = parts.runtime.monotonicMs();
   }
 
   /** The ACK waits for a standby: a server that gets none ends its dialog by itself, if the next owner does not know it. */
@@ -91,6 +94,7 @@ export class ServerSwitch {
     const edit = (changed: EditableRecord): void => {
       this.#start.edits?.commit(changed);
       switchServer(changed, leg, server, this.#start.cause);
+      noteInCall(changed.legs[leg], this.#parts.runtime.wallMs());
     };
     writer.change(call, edit, 'local');
     this.#parts.serverCalls.answered(call, leg);
@@ -166,7 +170,7 @@ export class ServerSwitch {
       if (effect.by === 'INVITE') this.#state = 'accepted';
     } else if (effect.rehomeResult.state === 'refused') {
       const waitMs = isTemporary(effect.rehomeResult.status, 0) ? this.#start.patienceMs : 0;
-      this.#patientUntilMs ??= this.#parts.monotonicMs() + waitMs;
+      this.#patientUntilMs ??= this.#parts.runtime.monotonicMs() + waitMs;
     }
     // The job of re-homing is in the middle of an event.
     this.#start.run.wake();
@@ -183,7 +187,8 @@ export class ServerSwitch {
 
     const { former } = replacementAt(call.record, leg)?.switched ?? {};
     // The return to a server that is partitioned is no better than having none.
-    const leftMs = !former || this.#start.cause === 'lost' ? patientUntilMs - this.#parts.monotonicMs() : 0;
+    const leftMs =
+      !former || this.#start.cause === 'lost' ? patientUntilMs - this.#parts.runtime.monotonicMs() : 0;
     if (leftMs > 0) {
       this.#start.run.wakeIn(leftMs);
     } else if (!former) {

@@ -356,3 +356,17 @@ it('Trace 111: a caller that hangs up right after its first re-INVITE since a tr
   expect(await outcome(500)).toEqual([DESK, '200']);
   expect(run.cdrs.map(({ endGuessed }) => endGuessed)).toEqual([false, false]);
 });
+
+it('an estimated bill lasts at least until the party of a transfer has answered', async () => {
+  await begin('lastingContact', 'targetContact');
+  const { run } = stage;
+  run.world.node('C').crash(true);
+  await run.run(5_000);
+  referToDesk(bot);
+  await run.run(2_000);
+  desk.phones.liveDialogs[0].hangUp();
+  await run.run(5_000);
+  const [transfer, first] = run.cdrs;
+  expect(first.endGuessed).toBe(true);
+  expect(Date.parse(first.lastAlive)).toBeGreaterThanOrEqual(Date.parse(transfer.answer));
+});
