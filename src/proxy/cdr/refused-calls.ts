@@ -1,3 +1,4 @@
+import { TokenBucket } from '../../common/token-bucket.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
@@ -15,8 +16,10 @@ import { RefusalTally } from './refusal-tally.ts';
 
 /** Anyone can cause such CDRs, and they take disk space. */
 const MAX_PER_SECOND = 10;
+/** A burst may use the CDRs of so many seconds, since a pod refuses all its waiting calls when an overload begins. */
+const BURST_SECONDS = 10;
 /** An INVITE is repeated for 32 s. */
-const REMEMBERED = 32 * MAX_PER_SECOND;
+const REMEMBERED = (32 + BURST_SECONDS) * MAX_PER_SECOND;
 
 export interface RefusedCallParts {
   readonly cdrQueue: CdrQueue;
@@ -27,15 +30,14 @@ export interface RefusedCallParts {
   readonly routes: RouteTable;
 }
 
-/** Writes the CDRs of calls that the pod refuses: ten in a second at most. The others are counted. */
+/** Writes the CDRs of calls that the pod refuses, up to a rate. The others are counted. */
 export class RefusedCalls {
   readonly tally: RefusalTally;
   readonly #runtime: Runtime;
   readonly #parts: RefusedCallParts;
   /** Ids of the last CDRs: a repeated INVITE is not a new call. */
   readonly #ids = new RecentIds(REMEMBERED);
-  #second = 0;
-  #inSecond = 0;
+  readonly #room = new TokenBucket(MAX_PER_SECOND, 0, 1_000 * BURST_SECONDS);
 
   constructor(runtime: Runtime, parts: RefusedCallParts) {
     this.#runtime = runtime;
@@ -46,13 +48,14 @@ export class RefusedCalls {
   /** The pod answers a request itself; only new calls count. */
   add(request: SipMessage, flow: Flow, refusal: Omit<Refusal, 'id'>): void {
     if (request.method !== 'INVITE' || request.toTag !== '') return;
-    if (!this.#hasRoom()) {
+    const nowMs = this.#runtime.monotonicMs();
+    if (!this.#room.has(nowMs)) {
       this.#parts.limitReports.add('cdr_limit', flow.address);
       return;
     }
     const id = requestHash(request);
     if (this.#ids.has(id)) return;
-    this.#inSecond++;
+    this.#room.take(nowMs);
     this.#ids.add(id);
     this.tally.add(refusal.rule, flow);
     const { numbers } = this.#parts.routes.dialings.read(request, flow);
@@ -63,12 +66,5 @@ export class RefusedCalls {
     const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, cdrHeaders, id, numbers }, context));
     this.#parts.cdrQueue.addRefusal(id, line);
     this.#parts.recentCdrs.write(line);
-  }
-
-  #hasRoom(): boolean {
-    const second = Math.floor(this.#runtime.monotonicMs() / 1_000);
-    if (second !== this.#second) this.#inSecond = 0;
-    this.#second = second;
-    return this.#inSecond < MAX_PER_SECOND;
   }
 }

@@ -1,7 +1,6 @@
 import { streamOf } from '../random.ts';
 import { CallWorld } from './call-world.ts';
 import { pick } from './endpoints/pick.ts';
-import type { Violation } from './judge.ts';
 
 const STALLS_MS = [1_400, 200, 2_500, 1_200, 4_500, 700, 1_800, 3_500];
 const ACTS = 11;
@@ -29,22 +28,4 @@ export async function playSaturatedStalls(seed: number, messageMs: number): Prom
   }
   people.areLeaving = true;
   return run;
-}
-
-/** Lets all calls end, and judges them. Refused calls need no CDR beyond the limit of ten in a second, at which the pods count them instead. */
-export async function finishUnderLoad(run: CallWorld): Promise<Violation[]> {
-  const violations = await run.finish();
-  let counted = 0;
-  for (const pod of run.pods) {
-    const metrics = await run.proxy(pod).pod.runtime.metrics.text();
-    counted += Number(/reason="cdr_limit"\} (\d+)/.exec(metrics)?.[1] ?? 0);
-  }
-  const refusals = run.sip.wire.filter(({ message }) => message.isInitial && message.status === 503);
-  const uncharged = violations
-    .filter(
-      ({ call, rule }) => rule === 'a call has one CDR' && !run.cdrs.some(({ callId }) => callId === call),
-    )
-    .filter(({ call }) => refusals.some(({ message }) => message.call === call))
-    .slice(0, counted);
-  return violations.filter((each) => !uncharged.includes(each));
 }

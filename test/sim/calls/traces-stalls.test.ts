@@ -4,7 +4,6 @@ import { describeViolations, type Rule } from './judge.ts';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { alongPath } from './endpoints/phones.ts';
-import { finishUnderLoad } from './saturated-stalls.ts';
 import { addressOf, PHONES, podAt, SERVICE } from './sip-network.ts';
 
 let run: CallWorld;
@@ -104,7 +103,7 @@ describe('Trace 36: a pod is slower than its calls arrive', () => {
     await run.run(20_000);
     run.proxy('A').loop.messageMs = 0;
     for (const { caller } of run.people.calls) caller?.hangUp();
-    expect(describeViolations({ violations: await finishUnderLoad(run) })).toEqual([]);
+    expect(describeViolations({ violations: await run.finish() })).toEqual([]);
     const answered = run.cdrs.filter(({ rule }) => rule !== 'overload');
     expect(answered.map(({ status }) => status)).toEqual(Array(rings()).fill(200));
     expect(rings() + run.proxy('A').pod.overloadRefusals.recent).toBe(60);

@@ -15,13 +15,13 @@ function flood(from: number, count: number): void {
     pod.receive(requestText('INVITE', 'sip:c@203.0.113.1', { branch: String(index) }));
 }
 
-test('a flood of refused calls gets ten CDRs in a second, and the others are counted', async () => {
+test('a flood of refused calls gets 100 CDRs and then ten a second, and the others are counted', async () => {
   flood(0, 500);
-  expect(pod.cdrs).toHaveLength(10);
-  expect(await pod.metric(OMITTED)).toBe(490);
+  expect(pod.cdrs).toHaveLength(100);
+  expect(await pod.metric(OMITTED)).toBe(400);
   pod.clock.advance(1_000);
   flood(500, 500);
-  expect(new Set(pod.cdrs.map(({ cdr }) => cdr)).size).toBe(20);
+  expect(new Set(pod.cdrs.map(({ cdr }) => cdr)).size).toBe(110);
 });
 
 test('only new calls get a CDR', () => {
