@@ -16,6 +16,7 @@ import type { RequestMarks } from '../proxying/request-marks.ts';
 import { beginsCall, type Responder } from '../proxying/responder.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Wire } from '../transport/wire.ts';
+import { Detours } from './detours.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import { type RequestLocation, overloaded } from './request-location.ts';
@@ -49,12 +50,14 @@ export interface ForwarderParts {
 export class Forwarder {
   readonly #runtime: Runtime;
   readonly #parts: ForwarderParts;
+  readonly #detours: Detours;
   /** The process that has last got each request. */
   readonly #boots = new WeakMap<SipMessage, string>();
 
   constructor(runtime: Runtime, parts: ForwarderParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#detours = new Detours(parts.stalled, runtime.monotonicMs);
   }
 
   /** False if the pod cannot be reached now. */
@@ -72,6 +75,7 @@ export class Forwarder {
     if (flow.via === undefined)
       forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs(), mesh.streamTo(pod));
     else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
+    else this.#detours.add(request, pod);
     return true;
   }
 
@@ -100,6 +104,7 @@ export class Forwarder {
   /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
   hasEarlierElsewhere(request: SipMessage, pod: string): boolean {
     const { forwarded, stalled } = this.#parts;
+    if (this.#detours.hasEarlierElsewhere(request, pod)) return true;
     return (
       forwarded.size > 0 && forwarded.hasEarlierElsewhere(request, pod, this.#runtime.monotonicMs(), stalled)
     );

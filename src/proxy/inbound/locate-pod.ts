@@ -45,9 +45,6 @@ const NEW_CALL_WAIT_MS = 2_000;
 /** How long a request waits for a call that a former owner may still give to this pod, in ms. */
 const LATE_CALL_WAIT_MS = 8_000;
 
-/** How long a forwarded request waits for a call whose former owner finishes an exchange, in ms. */
-const ARRIVAL_WAIT_MS = 2_000;
-
 /** A pod that is heard again has brought its copies after this time, in ms. */
 const COMPARISON_MS = 4_000;
 
@@ -111,15 +108,6 @@ export class PodLocator {
     if (!(isApart || stalled.mayStillFinish(shard, longestMs)) || mesh.hasEnded(shard, id)) return undefined;
     if (held.waitedMs(request, this.#monotonicMs()) < LATE_CALL_WAIT_MS) return { kind: 'hold', shard };
     return isApart && request.method !== 'ACK' ? UNKNOWN_FOR_NOW : undefined;
-  }
-
-  /**
-   * A forwarded request waits for a call that is about to come to this pod. Only the first pod on its way keeps track of it, so the sender's
-   * next request could overtake it on a detour through the former owner.
-   */
-  untilArrived(request: SipMessage, { via }: Flow, shard: string): RequestLocation | undefined {
-    const waitedMs = this.#parts.held.waitedMs(request, this.#monotonicMs());
-    return via !== undefined && waitedMs < ARRIVAL_WAIT_MS ? { kind: 'hold', shard } : undefined;
   }
 
   /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */

@@ -210,10 +210,9 @@ export class RequestLocator {
     if (!call) return token ? this.#byToken(request, flow, token) : this.#unknownHere(request, flow);
 
     const { phase, record } = call;
-    if (phase.name !== 'awaited') return this.#pods.atOwner(request, flow, record.shard, call);
-    const canWait = record.state === 'confirmed' && !ENDS_EXCHANGE.has(request.method);
-    const hold = canWait ? this.#pods.untilArrived(request, flow, record.shard) : undefined;
-    return hold ?? this.#pods.atPod(request, flow, phase.pod, record.shard);
+    return phase.name === 'awaited'
+      ? this.#pods.atPod(request, flow, phase.pod, record.shard)
+      : this.#pods.atOwner(request, flow, record.shard, call);
   }
 
   /** A request whose call this pod does not know. */

@@ -9,6 +9,7 @@ test.each([
   [8, 3],
   [15, 1],
   [15, 6],
+  [15, 27],
 ])(
   'slow pods that stall in turn keep requests in order, and double nothing, at %i ms a message with seed %i',
   async (messageMs, seed) => {
