@@ -90,6 +90,12 @@ export class LoadControl<Item extends Queued> {
     return this.#bytes > MAX_QUEUED_BYTES;
   }
 
+  /** Whether a further registration would be refused now, because others wait. */
+  get isCrowded(): boolean {
+    const { call, other } = this.#lanes;
+    return other.size >= call.size && call.size + other.size + 1 > this.#room;
+  }
+
   /** Removes a request that the pod has to refuse, if there is one. Those of the first lane may wait for about `ONSET_MS`. */
   shed(nowMs: number): Item | undefined {
     const { call, first, other } = this.#lanes;

@@ -29,9 +29,9 @@ import type { EntryRules } from './entry-rules.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { MAX_URI_BYTES } from './locate-request.ts';
+import { overloadAnswer } from './overload-answer.ts';
 import { POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import type { Reception } from './reception.ts';
-import { overloaded } from './request-location.ts';
 
 /** A pod is busy if it has not waited for input for this long, in ms. */
 export const BUSY_MS = 30;
@@ -48,7 +48,6 @@ const OVERHEAD_BYTES = 1_000;
 const NEVER_QUEUED: ReadonlySet<string> = new Set(['ACK', 'CANCEL', 'OPTIONS']);
 /** Before a late INVITE is refused, the other pods are asked whether its retransmission rings there. That is dear, so it has a rate. */
 const CLAIMS = { perSecond: 1, burstMs: 30_000 };
-const OVERLOADED = overloaded('overload');
 
 interface Arrival extends PendingRequest, Queued {
   /** Of its server transaction. */
@@ -108,9 +107,10 @@ export class Intake {
     if (this.#hasCrossedRefusal(request, flow)) return;
     const key = serverKey(request);
     if (request.method === 'CANCEL') this.#settle(this.#inviteOf(request), this.#cancel);
-    if (key === undefined || !this.#mayWait(request, flow) || this.#isBegun(request, key))
+    if (key === undefined || !this.#mayWait(request) || this.#isBegun(request, key))
       this.#dispatch(request, flow);
-    else this.#enqueue(request, flow, key);
+    else if (flow.via !== undefined || this.#parts.entry.admits(flow)) this.#enqueue(request, flow, key);
+    else this.#answerStranger(request, flow);
   }
 
   /** Whether a request is the CANCEL of a queued INVITE. */
@@ -146,11 +146,19 @@ export class Intake {
     return request.method === 'INVITE' && claims.refusalOf(request) !== undefined;
   }
 
-  /** A stranger gets its 403 or challenge at once. That costs no more than a refusal, and forged sources get no share of the queue. */
-  #mayWait(request: SipMessage, flow: Flow): boolean {
-    const { entry, marks } = this.#parts;
-    if (NEVER_QUEUED.has(request.method) || marks.isResumed(request) || marks.mayHaveTimedOut()) return false;
-    return flow.via !== undefined || entry.admits(flow);
+  #mayWait(request: SipMessage): boolean {
+    const { marks } = this.#parts;
+    return !(NEVER_QUEUED.has(request.method) || marks.isResumed(request) || marks.mayHaveTimedOut());
+  }
+
+  /**
+   * A stranger gets its 403 or challenge at once, so forged sources get no share of the queue. But a phone is not asked for a password with
+   * which its REGISTER would only be refused: when all phones register at once, those challenges would take all the time.
+   */
+  #answerStranger(request: SipMessage, flow: Flow): void {
+    if (request.method === 'REGISTER' && this.#control.isCrowded)
+      this.#refuse({ request, flow, readMs: this.#parts.runtime.loop.nowMs() });
+    else this.#dispatch(request, flow);
   }
 
   #isBegun(request: SipMessage, key: string): boolean {
@@ -253,7 +261,7 @@ export class Intake {
     this.#dispatch(request, flow);
   };
 
-  readonly #refuse = ({ flow, readMs, request }: Arrival): void => {
+  readonly #refuse = ({ flow, readMs, request }: Pick<Arrival, 'flow' | 'readMs' | 'request'>): void => {
     const { marks, overloadRefusals, reception, responder, runtime } = this.#parts;
     // Another pod may have answered the request, and forgotten it since.
     if (marks.mayHaveTimedOut(readMs) && marks.mayHaveRival(request, flow)) {
@@ -262,8 +270,9 @@ export class Intake {
     }
     if (!reception.admits(request, flow)) return;
     overloadRefusals.add(flow.address);
-    if (flow.via !== undefined || this.#mayClaim(request, flow)) responder.answer(request, flow, OVERLOADED);
-    else responder.answerOnce(request, flow, OVERLOADED);
+    const answer = overloadAnswer(request);
+    if (flow.via !== undefined || this.#mayClaim(request, flow)) responder.answer(request, flow, answer);
+    else responder.answerOnce(request, flow, answer);
   };
 
   #mayClaim(request: SipMessage, flow: Flow): boolean {

@@ -129,3 +129,30 @@ describe('an overloaded pod', () => {
     expect(problems()).toEqual([]);
   });
 });
+
+describe('a pod that is overloaded by registrations', () => {
+  beforeEach(() => {
+    for (let number = 1; number <= 20; number++) pod.receive(textOf(number, 'REGISTER'));
+    pod.clock.advance(ONSET_MS);
+    endTurn();
+  });
+
+  test('tells the phones different times to return', () => {
+    const seconds = pod.sent.map(({ text }) => Number(/Retry-After: (\d+)/.exec(text)[1]));
+    expect(new Set(seconds).size).toBeGreaterThan(8);
+    expect(seconds.filter((each) => each < 5 || each > 30)).toEqual([]);
+  });
+
+  test('looks at the REGISTER of a stranger only when it has room again', () => {
+    const listeners = [
+      { name: 'public', bind: '203.0.113.1', sources: [PBX] },
+      { name: 'trunk', bind: '10.0.0.1' },
+    ];
+    pod.pod.live.replace(proxyConfig({ listeners }));
+    pod.receive(textOf(21, 'REGISTER'));
+    expect(pod.finalStatuses.at(-1)).toBe('503');
+    catchUp();
+    pod.receive(textOf(22, 'REGISTER'));
+    expect(pod.finalStatuses.at(-1)).toBe('403');
+  });
+});
