@@ -90,6 +90,7 @@ async function overload({ offer }: Scene, capacity: number, name: string): Promi
     value: Math.max(0, 100 * (1 - share)),
     unit: '%',
     bar: { atMost, aim },
+    note: `ratio ${share.toFixed(2)}`,
   });
   return [
     lost('capacity lost at twice the capacity', twice.inTime / capacity, 30, 10),
