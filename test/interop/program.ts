@@ -2,13 +2,14 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import type { Host } from './hosts.ts';
 
-/** A process on one of the hosts. It ends with the scene. */
+/** A process on one of the hosts, where it ends with the scene, or on this machine. */
 export class Program {
   output = '';
   readonly #child: ChildProcess;
 
-  constructor(host: Host, command: readonly string[], log: string, env: object = {}) {
-    this.#child = spawn('ip', ['netns', 'exec', host, ...command], { env: { ...process.env, ...env } });
+  constructor(host: Host | undefined, command: readonly string[], log: string, env: object = {}) {
+    const [program, ...given] = host ? ['ip', 'netns', 'exec', host, ...command] : command;
+    this.#child = spawn(program, given, { env: { ...process.env, ...env } });
     const note = (text: unknown): void => {
       this.output += String(text);
       appendFileSync(log, String(text));
@@ -20,6 +21,10 @@ export class Program {
 
   type(line: string): void {
     this.#child.stdin.write(`${line}\n`);
+  }
+
+  stop(): void {
+    this.#child.kill('SIGKILL');
   }
 
   /** The process keeps its sockets, and does nothing any more. */
