@@ -3731,7 +3731,7 @@ spec:
                         description: IP address of the pod.
                         type: string
                       version:
-                        description: Version of Rehome that the pod runs; absent before 0.4, and until the pod has answered.
+                        description: Version of Rehome that the pod runs; absent until the pod has reported it.
                         type: string
                       advertised:
                         description: The addresses that endpoints must reach and allow, by listener. A listener is missing until it has one.

@@ -91,7 +91,7 @@ function whatIsMissing(status: PodDetails): string[] {
     return [`${pod}: ${reason}`];
   const isBehind = ({ role, standbys, standbysInSync }: ShardStatus): boolean =>
     role === 'owner' && standbysInSync.length < standbys.length;
-  return shards.some(isBehind) ? [`${pod}: copies are incomplete`] : [];
+  return shards.some(isBehind) ? [`${pod}: replicas are incomplete`] : [];
 }
 
 /** `why` resolves to what is still missing. */

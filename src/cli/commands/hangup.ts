@@ -119,7 +119,7 @@ class HangUpRun {
     if (left.length > 0)
       throw new OrderError(
         refusals.join('\n') ||
-          'the others may still be up: a hang-up needs a majority of the pods, and in Kubernetes an operator of 0.4 or later',
+          'the others may still be up: a hang-up needs a quorum, and in Kubernetes an operator of 0.4 or later',
       );
   }
 

@@ -50,7 +50,7 @@ function setupIn(line: CommandLine): Setup {
   checkIps([...addresses, ...advertised], 'machines are named by their IP addresses, without ports');
   if (addresses.length % 2 === 0 || new Set(addresses).size < addresses.length)
     throw new UsageError(
-      '--machines must be an odd number of different addresses, as a rule three, because a failover needs a majority',
+      '--machines must be an odd number of different addresses, as a rule three, because a failover needs a quorum',
     );
   if (![0, addresses.length].includes(advertised.length))
     throw new UsageError('--public must have one address for each machine');

@@ -290,7 +290,7 @@ export class Claims {
     this.#queue.expired();
     const answers = [...attempt.rejections].map(([pod, answer]) => `${pod}: ${answer}`).sort();
     const details = answers.length > 0 ? ` (${answers.join(', ')})` : '';
-    const failure = `no majority granted epoch ${String(attempt.epoch)}${details}`;
+    const failure = `no quorum granted epoch ${String(attempt.epoch)}${details}`;
     if (failure === state.claimFailure) return;
     state.claimFailure = failure;
     this.#core.note('claim-refused', { shard: state.shard }, failure);

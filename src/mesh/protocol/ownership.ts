@@ -330,7 +330,7 @@ export class Ownership {
         this.#core.note(
           'copies-timeout',
           { shard: state.shard, pod },
-          `${pod} is alive but did not send its copies in time`,
+          `${pod} is alive but did not send its replicas in time`,
         );
     tenure.repairs.clear();
     const records = state.store.records();

@@ -53,7 +53,7 @@ export class Repairs {
       this.#core.note(
         'drift-repaired',
         { shard: state.shard, pod: peer.pod },
-        `copies had diverged: ${String(repair.sendKeys.length)} records to send, ${String(repair.fetchKeys.length)} to fetch`,
+        `replicas had diverged: ${String(repair.sendKeys.length)} records to send, ${String(repair.fetchKeys.length)} to fetch`,
       );
     this.#continue(state, peer, repair);
   }

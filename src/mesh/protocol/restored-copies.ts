@@ -33,7 +33,7 @@ function dropRestored(core: MeshCore, { shard, store, tenure }: ShardState, from
     core.note(
       'copies-discarded',
       { shard, pod: from.pod },
-      'deleted copies from disk, since they are too old',
+      'deleted replicas from disk, since they are too old',
     );
   if (tenure === undefined) return;
   // A new owner has not fetched the records of which it had the same version.

@@ -158,7 +158,7 @@ export class Standby {
     this.#core.note(
       'copies-discarded',
       { shard: state.shard, pod: peer.pod },
-      'deleted copies, since this pod is no longer a standby',
+      'deleted replicas, since this pod is no longer a standby',
     );
   }
 

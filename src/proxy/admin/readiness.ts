@@ -114,7 +114,7 @@ export class Readiness {
     const isProxy = this.#role === 'proxy';
     if (!report.majorityAlive && isProxy && sites.exist && servesWithoutMajority(report, sites)) return '';
     if (!report.majorityAlive)
-      return `isolated: hears ${aliveOf(members)}, a majority is ${String(roster.majority)}`;
+      return `isolated: hears ${aliveOf(members)}, a quorum is ${String(roster.majority)}`;
     if (isProxy && lists) return unlistedReason(lists, sites) || this.#shardReason(report);
     if (!report.voter) return `not joined: no vote in roster ${String(roster.number)} yet`;
     // A witness has no part in any shard.
@@ -124,7 +124,7 @@ export class Readiness {
   #shardReason(report: MeshReport): string {
     if (report.shards.length === 0) return 'no shards: neither the config nor an operator names one';
     const { sites } = this.#parts;
-    if (report.unheard && !sites.exist) return 'isolated: no majority answers its probes';
+    if (report.unheard && !sites.exist) return 'isolated: no quorum answers its probes';
     const streams = new StuckStreams(report, sites);
     if (streams.isOwnFault) return streams.reason;
     const shards = shardsOfSite(report, sites);
@@ -154,9 +154,9 @@ function leaseReason(shards: MeshReport['shards']): string {
 
 function copyReason(shards: MeshReport['shards']): string {
   const gathering = shards.filter(({ phase }) => phase === 'gathering');
-  if (gathering.length > 0) return `not in sync: fetching copies of ${namesOf(gathering)}`;
+  if (gathering.length > 0) return `not in sync: fetching replicas of ${namesOf(gathering)}`;
   const behind = shards.filter(({ role, inSync }) => role === 'standby' && !inSync);
-  return behind.length > 0 ? `not in sync: incomplete copy of ${namesOf(behind)}` : '';
+  return behind.length > 0 ? `not in sync: incomplete replica of ${namesOf(behind)}` : '';
 }
 
 function namesOf(shards: MeshReport['shards']): string {

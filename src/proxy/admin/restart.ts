@@ -58,7 +58,7 @@ export class Restart {
     const staying = members.filter(({ alive, pod }) => alive && !leaving.has(pod));
     if (!staying.some(({ role }) => role === 'proxy')) return 'no other proxy could take its calls';
     const hasMajority = !voter || staying.filter((member) => member.voter).length >= roster.majority;
-    return hasMajority ? undefined : 'the other voters would be no majority';
+    return hasMajority ? undefined : 'the other voters would have no quorum';
   }
 
   async #problemOfConfig(): Promise<string | undefined> {

@@ -54,7 +54,7 @@ export class OrderChecks {
     if (!member.alive) return `${name} is down; start it first`;
     const others = all.filter(({ alive, pod, voter }) => alive && voter && pod !== name).length;
     if (member.voter || others >= report.roster.majority) return undefined;
-    return `the other voters are no majority; start them first, or raise roster.number and roster.resets if they are lost`;
+    return `the other voters have no quorum; start them first, or raise roster.number and roster.resets if they are lost`;
   }
 
   cordon({ name, value }: OrderRequest): string | undefined {

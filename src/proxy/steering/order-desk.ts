@@ -74,7 +74,7 @@ export class OrderDesk {
     if (hasOperator(config)) return conflict('an operator controls this pod; leave out --url');
     if (config.role === 'witness') return { status: 503, problem: 'this is a witness; ask a proxy' };
     if (mesh.report().majorityAlive || (kind === 'cordon' && name === mesh.pod)) return undefined;
-    return { status: 503, problem: 'this pod is isolated: it hears no majority of the cluster' };
+    return { status: 503, problem: 'this pod is isolated: it cannot reach a quorum' };
   }
 
   /** The request as it is stored. */

@@ -275,7 +275,7 @@ function toPod(
       const site = sites.siteOf(pod);
       const bound = site === sites.own ? undefined : bindingOf(call.record, site, sites);
       if (callMoves.awaitsHealing(call))
-        settled('failed', 'its remote copy is in a site that is dead or out of reach');
+        settled('failed', 'its remote replica is in a site that is dead or out of reach');
       // Commands reach a relay through a pod of its site.
       else if (bound === undefined || bound.part === 'relay')
         callMoves.move(call, pod, (result, reason) => {

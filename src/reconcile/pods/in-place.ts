@@ -99,7 +99,7 @@ function obstacle(pod: PodView, placed: readonly PodView[], world: World): InPla
   if (unproven !== undefined && (pod.ready || isRecovering(pod, world)))
     return waiting(`${pod.name} will be replaced when ${unproven.name} has shown no new problem`);
   if (pod.reachable && isNeededVoter(pod, world))
-    return waiting(`${pod.name} will be replaced when the other voters are a majority`);
+    return waiting(`${pod.name} will be replaced when the other voters have a quorum`);
   return undefined;
 }
 

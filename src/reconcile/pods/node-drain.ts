@@ -34,8 +34,8 @@ function reasonAmongPods(pod: PodView, world: World): string | undefined {
     return `${going.name} is drained first${isAwaitingEviction(going, world) ? ' and is waiting for its eviction' : ''}`;
   const there = others.filter((other) => !isLost(other, world)).length + 1;
   if (there < world.spec.replicas) return 'a pod is missing';
-  if (isNeededVoter(pod, world)) return 'its loss would cost the majority of the voters';
-  if (isInMinority(world)) return 'the site hears no majority of the voters';
+  if (isNeededVoter(pod, world)) return 'its loss would cost the quorum';
+  if (isInMinority(world)) return 'the site cannot reach a quorum';
   const newcomer = others.find((other) => isStartingUp(other, world));
   return newcomer && `${newcomer.name} must become ready first`;
 }

@@ -93,13 +93,13 @@ function isReplacedInPlace(pod: PodView, world: World): boolean {
 function isStranded(pod: PodView, world: DeletionView): string {
   if (!isInMinority(world)) return '';
   const mayOwn = shardsOn(pod, world) > 0 || (pod.ready && pod.report === undefined);
-  return mayOwn ? 'its shards cannot move without a majority of the voters' : '';
+  return mayOwn ? 'its shards cannot move without a quorum' : '';
 }
 
 function ownsShards(pod: PodView, world: DeletionView): string {
   const count = shardsOn(pod, world);
   if (count === 0 || isIdleAndAlone(pod, world)) return '';
-  if (hasUncopiedCalls(pod, world)) return 'no other pod has a copy of its calls';
+  if (hasUncopiedCalls(pod, world)) return 'no other pod has a replica of its calls';
   // No handover can succeed, and none is needed.
   if (hasStuckStream(pod) && dialogsOn(pod, world) === 0 && pod.report?.ringing === 0) return '';
   const late = world.moves.filter((move) => move.from === pod && isLate(move, world));
@@ -129,7 +129,7 @@ function holdsLastCopy(pod: PodView, world: DeletionView): string {
       standbysInSync.includes(pod.member) && others.length === 0 && staying.some((each) => each !== owner)
     );
   });
-  return needed === undefined ? '' : `it holds the only copy of ${needed.name}`;
+  return needed === undefined ? '' : `it holds the only replica of ${needed.name}`;
 }
 
 /** A pod that must be removed from the roster is deleted only after that. If it keeps its place until its successor joins, it can be deleted now. */

@@ -89,12 +89,12 @@ function copiesFinding(world: World, { remoteCopies: wanted }: ClusterSites): Fi
   if (wanted === 0) return undecided('NoStandbyPossible', 'sites.remoteCopies is 0');
   const { copied, uncopied } = remoteCopies(world);
   if (copied.length === 0 && !canTell(world, 'RemoteCopies')) return NOT_KNOWN_YET;
-  if (uncopied.length === 0) return met('every shard here has a copy in another site');
+  if (uncopied.length === 0) return met('every shard here has a replica in another site');
   const before = conditionIn(world.observed.cluster.status?.conditions, 'RemoteCopies');
   const isLate =
     before?.status === 'False' ||
     (before?.status === 'Unknown' && world.nowMs >= timeOf(before.lastTransitionTime) + COPY_LIMIT_MS);
-  const message = `no complete copy in another site: ${listed(uncopied)}`;
+  const message = `no complete replica in another site: ${listed(uncopied)}`;
   return { status: isLate ? 'False' : 'Unknown', reason: 'RemoteCopyMissing', message };
 }
 

@@ -111,7 +111,7 @@ function protectedFinding(world: Decisions): Finding {
   )
     return met('every shard has a standby in another site');
   if (desired === 0)
-    return unmet('NoStandbyPossible', 'there is no second pod for copies, or replication.factor is 0');
+    return unmet('NoStandbyPossible', 'there is no second pod for replicas, or replication.factor is 0');
   const short = here.filter((shard) => shard.localCopies < desired).map((shard) => shard.name);
   if (short.length === 0) return met(`every shard has ${desired} standbys in sync`);
   return unmet('StandbysMissing', `fewer than ${desired} standbys in sync: ${listed(short)}`);
@@ -205,9 +205,9 @@ function spreadFinding(world: Decisions): Finding {
   const shared = sharedNode(world, world.roster);
   const hasSites = world.spec.sites !== undefined;
   if (shared === undefined)
-    return met(hasSites ? 'no node has all of several pods' : 'a majority survives the loss of any node');
+    return met(hasSites ? 'no node has all of several pods' : 'a quorum survives the loss of any node');
   const { node, pods } = shared;
-  const cost = hasSites ? 'send all calls to another site' : 'cost the majority of the voters';
+  const cost = hasSites ? 'send all calls to another site' : 'cost the quorum';
   const message = `${pods.map(({ name }) => name).join(', ')} run on node ${node}: its loss would ${cost}`;
   return unmet('NodeHasMajority', message);
 }

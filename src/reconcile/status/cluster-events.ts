@@ -131,7 +131,7 @@ function callsWere(count: number): string {
 function lossEvents({ about, after: { callsLost }, before }: Change): Step[] {
   if (callsLost === undefined || callsLost.at === before?.callsLost?.at) return [];
   const calls = callsWere(callsLost.last);
-  return [eventStep(about, 'CallsLost', `${calls} lost: no copy was left, so the endpoints get no BYE`)];
+  return [eventStep(about, 'CallsLost', `${calls} lost: no replica was left, so the endpoints get no BYE`)];
 }
 
 /** Events with the messages of conditions that are False. */

@@ -27,7 +27,7 @@ export function rolloutFinding(world: World): Finding {
 
 function delays(world: World): string[] {
   return [
-    isInMinority(world) ? 'the rollout waits for a majority of the voters' : inPlaceRollout(world)?.reason,
+    isInMinority(world) ? 'the rollout waits for a quorum' : inPlaceRollout(world)?.reason,
     ...startingPods(world).map(
       (pod) => `${pod.name}: ${troubleOf(pod) ?? addressWait(pod, world) ?? 'it is not ready yet'}`,
     ),

@@ -59,7 +59,7 @@ function recordEvents(
   const lost = arrival === undefined ? 0 : callsLost(arrival, resource.status);
   if (lost > 0)
     steps.push(
-      eventStep(about, 'CallsLost', `${name} lost ${lost} dialogs: no copy was left for epoch ${epoch}`),
+      eventStep(about, 'CallsLost', `${name} lost ${lost} dialogs: no replica was left for epoch ${epoch}`),
     );
   return steps;
 }

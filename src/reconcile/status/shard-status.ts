@@ -124,8 +124,7 @@ function ownedFinding(shard: ShardView, world: World): Finding {
   }
   if (ownerReport === undefined)
     return undecided('OwnerSilent', `${owner.name} does not answer the operator`);
-  if (!isActing(shard, world))
-    return unmet('LeaseLost', `${owner.name} cannot reach a majority of the voters`);
+  if (!isActing(shard, world)) return unmet('LeaseLost', `${owner.name} cannot reach a quorum`);
   return met(`${owner.name} is the owner`);
 }
 
@@ -136,10 +135,10 @@ function remoteFinding(pod: string, { site, isHeard }: NonNullable<ShardView['re
 }
 
 function protectedFinding({ remote, localCopies, standbysInSync }: ShardView, desired: number): Finding {
-  if (remote !== undefined) return undecided('OwnedAbroad', `site ${remote.site} keeps its copies`);
+  if (remote !== undefined) return undecided('OwnedAbroad', `site ${remote.site} keeps its replicas`);
   if (desired === 0 && standbysInSync.length > localCopies)
     return met('a standby in another site is in sync');
-  if (desired === 0) return unmet('NoStandbyPossible', 'there is no other pod for a copy');
+  if (desired === 0) return unmet('NoStandbyPossible', 'there is no other pod for a replica');
   const message = `${Math.min(localCopies, desired)} of ${desired} standbys are in sync`;
   if (localCopies < desired) return unmet('StandbysMissing', message);
   return met(message);

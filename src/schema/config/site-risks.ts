@@ -17,7 +17,7 @@ export function siteRisks({ failover, roster: { members }, site }: ProxyConfig):
   }
   if (failover.suspectAfterMs >= LATE_SUSPICION_MS)
     risks.push(
-      'failover.suspectAfter is 2.5s or more, so the copies of a silent pod may count as stale, which delays a failover; lower it, and let sites.takeoverAfter cover outages of the WAN',
+      'failover.suspectAfter is 2.5s or more, so the replicas of a silent pod may count as stale, which delays a failover; lower it, and let sites.takeoverAfter cover outages of the WAN',
     );
   return risks;
 }

@@ -106,7 +106,7 @@ function checkVoters({ voters, rosterResets = 0 }: Draft<ClusterSites>, at: Docu
   if (voters.length % 2 === 1 && (voters.length > 1 || rosterResets > 0)) return;
   at.problem(
     'CONFIG_VALUE',
-    `must have 3, 5 or 7 voters, has ${voters.length}: a majority must survive the loss of a site. With two locations, run the third voter in one of them, under a site name of its own`,
+    `must have 3, 5 or 7 voters, has ${voters.length}: a quorum must survive the loss of a site. With two locations, run the third voter in one of them, under a site name of its own`,
   );
 }
 

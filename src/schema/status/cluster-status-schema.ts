@@ -24,7 +24,7 @@ const clusterPod = object({
   address: { schema: anyText, doc: 'IP address of the pod.', default: '' },
   version: {
     schema: anyText,
-    doc: 'Version of Rehome that the pod runs; absent before 0.4, and until the pod has answered.',
+    doc: 'Version of Rehome that the pod runs; absent until the pod has reported it.',
     optional: true,
   },
   advertised: {

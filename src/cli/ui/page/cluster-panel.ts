@@ -43,7 +43,7 @@ function siteItem(site: SiteView): ComponentChild {
     'pods up': pods,
     'voters up': voters,
     shards: pods && shards,
-    'remote copy in sync': remoteCopies,
+    'remote replica in sync': remoteCopies,
   }).filter(([, value]) => value !== '');
   const tone = isWell ? 'good' : SITE_TONES[state];
   return h(

@@ -139,8 +139,8 @@ describe('a pod', () => {
   test.each<[Partial<ShardReport>, string]>([
     [{ owner: undefined }, 'no known owner of t7'],
     [{ phase: 'isolated' }, 'isolated: no lease for t7'],
-    [{ phase: 'gathering' }, 'not in sync: fetching copies of t7'],
-    [{ role: 'standby', phase: 'none' }, 'not in sync: incomplete copy of t7'],
+    [{ phase: 'gathering' }, 'not in sync: fetching replicas of t7'],
+    [{ role: 'standby', phase: 'none' }, 'not in sync: incomplete replica of t7'],
   ])('with an unsettled shard %j does not become ready, but stays ready: %s', (changes, expected) => {
     expect(reason([owned, copied, shardReport({ shard: 't7', ...changes })])).toBe(expected);
     expect(inService({ shards: [owned, shardReport({ shard: 't7', ...changes })] })).toEqual(['', expected]);
@@ -156,9 +156,7 @@ describe('a pod', () => {
   test('needs a majority, a vote, and a roster without conflict', () => {
     const [b, c] = meshReport().members;
     const members = b && c ? [b, { ...c, alive: false }] : [];
-    expect(reason([owned], { majorityAlive: false, members })).toBe(
-      'isolated: hears only b, a majority is 2',
-    );
+    expect(reason([owned], { majorityAlive: false, members })).toBe('isolated: hears only b, a quorum is 2');
     expect(reason([owned], { voter: false })).toBe('not joined: no vote in roster 2 yet');
     const roster = { ...meshReport().roster, conflict: true };
     expect(reason([owned], { roster })).toBe('roster conflict: another list has number 2');

@@ -63,7 +63,7 @@ describe('the readiness of a pod with a site', () => {
     expect(reason({ shards: [OWN, copyOf('ams-00'), copyOf('fra-01', 'ams-0')] })).toBe('');
     expect(reason({ shards: [OWN, copyOf('fra-01')] })).toBe('no known owner of fra-01');
     expect(reason({ shards: [OWN, copyOf('fra-01', 'fra-1')] })).toBe(
-      'not in sync: incomplete copy of fra-01',
+      'not in sync: incomplete replica of fra-01',
     );
   });
 

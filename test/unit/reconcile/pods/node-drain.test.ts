@@ -165,7 +165,7 @@ describe('when a node is drained while another one is lost,', () => {
     expect(drain(cluster, [cluster.pod('edge-0').node], 0)).toMatchObject({ mostGoing: 0, empty: false });
     const status = cluster.status?.pods.find(({ name }) => name === 'edge-0');
     expect(status).toMatchObject({ phase: 'Ready' });
-    expect(status?.reason).toContain('its loss would cost the majority of the voters');
+    expect(status?.reason).toContain('its loss would cost the quorum');
     expect(cluster.status?.conditions.find(({ type }) => type === 'Quorum')?.status).toBe('True');
   });
 

@@ -13,9 +13,7 @@ describe('the condition Spread', () => {
     expect(spread(cluster)).toMatch(/^True/);
     cluster.node('n1').unschedulable = true;
     cluster.settle();
-    expect(spread(cluster)).toBe(
-      'False: edge-1, edge-3 run on node n2: its loss would cost the majority of the voters',
-    );
+    expect(spread(cluster)).toBe('False: edge-1, edge-3 run on node n2: its loss would cost the quorum');
   });
 
   it('is True while a majority would survive the loss of the node', () => {
