@@ -72,7 +72,8 @@ export class RequestMarks {
   }
 
   isResumed(request: SipMessage): boolean {
-    return this.#resumed.has(request) || this.#postponed.has(serverKey(request) ?? '');
+    if (this.#resumed.has(request)) return true;
+    return this.#postponed.size > 0 && this.#postponed.has(serverKey(request) ?? '');
   }
 
   /** Whether a request has waited before this turn, here or at another pod. */
