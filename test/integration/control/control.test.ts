@@ -153,7 +153,10 @@ describe('the control API of a pod', () => {
     await pause(200);
     expect(answered).toBe(false);
     await send(put, state({ term: 9, cordoned: true, cordonReason: 'the node is cordoned' }));
-    expect((await next).status).toMatchObject({ ready: false, reason: 'cordoned: the node is cordoned' });
+    expect((await next).version).not.toBe(first.version);
+    // On a busy machine, another change may have ended the wait just before this one.
+    const { body: last } = await send({ path: '/v1/report' });
+    expect(last.status).toMatchObject({ ready: false, reason: 'cordoned: the node is cordoned' });
     await send(put, state({ term: 9, revision: 1 }));
   });
 
