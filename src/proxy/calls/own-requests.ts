@@ -46,6 +46,8 @@ export interface OwnRequestUser {
   response(message: SipMessage, flow: Flow, credentials: readonly HeaderLine[] | undefined): void;
   /** No final response came, or the request could not be sent. */
   failed(flow: Flow, cause: 'timeout' | 'transport'): void;
+  /** Whether a later request has taken its place. It is then neither retransmitted nor copied to a new path. */
+  isSuperseded?(): boolean;
 }
 
 export interface OwnRequestsParts extends OwedByesParts {
@@ -188,7 +190,7 @@ export class OwnRequests {
       method,
       branch,
       flow,
-      mayRetransmit: () => isPrivate || reachability.mayRefresh(record),
+      mayRetransmit: () => user.isSuperseded?.() !== true && (isPrivate || reachability.mayRefresh(record)),
     };
     const client: ClientUser = {
       response,

@@ -277,6 +277,7 @@ export class CallOffers implements OwnOffers {
     const sentOn = call.record.legs[leg];
 
     requests.open(call, leg, effect, {
+      isSuperseded: () => REHOMES.has(method) && this.#job.legs[leg].cseq > cseq,
       response: (message, flow, credentials) => {
         if (isReplaced(call.record, leg, sentOn)) return;
         reached.add(flow, runtime.monotonicMs());

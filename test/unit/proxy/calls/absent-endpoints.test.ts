@@ -85,6 +85,17 @@ describe('a call whose caller has lost its connection with a pod', () => {
     expect(toCaller()).toEqual(['INVITE', 'INVITE']);
   });
 
+  test('does not send an unanswered re-INVITE after the next one when the phone moves again', () => {
+    receive({ kind: 'reconnected', aor: 'alice@example.com', from: OLD, to: NEW });
+    pod.clock.advance(1_100);
+    receive({ kind: 'reconnected', aor: 'alice@example.com', from: NEW, to: { ...NEW, port: 40_002 } });
+    pod.clock.advance(10_000);
+    const sent = pod.mesh.sent.filter(
+      ({ message }) => message.kind === 'emit' && message.flow.port === 40_002,
+    );
+    expect(sent.map(({ message }) => message.text.split(' ')[0])).toEqual(['INVITE']);
+  });
+
   test('sends nothing to someone else who has registered from the same port of a NAT', () => {
     receive({ kind: 'reconnected', aor: 'mallory@example.com', from: OLD, to: NEW });
     pod.clock.advance(10_000);
