@@ -90,15 +90,20 @@ export class Forwarder {
     }
     if (binding) phones.received(message, binding);
     marks.add(message, sent);
-    if (isResumed) this.#forgetFormerPod(message);
+    if (message.isRequest) this.#forgetFormerPod(message, from, isResumed);
     return true;
   }
 
-  /** The pod that had a resumed request has let go of it, or is gone. This pod's own claim to a new call still holds. */
-  #forgetFormerPod(request: SipMessage): void {
+  /**
+   * A pod that forwards a request has no transaction for it, and neither has the former pod of a resumed request. If the request were sent
+   * back there as a retransmission, it would circle between the two. This pod's own claim to a new call still holds.
+   */
+  #forgetFormerPod(request: SipMessage, from: string, isResumed: boolean): void {
     const { mesh, remote } = this.#parts;
+    if (remote.size === 0) return;
     const key = serverKey(request) ?? '';
-    if (request.toTag !== '' || remote.podOf(key) !== mesh.pod) remote.delete(key);
+    const pod = remote.podOf(key);
+    if (pod === from || (isResumed && (request.toTag !== '' || pod !== mesh.pod))) remote.delete(key);
   }
 
   /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */

@@ -18,3 +18,14 @@ test.each([
     expect([[...pod.pod.calls.values()].length, forwarded]).toEqual([1, []]);
   },
 );
+
+test('an INVITE that comes back from the pod to which it was passed on does not circle', () => {
+  const pod = new TestPod();
+  const text = requestText('INVITE', 'sip:c@d');
+  for (const other of ['b', 'd']) pod.mesh.setAlive(other);
+  pod.pod.remote.add(serverKey(message(text)), 'b');
+  pod.pod.dispatcher.receiveForwarded('b', text, { ...CALLER, via: 'd' });
+  pod.clock.advance(300);
+  const forwarded = pod.mesh.sent.filter((sent) => sent.message.kind === 'handle');
+  expect([[...pod.pod.calls.values()].length, forwarded]).toEqual([1, []]);
+});
