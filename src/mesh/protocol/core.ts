@@ -9,8 +9,11 @@ import { Peer } from './peer.ts';
 import { ShardState } from './shard-state.ts';
 
 const MAX_GUESTS = 16;
-/** For a while after its own timer was late, a pod counts only a share of a peer's silence: the peer may be as starved (protocol §2). */
-const LATE = { byMs: 100, forMs: 1000, share: 0.5 };
+/**
+ * For a while after its own timer was late, a pod counts only a share of a peer's silence: the peer may be as starved (protocol §2). A CPU
+ * limit stops a process for less than its period of 100 ms, so the threshold has to be well below that.
+ */
+const LATE = { byMs: 50, forMs: 1000, share: 0.5 };
 /** With lists, a guest that has stayed this long makes room for a new one, which may bring the list of a site. */
 const GUEST_TURN_MS = 3000;
 const LARGE_PEERS = 8;
