@@ -189,7 +189,7 @@ export const cdrSchema = object({
   prefix: { schema: anyText, doc: 'The number or prefix in that row, such as `4915*`.' },
   rate: {
     schema: anyText,
-    doc: 'The rate in that row, as a decimal number; empty if it has none, or `numbers.order` is not set.',
+    doc: 'The rate in that row, as a decimal number; empty if the row has none, or if the route has neither `decks` nor `numbers.order`.',
   },
   headers: {
     schema: record(anyText),

@@ -27,7 +27,7 @@ export const PROBLEM_KINDS = {
   },
   ShardsOutOfService: {
     severity: 'critical',
-    cost: 'In-dialog requests of their calls are held, and dropped after 32 s.',
+    cost: 'In-dialog requests of their calls are held, and get 503 after 20 s.',
     action: 'Check that a quorum of the voters runs, and the network between the pods.',
     afterMs: SETTLING_MS,
   },

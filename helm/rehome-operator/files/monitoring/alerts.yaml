@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical, reason: no_copy }
         annotations:
           summary: '{{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} lost {{ $value | printf "%.0f" }} calls'
-          description: No copy of them was left, or their pod had to stop without a successor.
+          description: No replica of these calls was left, or their pod had to stop without a successor.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecallslost
       - alert: RehomeNoPodsReady
         expr: >-
@@ -36,7 +36,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'no pod of {{ $labels.job }} reaches a majority'
+          summary: 'no pod of {{ $labels.job }} reaches a quorum'
           description: Existing calls continue. Calls of dead pods are not taken over, and new calls are rejected.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomemajoritylost
       - alert: RehomeShardsUnowned
@@ -48,7 +48,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'shards of {{ $labels.job }} have no working owner'
-          description: '{{ $value | printf "%.0f" }} shards have one. Requests of calls in the others are held, then dropped.'
+          description: '{{ $value | printf "%.0f" }} shards have an owner. In-dialog requests for the other shards are held, and then fail.'
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeshardsunowned
       # With sites, Prometheus may scrape only some of the owners.
       - alert: RehomeShardsUnowned
@@ -57,7 +57,7 @@ groups:
         labels: { severity: critical, scope: site }
         annotations:
           summary: 'shards of {{ $labels.job }} have no working owner that site {{ $labels.site }} reaches'
-          description: 'Requests that arrive there for calls of {{ $value | printf "%.0f" }} shards are held, then dropped.'
+          description: 'Requests that arrive there for calls of {{ $value | printf "%.0f" }} shards are held, and then fail.'
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeshardsunowned
       - alert: RehomeMemberDead
         expr: >-
@@ -67,7 +67,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'a pod of {{ $labels.job }} is dead and was not replaced'
-          description: Its calls have moved. The next loss may cost the majority.
+          description: Its calls have moved. The next loss may cost the quorum.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomememberdead
       # The standbys of a site with one pod are in other sites, which Prometheus may not scrape.
       - alert: RehomeCopiesMissing
@@ -78,7 +78,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'calls of {{ $labels.job }} have no copy on another pod'
+          summary: 'calls of {{ $labels.job }} have no replica on another pod'
           description: If their pod dies now, they are lost.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecopiesmissing
       - alert: RehomeRemoteCopiesMissing
@@ -86,7 +86,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value | printf "%.0f" }} shards of {{ $labels.job }} have no copy in another site'
+          summary: '{{ $value | printf "%.0f" }} shards of {{ $labels.job }} have no replica in another site'
           description: If their site dies now, their calls are lost.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeremotecopiesmissing
       - alert: RehomeAnswersUnprotected
@@ -97,7 +97,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'standbys of {{ $labels.job }} lag'
-          description: More than 1 % of the answers were relayed before a standby had a copy of the call.
+          description: More than 1 % of the answers were relayed before a standby had a replica of the call.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeanswersunprotected
       - alert: RehomeVoteNotWritable
         expr: min by (namespace, job, pod) (rehome_voter_file_writable) == 0
@@ -105,7 +105,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.job }} cannot write its vote'
-          description: Shards change their owner only while a majority of the pods can vote.
+          description: Shards change their owner only while a quorum of the pods can vote.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomevotenotwritable
       - alert: RehomeCallsNotSaved
         expr: max by (namespace, job, pod) (rehome_call_file_failing) == 1
@@ -159,7 +159,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'More than 5% of the questions of routes[].{{ $labels.kind }} in {{ $labels.job }} fail'
+          summary: 'More than 5% of the requests to routes[].{{ $labels.kind }} in {{ $labels.job }} fail'
           description: These calls take the route's own target, or get 503, as onFailure says.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeservicefailing
       - alert: RehomeCriticalProblem
@@ -168,7 +168,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.job }} has a problem of the kind {{ $labels.kind }}'
-          description: '"rehome status" says what it costs, and what to do.'
+          description: '"rehome status" describes the impact, and says what to do.'
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecriticalproblem
       - alert: RehomeTargetDown
         expr: max by (namespace, job, target, address) (rehome_target_up) == 0
