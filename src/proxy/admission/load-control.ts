@@ -34,8 +34,11 @@ const MAX_GRACE_MS = 3_000;
 /** A pod that exhausts its CPU limit has shorter pauses all the time, in ms. */
 const MIN_PAUSE_MS = 750;
 
-/** `first` is served before the others. Calls and all other requests take turns, so that neither crowds the other out. */
-export type Lane = 'first' | 'call' | 'other';
+/**
+ * `first` is served before the others, and then `awaited`, the registrations that established calls wait for. Calls and all other requests
+ * take turns, so that neither crowds the other out.
+ */
+export type Lane = 'first' | 'awaited' | 'call' | 'other';
 
 /** What the controller knows of a request. */
 export interface Queued {
@@ -48,6 +51,7 @@ export interface Queued {
 export class LoadControl<Item extends Queued> {
   readonly #lanes = {
     first: new FairQueue<Item>(),
+    awaited: new FairQueue<Item>(),
     call: new FairQueue<Item>(),
     other: new FairQueue<Item>(),
   };
@@ -76,10 +80,10 @@ export class LoadControl<Item extends Queued> {
 
   /** Removes the request that the pod takes next. */
   next(): Item | undefined {
-    const { call, first, other } = this.#lanes;
+    const { awaited, call, first, other } = this.#lanes;
     const lane = other.size === 0 || (this.#isCallsTurn && call.size > 0) ? call : other;
-    if (first.size === 0) this.#isCallsTurn = lane === other;
-    const item = this.#remove(first.next() ?? lane.next());
+    if (first.size + awaited.size === 0) this.#isCallsTurn = lane === other;
+    const item = this.#remove(first.next() ?? awaited.next() ?? lane.next());
     if (item) this.#period.taken++;
     if (this.size === 0) this.#period.ranEmpty = true;
     return item;
@@ -96,13 +100,14 @@ export class LoadControl<Item extends Queued> {
     return other.size >= call.size && call.size + other.size + 1 > this.#room;
   }
 
-  /** Removes a request that the pod has to refuse, if there is one. Those of the first lane may wait for about `ONSET_MS`. */
+  /** Removes a request that the pod has to refuse, if there is one. Those of the first two lanes may wait for about `ONSET_MS`. */
   shed(nowMs: number): Item | undefined {
-    const { call, first, other } = this.#lanes;
+    const { awaited, call, first, other } = this.#lanes;
     const ordinary = call.size > other.size ? call : other;
     let item: Item | undefined;
-    if (this.isFull || call.size + other.size > this.#room) item = ordinary.shed() ?? first.shed();
-    else if (first.size > (this.#room * ONSET_MS) / TARGET_MS) item = first.shed();
+    if (this.isFull || call.size + other.size > this.#room) item = ordinary.shed();
+    if (!item && (this.isFull || first.size + awaited.size > (this.#room * ONSET_MS) / TARGET_MS))
+      item = awaited.shed() ?? first.shed();
     if (item) this.#shedAtMs = nowMs;
     return this.#remove(item);
   }

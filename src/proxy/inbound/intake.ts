@@ -18,6 +18,7 @@ import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { RequestClaims } from '../calls/request-claims.ts';
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
+import type { AwaitedPhones } from '../phones/awaited-phones.ts';
 import type { RequestMarks } from '../proxying/request-marks.ts';
 import type { Responder } from '../proxying/responder.ts';
 import type { RouteTable } from '../routes/routes.ts';
@@ -61,6 +62,7 @@ interface Arrival extends PendingRequest, Queued {
 export type Dispatch = (request: SipMessage, flow: Flow) => void;
 
 export interface IntakeParts {
+  readonly awaitedPhones: AwaitedPhones;
   readonly backlog: Backlog;
   readonly claims: RequestClaims;
   readonly connections: SipConnections;
@@ -156,7 +158,8 @@ export class Intake {
    * which its REGISTER would only be refused: when all phones register at once, those challenges would take all the time.
    */
   #answerStranger(request: SipMessage, flow: Flow): void {
-    if (request.method === 'REGISTER' && this.#control.isCrowded)
+    const isCrowded = request.method === 'REGISTER' && this.#control.isCrowded;
+    if (isCrowded && !this.#parts.awaitedPhones.takePass(request, flow))
       this.#refuse({ request, flow, readMs: this.#parts.runtime.loop.nowMs() });
     else this.#dispatch(request, flow);
   }
@@ -198,6 +201,7 @@ export class Intake {
     // The request has not been validated yet.
     const mayRoute = request.requestUri.length <= MAX_URI_BYTES;
     if (mayRoute && this.#parts.routes.isAdmittedFirst(request, flow)) return 'first';
+    if (this.#parts.awaitedPhones.takePass(request, flow)) return 'awaited';
     return request.method === 'INVITE' ? 'call' : 'other';
   }
 

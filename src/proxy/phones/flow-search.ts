@@ -6,6 +6,7 @@ import type { Peers } from '../cluster/peers.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { SipConnections } from '../transport/sockets.ts';
+import type { AwaitedPhones } from './awaited-phones.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
 import type { FlowProbes } from './flow-probes.ts';
 import { instanceOf } from './registered-contact.ts';
@@ -25,6 +26,7 @@ export interface SoughtPhone {
 }
 
 export interface FlowSearchParts {
+  readonly awaitedPhones: AwaitedPhones;
   readonly connections: SipConnections;
   readonly flowProbes: FlowProbes;
   readonly mesh: MeshView;
@@ -65,10 +67,12 @@ export class FlowSearch {
     this.answer(mesh.pod, sought);
   }
 
-  /** The pod `asker` looks for a phone. Does nothing unless this pod has its binding. */
+  /** The pod `asker` looks for a phone. Only the pod with its binding can answer. */
   answer(asker: string, sought: SoughtPhone): void {
-    const { flowProbes, reconnections, registrations } = this.#parts;
+    const { awaitedPhones, flowProbes, reconnections, registrations } = this.#parts;
     const { aor, flow } = sought;
+    // The new call of a UDP phone only asks for its first flow.
+    if (flow.transport !== 'UDP' || flow.via !== undefined) awaitedPhones.add(aor);
     // A phone that has restarted may have left a binding with the same address.
     const bindings = registrations.ofAor(aor).sort((one, other) => other.untilMs - one.untilMs);
     const found =

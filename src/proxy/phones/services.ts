@@ -2,6 +2,7 @@ import type { BaseServices } from '../base/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
+import { AwaitedPhones } from './awaited-phones.ts';
 import { FlowProbes } from './flow-probes.ts';
 import { FlowSearch } from './flow-search.ts';
 import { NatKeepAlive } from './nat-keep-alive.ts';
@@ -14,6 +15,7 @@ import { Registrations } from './registrations.ts';
 
 /** Registered phones: their bindings, and the way to each. */
 export interface PhonesServices {
+  readonly awaitedPhones: AwaitedPhones;
   readonly flowProbes: FlowProbes;
   readonly flowSearch: FlowSearch;
   readonly passwordStamps: PasswordStamps;
@@ -28,7 +30,8 @@ type Given = BaseServices & TransportServices & ClusterServices & TransactionsSe
 export function buildPhones(given: Given): PhonesServices {
   const stamps = { ...given, passwordStamps: new PasswordStamps(given) };
   const bindings = { ...stamps, registrations: new Registrations(stamps) };
-  const parts = { ...bindings, flowProbes: new FlowProbes(bindings) };
+  const awaitedPhones = new AwaitedPhones(given.monotonicMs);
+  const parts = { ...bindings, awaitedPhones, flowProbes: new FlowProbes(bindings) };
   const flowSearch = new FlowSearch(parts);
   given.inbox.on('findPhone', (from, sought) => {
     flowSearch.answer(from, sought);

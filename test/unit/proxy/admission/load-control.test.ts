@@ -88,6 +88,8 @@ test.each([
   ['phones that all register leave a trunk its calls', { 'other phones': 400, 'call watched': 10 }],
   ['a surge of calls leaves room for registrations', { 'call phones': 400, 'other watched': 10 }],
   ['the first lane gets more than an even share', { 'call phones': 400, 'first watched': 35 }],
+  ['phones with calls register before the others', { 'other phones': 400, 'awaited watched': 35 }],
+  ['phones with calls leave the first lane its calls', { 'awaited phones': 400, 'first watched': 35 }],
 ])('%s', (_name, offered: Offered) => {
   const [, [name, rate]] = Object.entries(offered);
   run(5, 40, offered);

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { ONSET_MS } from '../../../../src/proxy/admission/load-control.ts';
 import { BUSY_MS } from '../../../../src/proxy/inbound/intake.ts';
+import { PASSES } from '../../../../src/proxy/phones/awaited-phones.ts';
 import { loadProblems } from '../../../../src/proxy/problems/load-problems.ts';
 import { READS_PER_TURN } from '../../../../src/runtime/lag.ts';
 import { proxyConfig } from '../fakes.ts';
@@ -143,12 +144,40 @@ describe('a pod that is overloaded by registrations', () => {
     expect(seconds.filter((each) => each < 5 || each > 30)).toEqual([]);
   });
 
-  test('looks at the REGISTER of a stranger only when it has room again', () => {
+  function admitOnlyThePbx(): void {
     const listeners = [
       { name: 'public', bind: '203.0.113.1', sources: [PBX] },
       { name: 'trunk', bind: '10.0.0.1' },
     ];
     pod.pod.live.replace(proxyConfig({ listeners }));
+  }
+
+  /** Another pod asks for the phone of one of its calls, and that phone registers. Returns whether the REGISTER is refused. */
+  function isRefusedInCall(aor: string, flow: object): boolean {
+    pod.pod.flowSearch.answer('b', { aor, contact: 'sip:a@192.0.2.1', flow: { ...CALLER, ...flow } });
+    pod.sent.length = 0;
+    pod.receive(textOf(21, 'REGISTER'));
+    return pod.finalStatuses.includes('503');
+  }
+
+  test.each([
+    ['takes the REGISTER of an account whose call has lost its flow', 'c', { via: 'dead' }, false],
+    ['does so for the phone of another registrar', 'c@d', { transport: 'TCP' }, false],
+    ['refuses the REGISTER of another phone meanwhile', 'e', { via: 'dead' }, true],
+    ['refuses the REGISTER of a phone whose call has lost no flow', 'c', {}, true],
+  ])('%s', (_title, aor, flow, isRefused) => {
+    expect(isRefusedInCall(aor, flow)).toBe(isRefused);
+  });
+
+  test('looks at only a few REGISTERs of a stranger in the name of an awaited phone', () => {
+    admitOnlyThePbx();
+    isRefusedInCall('c', { via: 'dead' });
+    for (let count = 1; count <= PASSES; count++) pod.receive(textOf(21 + count, 'REGISTER'));
+    expect(pod.finalStatuses).toEqual([...Array(PASSES).fill('403'), '503']);
+  });
+
+  test('looks at the REGISTER of a stranger only when it has room again', () => {
+    admitOnlyThePbx();
     pod.receive(textOf(21, 'REGISTER'));
     expect(pod.finalStatuses.at(-1)).toBe('503');
     catchUp();
