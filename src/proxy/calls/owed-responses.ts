@@ -5,6 +5,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { parseMessage, serverKey, SipMessage } from '../../sip/index.ts';
 import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { NextHops } from '../routes/next-hop.ts';
@@ -26,6 +27,7 @@ const MAX_RECENT = 10_000;
 
 export interface OwedResponsesParts {
   readonly calls: Calls;
+  readonly gateways: Gateways;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly runtime: Runtime;
@@ -181,7 +183,6 @@ export class OwedResponses {
 
   /** Without the pod of a flow, a response takes a new connection to its Via (RFC 3261 §18.2.2). */
   #alive(flow: Flow): Flow {
-    const { via, ...own } = flow;
-    return this.#parts.mesh.isUp(via) ? flow : own;
+    return this.#parts.mesh.isUp(flow.via) ? flow : this.#parts.gateways.withoutPod(flow);
   }
 }

@@ -57,6 +57,14 @@ export class Gateways {
     return via === undefined ? flow : { ...flow, site, via };
   }
 
+  /** The flow of a pod that is gone, for any other pod. A private address still belongs to the site of that pod. */
+  withoutPod(flow: Flow): Flow {
+    const site = this.#siteOf(flow);
+    const other = site === NO_SITE ? { ...flow } : { ...flow, site };
+    delete other.via;
+    return other;
+  }
+
   /** Gives the leg of a callee its site and its gateway, and returns the flow of the first request to it. */
   toCallee(leg: EditableLeg): Flow {
     const flow = this.route(flowTo(leg), leg);

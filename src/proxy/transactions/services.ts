@@ -38,6 +38,7 @@ export function buildTransactions(given: Given): TransactionsServices {
     pod: given.mesh.pod,
     send,
     timers: timersOf(config),
+    withoutPod: (flow) => given.gateways.withoutPod(flow),
   });
   live.onChange(['sip'], (changed) => {
     transactions.timers = timersOf(changed);

@@ -38,6 +38,8 @@ import { TransactionTimers } from './transaction-timers.ts';
 const UNAVAILABLE = 503;
 
 export interface TransactionParts extends LegQueuesParts {
+  /** The flow of a dead pod, as this pod may use it. */
+  readonly withoutPod: (flow: Flow) => Flow;
   readonly confirmed: ConfirmedSources;
   readonly largeRequests: LargeRequests;
   /** Called with the destination of each request that got no answer, or this 503. */
@@ -223,7 +225,8 @@ export class Transactions {
     for (const { handle } of this.#servers.values()) {
       const { flow, tx } = handle as ServerEntry;
       // Over a connection, no timer repeats the refusal of an INVITE.
-      if (flow.via === pod && tx.state === 'completed') this.#parts.send(withoutVia(flow), tx.response);
+      if (flow.via === pod && tx.state === 'completed')
+        this.#parts.send(this.#parts.withoutPod(flow), tx.response);
     }
     for (const [running, sentMs] of [...this.#overOtherPods]) {
       const { handle } = running;
@@ -462,12 +465,6 @@ export class Transactions {
     if (this.#overOtherPods.size > 0) this.#overOtherPods.delete(running);
     this.#measure(running);
   }
-}
-
-function withoutVia(flow: Flow): Flow {
-  const own = { ...flow };
-  delete own.via;
-  return own;
 }
 
 function sharedOptions(timers: TimerConfig): SharedOptions {

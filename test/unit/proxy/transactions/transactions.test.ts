@@ -34,6 +34,7 @@ function newTransactions(): Transactions {
     pod: 'a',
     send,
     timers,
+    withoutPod: (flow) => ({ ...flow, via: undefined }),
   });
 }
 
