@@ -114,7 +114,8 @@ runs('phones that no pod can dial, and a PBX, behind HAProxy and a Service', () 
     return { user, phone, call: pbx.named(user) };
   }
 
-  async function expectCallsToSurvive(users, fail) {
+  /** Returns what has become of each call. Half of the phones hang up after the failure, and the PBX ends the other calls. */
+  async function outcomesOf(users, fail) {
     await cluster.spread(REPLICAS);
     writeFileSync(join(LOGS, 'haproxy.cfg'), haproxyConfig(entrance, nodes));
     start('haproxy', ['haproxy', '-db', '-f', join(LOGS, 'haproxy.cfg')]);
@@ -125,32 +126,43 @@ runs('phones that no pod can dial, and a PBX, behind HAProxy and a Service', () 
     await cluster.settled(REPLICAS);
 
     const endsOver = ({ call, phone }) => [call.state === 'ended', phone.output.includes('@ended')];
-    expect(calls.map(endsOver)).toEqual(calls.map(() => [false, false]));
+    const dropped = calls.filter((each) => endsOver(each).some(Boolean));
     expect(calls.filter(({ call }) => call.ledger.reinvites().length > 0).length).toBeGreaterThan(0);
     for (const { phone } of calls.slice(0, REPLICAS)) phone.type('bye');
     for (const { call } of calls.slice(REPLICAS)) void call.bye();
-    for (const each of calls)
-      await until(() => endsOver(each).every(Boolean), REQUEST_MS, `the BYE in the call of ${each.user}`);
+    const outcomeOf = async (each) => {
+      if (dropped.includes(each)) return 'dropped';
+      const ended = until(() => endsOver(each).every(Boolean), REQUEST_MS, 'the BYE');
+      return ended.then(
+        () => 'BYE arrived',
+        () => 'BYE lost',
+      );
+    };
+    return Promise.all(calls.map(outcomeOf));
   }
 
   test(
     'keep their calls when a pod is deleted, and either end can hang up',
-    () =>
-      expectCallsToSurvive(USERS.slice(0, 6), async () => {
+    async () => {
+      const outcomes = await outcomesOf(USERS.slice(0, 6), async () => {
         const [{ metadata }] = await cluster.pods();
         await kubectlWith({ timeoutMs: TIMEOUT_MS }, 'delete', 'pod', '-n', cluster.namespace, metadata.name);
-      }),
+      });
+      expect(outcomes).toEqual(Array(6).fill('BYE arrived'));
+    },
     TIMEOUT_MS,
   );
 
   test(
     'keep their calls when a node is switched off, and either end can hang up',
-    () =>
-      expectCallsToSurvive(USERS.slice(6), async () => {
+    async () => {
+      const outcomes = await outcomesOf(USERS.slice(6), async () => {
         const [node] = cluster.spareNodes(1);
         await doToNode('kill', node);
         await nodeReady(node, false);
-      }),
+      });
+      expect(outcomes).toEqual(Array(6).fill('BYE arrived'));
+    },
     TIMEOUT_MS,
   );
 });
