@@ -136,11 +136,12 @@ export class PodLocator {
 
   /**
    * The location of a request, unless another pod has had it before: only the transaction there keeps it from being carried out twice.
-   * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further.
+   * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further. A request that has timed out
+   * goes nowhere, because that pod has long forgotten it.
    */
   unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const pod = this.#podThatHad(request);
-    if (pod === undefined || pod === flow.via) return location;
+    if (pod === undefined || pod === flow.via || location === TIMED_OUT) return location;
     const { mesh, stalled, reachability } = this.#parts;
     // A silent site may only be partitioned, and have called the callee.
     const mayBePartitioned =
@@ -183,10 +184,15 @@ export class PodLocator {
     return this.#parts.held.waitedMs(request, this.#monotonicMs()) > NEW_CALL_WAIT_MS;
   }
 
+  /** The location of a new request whose sender may have given up during a stall of this pod; otherwise undefined. */
+  ifTimedOut(request: SipMessage, flow: Flow): RequestLocation | undefined {
+    const { marks } = this.#parts;
+    if (!marks.mayHaveTimedOut()) return undefined;
+    return marks.mayHaveRival(request, flow) ? TIMED_OUT : UNKNOWN_FOR_NOW;
+  }
+
   /** The request begins a call, on the pod that placement chooses. */
   newCall(request: SipMessage, flow: Flow, addressee: Permitted): RequestLocation {
-    if (this.#parts.marks.mayHaveTimedOut())
-      return this.#parts.marks.mayHaveRival(request, flow) ? TIMED_OUT : UNKNOWN_FOR_NOW;
     const placement = this.#parts.placement.place(
       this.#groupOf(addressee),
       request.callId,

@@ -83,6 +83,8 @@ const SUBSCRIPTIONS_SHARE = 0.9;
 /** Methods that are allowed only inside dialogs. */
 const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']);
 
+const BEGINS_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
+
 /** Methods that belong to an open exchange. After a takeover, a former owner handles no others. */
 const ENDS_EXCHANGE: ReadonlySet<string> = new Set(['ACK', 'PRACK']);
 /** Methods whose Contact is the sender's new address (RFC 3261 §12.2, RFC 3311). */
@@ -158,6 +160,9 @@ export class RequestLocator {
     if (request.method === 'CANCEL') return this.#cancel(request, flow);
     const refusal = this.#parts.entry.refusalOf(request, flow);
     if (refusal) return refusal;
+    const isNewDialog = request.toTag === '' && BEGINS_DIALOG.has(request.method);
+    const timedOut = isNewDialog ? this.#pods.ifTimedOut(request, flow) : undefined;
+    if (timedOut) return timedOut;
     const phone = request.toTag === '' ? phoneToken(request) : undefined;
     if (phone) return this.#phones.locate(request, flow, phone);
     return unlessUnrewritable(this.#byDialog(request, flow, tokenOfUri(request.requestUri)), request);

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { parseMessage, serverKey } from '../../../src/sip/index.ts';
 import { CallWorld } from './call-world.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';
@@ -80,6 +81,17 @@ describe('Trace 110: a pod that wakes up after 40 s', () => {
     run.call('A');
     await run.run(8_000);
     expect([finals('INVITE'), rung()]).toEqual([[200], ['call1']]);
+  });
+
+  it('does not pass an INVITE that has timed out to the pod that had claimed it', async () => {
+    await start();
+    LASTING_FAILURES.longPause(run, { pod: 'A', forMs: 40_000 });
+    run.call('A');
+    await run.run(39_900);
+    const [invite] = run.sip.wire.filter((entry) => entry.isSent && isNewCall(entry));
+    run.proxy('A').pod.remote.add(serverKey(parseMessage(invite.message.text)), 'B');
+    await run.run(8_000);
+    expect(rung()).toEqual([]);
   });
 
   it('refuses an INVITE that has waited in a connection', async () => {
