@@ -70,6 +70,8 @@ async function play(
 
 /** The highest of rising rates at which nearly all calls are answered in time. */
 async function capacityOf({ offer }: Scene): Promise<number> {
+  // New pods spend most of their core on compiling.
+  await offer(FIRST_RATE);
   let capacity = 0;
   for (let rate = FIRST_RATE; ; rate *= GROWTH) {
     const { inTime, offered } = await offer(rate);
