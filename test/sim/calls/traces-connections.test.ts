@@ -194,22 +194,25 @@ function closeAtAnswer(isAnswerRead: boolean): void {
   };
 }
 
-it.each(['2xx', 'ACK'])('Trace 125: a phone keeps its call if a balancer loses the %s of a re-home', async (lost) => {
-  await start({}, { forPhones: WITH_ACCOUNTS, accountTables: () => ACCOUNT_TABLE });
-  run.configure({ routes: [{ from: 'public', to: 'pbx', via: 'trunk' }] });
-  const register = () => run.people.phones.register(LOGIN.username, SERVICE, 'pods.test');
-  const onClosed = () => run.world.network.after(2_000, register);
-  const access = { admitsOnlyFlows: true, correctsContact: true, sendsOnlyTo: SERVICE, onClosed };
-  run.sip.addMiddleboxes(
-    (endpoint) => (endpoint === PHONES ? access : undefined),
-    () => run.pods,
-  );
-  register();
-  await run.run(1_000);
-  const call = run.call('A', { to: SERVICE });
-  await run.run(1_000);
-  closeAtAnswer(lost === 'ACK');
-  expect(run.move(call, 'B')).toBe('A');
-  await run.run(40_000);
-  expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
-});
+it.each(['2xx', 'ACK'])(
+  'Trace 125: a phone keeps its call if a balancer loses the %s of a re-home',
+  async (lost) => {
+    await start({}, { forPhones: WITH_ACCOUNTS, accountTables: () => ACCOUNT_TABLE });
+    run.configure({ routes: [{ from: 'public', to: 'pbx', via: 'trunk' }] });
+    const register = () => run.people.phones.register(LOGIN.username, SERVICE, 'pods.test');
+    const onClosed = () => run.world.network.after(2_000, register);
+    const access = { admitsOnlyFlows: true, correctsContact: true, sendsOnlyTo: SERVICE, onClosed };
+    run.sip.addMiddleboxes(
+      (endpoint) => (endpoint === PHONES ? access : undefined),
+      () => run.pods,
+    );
+    register();
+    await run.run(1_000);
+    const call = run.call('A', { to: SERVICE });
+    await run.run(1_000);
+    closeAtAnswer(lost === 'ACK');
+    expect(run.move(call, 'B')).toBe('A');
+    await run.run(40_000);
+    expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
+  },
+);
