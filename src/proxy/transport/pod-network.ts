@@ -9,7 +9,7 @@ import type { BoundListener } from './handshakes.ts';
 import { ListenerTls } from './listener-tls.ts';
 import type { AddressAssignment } from './listeners.ts';
 import type { TargetTls } from './target-tls.ts';
-import { DEFAULT_TCP_LIMITS, type TcpLimits } from './tcp-limits.ts';
+import { DEFAULT_TCP_LIMITS, idleInUseMsFor, type TcpLimits } from './tcp-limits.ts';
 import { Transports } from './transports.ts';
 
 /** The real sockets of a pod, with what else decides whether they can be used. */
@@ -27,7 +27,7 @@ interface TransportParts {
 
 /** The sockets of the listeners in a config, not bound yet. */
 export function newTransports(
-  { limits, listeners, sip }: ProxyConfig,
+  { calls, limits, listeners, sip }: ProxyConfig,
   runtime: Runtime,
   { memory, targetHosts, targetTls }: TransportParts,
 ): Transports {
@@ -37,7 +37,7 @@ export function newTransports(
     targetTls,
   }));
   const isTarget = (address: string): boolean => targetHosts.has(address);
-  return new Transports(bound, new LimitReports(runtime), tcpLimitsOf(limits), {
+  return new Transports(bound, new LimitReports(runtime), tcpLimitsOf({ calls, limits }), {
     batchDelayMs: sip.batchDelayMs,
     isTarget,
     memory,
@@ -49,8 +49,8 @@ export function followNetworkSettings({ targetTls, transports }: PodNetwork, liv
   live.onChange(['listeners'], ({ listeners }) => {
     transports.adjust(listeners);
   });
-  live.onChange(['limits'], ({ limits }) => {
-    transports.setLimits(tcpLimitsOf(limits));
+  live.onChange(['calls', 'limits'], (config) => {
+    transports.setLimits(tcpLimitsOf(config));
   });
   live.onChange(['sip'], ({ sip }) => {
     transports.setBatchDelay(sip.batchDelayMs);
@@ -58,8 +58,10 @@ export function followNetworkSettings({ targetTls, transports }: PodNetwork, liv
   live.onChange(['targets'], ({ targets }) => void targetTls.replace(targets));
 }
 
-function tcpLimitsOf({ connections, connectionsPerSource }: ProxyConfig['limits']): TcpLimits {
+function tcpLimitsOf({ calls, limits }: Pick<ProxyConfig, 'calls' | 'limits'>): TcpLimits {
+  const { connections, connectionsPerSource } = limits;
+  const idleInUseMs = idleInUseMsFor(calls.maxDurationMs);
   // The API server writes the default into each SipCluster, so only another number is known to be a user's decision.
   const connectionBytes = connections === DEFAULT_CONNECTIONS ? undefined : Infinity;
-  return { ...DEFAULT_TCP_LIMITS, connectionBytes, connections, connectionsPerSource };
+  return { ...DEFAULT_TCP_LIMITS, connectionBytes, connections, connectionsPerSource, idleInUseMs };
 }

@@ -29,12 +29,17 @@ export interface TcpLimits {
   connectMs: number;
   /** How long a connection may carry nothing. */
   idleMs: number;
+  /** The same if a call or a registration may depend on it. 0 means no limit. */
+  idleInUseMs: number;
 }
+
+const IDLE_MS = 3_600_000;
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * `inviteMs` is longer than the 200 ms after which a 100 is due (RFC 3261 §17.2.1), and so short that the INVITE is sent again before the
- * next target is tried, after 4 s. `requestMs` is the limit of RFC 5626 §4.4.1. `idleMs` outlasts most session refreshes. `unsentBytes` has
- * room for the re-home requests of about 3,000 calls.
+ * next target is tried, after 4 s. `requestMs` is the limit of RFC 5626 §4.4.1. `unsentBytes` has room for the re-home requests of about
+ * 3,000 calls.
  */
 export const DEFAULT_TCP_LIMITS: TcpLimits = {
   connectMs: 4000,
@@ -43,10 +48,16 @@ export const DEFAULT_TCP_LIMITS: TcpLimits = {
   handshakeMs: 10_000,
   handshakesPerSecond: 100,
   handshakeBytes: MEMORY_SHARES.handshakes,
-  idleMs: 3_600_000,
+  idleMs: IDLE_MS,
+  idleInUseMs: 0,
   messageMs: 10_000,
   connections: DEFAULT_CONNECTIONS,
   connectionsPerSource: 1_000,
   bufferedBytes: MEMORY_SHARES.socketBuffers,
   unsentBytes: 4 * 1024 * 1024,
 };
+
+/** A call may be silent from its answer to its BYE, and its owner may be another pod. So a connection outlasts the longest possible call. */
+export function idleInUseMsFor(maxDurationMs: number): number {
+  return maxDurationMs === 0 ? 0 : Math.min(maxDurationMs + IDLE_MS, LONGEST_TIMER_MS);
+}

@@ -357,7 +357,9 @@ export class TcpListener {
       this.#batches.flush();
     });
     socket.on('timeout', () => {
-      connection.close();
+      const { idleInUseMs, idleMs } = this.#room.limits;
+      if (slot.isInUse && socket.timeout === idleMs) socket.setTimeout(idleInUseMs);
+      else connection.close();
     });
     this.#all.set(connection, slot);
     this.#byFarEnd.set(endOf(to), connection).set(key, connection);

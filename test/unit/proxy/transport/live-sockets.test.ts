@@ -77,6 +77,21 @@ async function dialTls(): Promise<[TLSSocket, string]> {
   return [socket.on('error', () => undefined), socket.getPeerX509Certificate().subjectAltName];
 }
 
+test.each([
+  ['12h', 13 * 3_600_000],
+  ['720h', 2 ** 31 - 1],
+  ['0s', 0],
+])(
+  'with a calls.maxDuration of %s, a connection in use may be silent for %d ms',
+  async (maxDuration, idleInUseMs) => {
+    await start();
+    live.replace(configOf({}, { calls: { maxDuration: '1h' } }));
+    const setLimits = jest.spyOn(transports, 'setLimits');
+    live.replace(configOf({}, { calls: { maxDuration } }));
+    expect(setLimits).toHaveBeenCalledWith(expect.objectContaining({ idleInUseMs }));
+  },
+);
+
 test.each(['connections', 'connectionsPerSource'])(
   'a lowered limits.%s refuses new connections, and keeps open ones',
   async (name) => {

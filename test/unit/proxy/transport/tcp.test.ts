@@ -294,7 +294,33 @@ describe('a lost connection', () => {
     await until(() => socket.destroyed && peer.sockets[0]?.destroyed === true, 'the end of both');
     expect(pod.drops).toEqual([]);
   });
+
+  it.each([0, 3_600_000])('stays open during a silent call, with a limit of %d ms', async (idleInUseMs) => {
+    const pod = await startPod({ idleMs: 500, idleInUseMs });
+    const { socket, peer } = await dialAndUse(pod);
+    const unused = await dial(pod.port);
+    await until(() => unused.socket.destroyed, 'the end of a later connection without a call');
+    pod.transports.send(flowTo(socket.localPort), request('bye'));
+    await until(() => peer.received.endsWith(request('bye')), 'the last request');
+    expect(socket.destroyed).toBe(false);
+  });
+
+  it('is closed by the pod when it has been silent for longer than any call', async () => {
+    const pod = await startPod({ idleMs: 500, idleInUseMs: 600 });
+    const { socket } = await dialAndUse(pod);
+    await until(() => socket.destroyed, 'its end');
+    expect(pod.drops).toEqual([]);
+  });
 });
+
+async function dialAndUse(pod: Awaited<ReturnType<typeof startPod>>): ReturnType<typeof dial> {
+  const dialled = await dial(pod.port);
+  dialled.socket.write(request('first'));
+  await until(() => pod.received.length === 1, 'a request');
+  pod.transports.send(pod.flow, request('back'));
+  await until(() => dialled.peer.received !== '', 'a request of the pod');
+  return dialled;
+}
 
 it.each(['peer', 'pod'])(
   'messages that wait in a batch are answered if the %s closes their connection',
