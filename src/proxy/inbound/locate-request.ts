@@ -1,6 +1,7 @@
 import { EXTENSIONS } from '../../dialog/allow.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
 import { ALLOW } from '../../dialog/allow.ts';
+import { CREATES_DIALOG } from '../../dialog/forward-request.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { unrewritablePart } from '../../dialog/rewrite.ts';
@@ -83,8 +84,6 @@ const SUBSCRIPTIONS_SHARE = 0.9;
 /** Methods that are allowed only inside dialogs. */
 const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']);
 
-const BEGINS_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
-
 /** Methods that belong to an open exchange. After a takeover, a former owner handles no others. */
 const ENDS_EXCHANGE: ReadonlySet<string> = new Set(['ACK', 'PRACK']);
 /** Methods whose Contact is the sender's new address (RFC 3261 §12.2, RFC 3311). */
@@ -160,7 +159,7 @@ export class RequestLocator {
     if (request.method === 'CANCEL') return this.#cancel(request, flow);
     const refusal = this.#parts.entry.refusalOf(request, flow);
     if (refusal) return refusal;
-    const isNewDialog = request.toTag === '' && BEGINS_DIALOG.has(request.method);
+    const isNewDialog = request.toTag === '' && CREATES_DIALOG.has(request.method);
     const timedOut = isNewDialog ? this.#pods.ifTimedOut(request, flow) : undefined;
     if (timedOut) return timedOut;
     const phone = request.toTag === '' ? phoneToken(request) : undefined;
