@@ -1590,7 +1590,7 @@ spec:
                         maximum: 10000000
                         type: integer
                       callsPerSecond:
-                        description: Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. For a limit of the whole cluster, divide it by the number of pods. From 1 to 1000000.
+                        description: Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. For a limit of the whole cluster, divide it by the number of pods that receive these calls. From 1 to 1000000.
                         minimum: 1
                         maximum: 1000000
                         type: integer
@@ -2539,7 +2539,7 @@ spec:
                         maximum: 10000000
                         type: integer
                       callsPerSecond:
-                        description: Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. For a limit of the whole cluster, divide it by the number of pods. From 1 to 1000000.
+                        description: Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. For a limit of the whole cluster, divide it by the number of pods that receive these calls. From 1 to 1000000.
                         minimum: 1
                         maximum: 1000000
                         type: integer
@@ -3453,7 +3453,7 @@ spec:
                       default: 16384
                       type: integer
                     callsPerSource:
-                      description: "Maximum number of concurrent calls from one source, if it calls only because the listener accepts `any`. Listed networks and targets have no limits per source. A source is an IPv4 address or an IPv6 /64. The same limit applies to its subscriptions, which are counted separately. From 1 to 10000000. Default: 1000."
+                      description: "Maximum number of concurrent calls from one source, such as a phone with an account or a caller that `any` admits. Listed networks and targets have no limits per source. A source is an IPv4 address or an IPv6 /64. The same limit applies to its subscriptions, which are counted separately. From 1 to 10000000. Default: 1000."
                       minimum: 1
                       maximum: 10000000
                       default: 1000

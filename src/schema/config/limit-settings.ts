@@ -16,7 +16,7 @@ export const callLimits = {
   },
   callsPerSecond: {
     schema: integer(1, 1_000_000),
-    doc: 'Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. For a limit of the whole cluster, divide it by the number of pods.',
+    doc: 'Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. For a limit of the whole cluster, divide it by the number of pods that receive these calls.',
     optional: true,
   },
 } as const;
@@ -70,7 +70,7 @@ export const limits = {
     },
     callsPerSource: {
       schema: integer(1, 10_000_000),
-      doc: 'Maximum number of concurrent calls from one source, if it calls only because the listener accepts `any`. Listed networks and targets have no limits per source. A source is an IPv4 address or an IPv6 /64. The same limit applies to its subscriptions, which are counted separately.',
+      doc: 'Maximum number of concurrent calls from one source, such as a phone with an account or a caller that `any` admits. Listed networks and targets have no limits per source. A source is an IPv4 address or an IPv6 /64. The same limit applies to its subscriptions, which are counted separately.',
       default: 1_000,
     },
     callsPerSecondPerSource: {
