@@ -160,6 +160,14 @@ async function throughFailures<Seen>(look: () => Seen): Promise<Seen[]> {
     expect(lastSdpTo(call.callee)).toMatch(/^m=audio .* 0\b/m);
   });
 
+  test('rtpengine keeps a stripped codec out of the SDP', async () => {
+    editSdp((sdp) => sdp.replace('AVP 8 0', 'AVP 8 0 18'));
+    await place(['codec-strip-G729']);
+    inboxes = [await stream(call.caller, rtp(PCMA)), await stream(call.callee, rtp(PCMA))];
+    const seen = await throughFailures(() => /^m=audio \d+ \S+ (.*)$/m.exec(lastSdpTo(call.callee))[1]);
+    expect(seen).toEqual(Array(3).fill('8 0 101'));
+  });
+
   test('rtpengine records into one file for each relay', async () => {
     await place(['record-call']);
     inboxes = [await stream(call.caller, rtp(PCMA)), await stream(call.callee, rtp(PCMA))];

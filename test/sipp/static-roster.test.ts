@@ -77,6 +77,7 @@ nightlyDescribe('the steps of docs/start/static-mode.md that change the machines
       await restartFirstThree();
       fleet.pod(4).start();
       await killAndRestart(fleet.pod(0), fleet.pod(1));
+      expect(await Promise.all(fleet.pods.map((pod) => pod.ready()))).toEqual(Array(5).fill(true));
     },
     TIMEOUT_MS,
   );
