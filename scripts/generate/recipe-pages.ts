@@ -12,10 +12,10 @@ export const RECIPE_PAGES: Readonly<Record<string, () => string>> = Object.fromE
     .map((page) => [page, () => withConfigs(readFile(page))]),
 );
 
-/** The settings before `listeners` describe the cluster, and are the same for all recipes. */
+/** The comment at the top of a file only leads to its page. */
 function withConfigs(page: string): string {
   return page.replace(CONFIG, (_all, begin: string, name: string, end: string) => {
     const file = readFile(`examples/recipes/${name}`);
-    return `${begin}\n\`\`\`yaml\n${file.slice(file.search(/^listeners:/m))}\`\`\`\n\n${end}`;
+    return `${begin}\n\`\`\`yaml\n${file.slice(file.search(/^(?:listeners|targets):/m))}\`\`\`\n\n${end}`;
   });
 }

@@ -126,7 +126,7 @@ function manifestProblem(documents: readonly YamlDocument[]): Problem | undefine
   });
   const found = objects.find(({ kind }) => kind === 'SipCluster') ?? objects[0];
   if (found === undefined) return undefined;
-  const message = `this is a ${found.kind} for Kubernetes, not the config of a proxy: use it with "kubectl apply -f", "rehome plan -f" or "rehome local -f", or start from a config in examples/recipes`;
+  const message = `this is a ${found.kind} for Kubernetes, not the config of a proxy: use it with "kubectl apply -f", "rehome plan -f" or "rehome local -f", or write a config with "rehome init"`;
   return { path: '', code: 'CONFIG_TYPE', message, line: found.line };
 }
 

@@ -26,9 +26,9 @@ interface Shown {
   spec: Record<string, unknown>;
 }
 
-// A block that begins with `listeners` is from a config file, which static-recipes.test.ts checks.
+// A block that begins with `listeners` or `targets` is from a config file, which static-recipes.test.ts checks.
 const shown = PAGES.flatMap((page) =>
-  [...readFile(page).matchAll(/^```yaml\n(?!listeners:)([\s\S]*?)^```$/gm)].map(
+  [...readFile(page).matchAll(/^```yaml\n(?!listeners:|targets:)([\s\S]*?)^```$/gm)].map(
     ([, text = '']): [page: string, document: Shown] => [page, parse(text) as Shown],
   ),
 );

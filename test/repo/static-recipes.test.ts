@@ -1,32 +1,37 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { readProxyConfig } from '../../src/cli/proxy-config-file.ts';
+import { warningsAbout } from '../../src/proxy/base/config-warnings.ts';
 import type { Parsed } from '../../src/schema/base/problem.ts';
-import type { ProxyConfig } from '../../src/schema/config/proxy-config.ts';
-import { sharedSettings } from '../../src/schema/config/shared-settings.ts';
-import { parseSipClusterSpec, type SipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import { facingListeners, parseProxyConfig, type ProxyConfig } from '../../src/schema/config/proxy-config.ts';
+import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { ROOT, readFile } from '../../scripts/repository.ts';
+import { configsOfInit, withRecipe } from '../init-files.ts';
 
-/** Fields that say where something is, which differs between Kubernetes and one machine. */
+/** Fields that say where something is, which differs between Kubernetes and machines. */
 const PLACES = [
   'addresses',
   'service',
   'contact',
   'contactTransports',
-  'credentials',
+  'directory',
   'tls',
   'bind',
+  'port',
+  'sources',
   'advertise',
   'hostPort',
   'file',
   'configMaps',
   'configMap',
   'secretName',
+  'services',
+  'image',
+  'replicas',
 ];
 
 /** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
-const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'gitops.md', 'two-sites.md'];
+const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'gitops.md', 'one-address.md', 'two-sites.md'];
 
 /** This has no SipCluster. test/sipp/cdr-postgres.test.ts runs its queries. */
 const ABOUT_SQL = 'billing.md';
@@ -50,53 +55,57 @@ function valueOf<T>(parsed: Parsed<T>): T {
   return parsed.value;
 }
 
-function configOf(file: string, index: number): ProxyConfig {
-  const environment = { POD_NAME: `edge-${String(index)}`, POD_IP: `127.0.0.${String(11 + index)}` };
-  return valueOf(readProxyConfig(ROOT + file, environment));
+const SETUPS = [{}, { floating: '10.0.0.10' }];
+
+function configOf(file: string, options = {}): ProxyConfig {
+  return valueOf(parseProxyConfig(withRecipe(configsOfInit(options)[0], parse(readFile(file)))));
 }
 
-/** What decides how calls are handled. */
-function behaviourOf(settings: ProxyConfig | SipClusterSpec): object {
-  const withoutPlaces = (entry: object): object =>
-    Object.fromEntries(Object.entries(entry).filter(([field]) => !PLACES.includes(field)));
-  return {
-    ...Object.fromEntries(Object.entries(settings).filter(([section]) => section in sharedSettings)),
-    registrations: { ...settings.registrations, address: settings.registrations.address !== undefined },
-    routes: settings.routes.map(({ numbers = {}, ...route }) => ({
-      ...route,
-      numbers: withoutPlaces({ ...numbers, decks: numbers.decks?.map(withoutPlaces) }),
-    })),
-    listeners: settings.listeners.map(({ accounts, ...listener }) =>
-      withoutPlaces({ ...listener, accounts: accounts && withoutPlaces(accounts) }),
-    ),
-    targets: settings.targets.map((target) => ({
-      ...withoutPlaces(target),
-      contact: target.contact !== undefined,
-      credentials: target.credentials !== undefined,
-    })),
-  };
+/** What decides how calls are handled, once these settings are added to a file of `rehome init`. */
+function behaviourOf(settings): object {
+  const { listeners, routes, targets, registrations } = withRecipe(configsOfInit()[0], settings);
+  const byListener = routes.toSorted((one, other) => one.from.localeCompare(other.from));
+  const text = JSON.stringify({ listeners, routes: byListener, targets, registrations }, (field, value) =>
+    PLACES.includes(field) ? undefined : value,
+  );
+  return JSON.parse(text);
 }
 
 describe.each(pages)('docs/configure/recipes/$page', ({ files, specs }) => {
-  test('links to a config file for each of its SipClusters, which handles calls in the same way', () => {
+  test('links to a file for each of its SipClusters, which handles calls in the same way', () => {
     expect(files).not.toEqual([]);
-    expect(files.map((file) => behaviourOf(configOf(file, 0)))).toEqual(
-      specs.map((spec) => behaviourOf(valueOf(parseSipClusterSpec(spec)))),
-    );
+    for (const spec of specs) valueOf(parseSipClusterSpec(spec));
+    expect(files.map((file) => behaviourOf(parse(readFile(file))))).toEqual(specs.map(behaviourOf));
   });
 
-  test.each(files)('%s gives each of three pods its own addresses and folder', (file) => {
-    const own = [0, 1, 2].flatMap((index) => {
-      const { dataDir, http, listeners, mesh } = configOf(file, index);
-      const sockets = [http.bind, mesh.bind, ...listeners.map(({ bind, port }) => ({ address: bind, port }))];
-      return [dataDir, ...sockets.map(({ address, port }) => `${address} ${String(port)}`)];
+  describe.each(files)('%s', (file) => {
+    test('repeats nothing about the cluster and its machines', () => {
+      expect(readFile(file)).not.toMatch(/\b(?:roster|mesh|http|dataDir|bind|advertise):/);
     });
-    expect(new Set(own).size).toBe(own.length);
+
+    test.each(SETUPS)('fits the files of "rehome init" with %j, without a warning', (options) => {
+      const config = configOf(file, options);
+      const ports = config.listeners.map(({ port }) => port);
+      expect([warningsAbout(config), [...new Set(ports)]]).toEqual([[], ports]);
+    });
+
+    test('lets each of its targets call the listener that faces it', () => {
+      const config = configOf(file);
+      const facing = facingListeners(config);
+      const refused = config.targets.flatMap(({ addresses, name, sources }) => {
+        const callers = sources ?? addresses.map(({ address }) => address);
+        const listeners = config.listeners.filter((each) => each.sources && facing.get(name)?.has(each.name));
+        return callers.filter((caller) => listeners.some((each) => !each.sources.includes(caller)));
+      });
+      expect(refused).toEqual([]);
+    });
   });
 });
 
 test('each file in examples/recipes belongs to a recipe', () => {
-  const files = readdirSync(`${ROOT}examples/recipes`).filter((file) => file.endsWith('.yaml'));
+  const files = readdirSync(`${ROOT}examples/recipes`).filter(
+    (file) => file.endsWith('.yaml') && file !== 'one-address.yaml',
+  );
   expect(files.map((file) => `examples/recipes/${file}`).sort()).toEqual(
     pages.flatMap((page) => page.files).sort(),
   );

@@ -49,14 +49,16 @@ test(
   async () => {
     const { domain, edge, named } = await openCarrier('TLS');
     const pbx = await scene.open(scene.at(2));
-    await scene.start('twilio', {
-      "'acme.pstn.ashburn.twilio.com;transport=tls', 'acme.pstn.umatilla.twilio.com": `'${domain}`,
-      '54.172.60.0/30, 54.244.51.0/30': edge.local.address,
-      '10.0.0.0/8': pbx.local.address,
-      '10.0.0.21': pbx.local.address,
-      '/etc/rehome/tls': scene.certificate,
-      '/etc/rehome/twilio': scene.credentials(ACCOUNT),
-    });
+    await scene.start(
+      'twilio',
+      { trunk: domain, servers: pbx.local.address },
+      {
+        "'acme.pstn.ashburn.twilio.com;transport=tls', 'acme.pstn.umatilla.twilio.com": `'${domain}`,
+        '54.172.60.0/30, 54.244.51.0/30': edge.local.address,
+        '/etc/rehome/tls': scene.certificate,
+        '/etc/rehome/trunk': scene.credentials(ACCOUNT),
+      },
+    );
     const inbound = ({ place }) => {
       const to = { ...place.public, port: 5061 };
       return scene.call(edge, to, [pbx], { uri: `sip:+14155550100@${hostPort(to)};transport=tls` });
@@ -85,14 +87,16 @@ nightlyTest(
   async () => {
     const { domain, edge, named } = await openCarrier('UDP', ['X-Telnyx-Username', ACCOUNT.user]);
     const pbx = await scene.open(scene.at(2));
-    await scene.start('telnyx', {
-      'sip.telnyx.com': domain,
-      '192.76.120.10': named.local.address,
-      '64.16.250.10': edge.local.address,
-      '10.0.0.0/8': pbx.local.address,
-      '10.0.0.21': pbx.local.address,
-      '/etc/rehome/telnyx': scene.credentials(ACCOUNT),
-    });
+    await scene.start(
+      'telnyx',
+      { trunk: domain, servers: pbx.local.address },
+      {
+        'sip.telnyx.com': domain,
+        '192.76.120.10': named.local.address,
+        '64.16.250.10': edge.local.address,
+        '/etc/rehome/trunk': scene.credentials(ACCOUNT),
+      },
+    );
     await scene.playFailures([
       ({ place }) => scene.call(edge, place.public, [pbx], { uri: 'sip:+13125550100@edge.acme.test' }),
       ({ place }) => scene.call(pbx, place.internal, [named], OUTBOUND),
@@ -111,11 +115,14 @@ nightlyTest(
     const host = `localhost:${named.port}`;
     const platform = await scene.open({ ...named, transport: 'TLS' }, voicePlatform('proj_example', host));
     const carrier = await scene.open(scene.at(3), strictTrunk(scene.at(3).address));
-    await scene.start('openai', {
-      'sip.api.openai.com': host,
-      '198.51.100.5': carrier.local.address,
-      '10.0.0.31': relay.at.address,
-    });
+    await scene.start(
+      'openai',
+      { trunk: carrier.local.address, servers: scene.at(2).address },
+      {
+        'sip.api.openai.com': host,
+        '10.0.0.31': relay.at.address,
+      },
+    );
     const inbound = ({ place }) =>
       scene.call(carrier, place.public, [platform], { uri: 'sip:+14155550100@edge.acme.test;user=phone' });
     await scene.playFailures([inbound]);
@@ -146,12 +153,9 @@ nightlyTest(
       client.pipe(pod).pipe(client);
     }).listen(shared.port, shared.address);
     scene.closing.push(() => service.close());
-    await scene.start('voice-agents', {
-      "# contact: '10.0.0.100:5070'": `contact: '${hostPort(shared)}'`,
-      '# contactTransports': 'contactTransports',
-      "'127.0.0.2:5060', '127.0.0.4:5060'": `'${hostPort(agents.local)};transport=tcp'`,
-      '127.0.0.3:': `${carrier.local.address}:`,
-    });
+    const options = { trunk: carrier.local.address, servers: `${hostPort(agents.local)};transport=tcp` };
+    const lasting = { contact: hostPort(shared), contactTransports: ['UDP', 'TCP'] };
+    await scene.start('voice-agents', options, {}, lasting);
     const inbound = ({ place }) => scene.call(carrier, place.public, [agents], {});
     await scene.playFailures([inbound]);
 
@@ -167,7 +171,8 @@ nightlyTest(
   async () => {
     const pbxs = await Promise.all([21, 22, 23].map((host) => scene.open(scene.at(host))));
     const carrier = await scene.open(scene.at(3), strictTrunk(scene.at(3).address));
-    await scene.start('pbx-farm', { "'127.0.0.": `'127.0.${scene.network}.` });
+    const servers = pbxs.map(({ local }) => local.address).join();
+    await scene.start('pbx-farm', { trunk: carrier.local.address, servers });
     const inbound = ({ place }) => scene.call(carrier, place.public, pbxs, {});
     await scene.playFailures([
       inbound,

@@ -13,6 +13,7 @@ import { Phone, type PhoneOptions, type PlaceOptions } from '../../workbench/pho
 import { placeOf, StaticCluster } from '../../workbench/static/static-cluster.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
+import { configsOfInit, withRecipe } from '../init-files.ts';
 import { pemIn, TestAuthority } from '../test-authority.ts';
 import type { Account } from './digest-check.ts';
 import { withHabits, type Habits } from './imitations.ts';
@@ -23,7 +24,7 @@ export const WITHIN_MS = 60_000;
 /** The two ends of a call. */
 export type Ends = readonly [caller: PhoneCall, callee: PhoneCall];
 
-/** The config file of a recipe on three pods, between imitations on loopback. The name of each provider is `localhost`. */
+/** The files of `rehome init` with a recipe on three pods, between imitations on loopback. The name of each provider is `localhost`. */
 export class RecipeScene {
   /** The requests that an imitation has refused. */
   readonly refused: string[] = [];
@@ -89,23 +90,35 @@ export class RecipeScene {
     return this.authority.issue('pods', [11, 12, 13].map((host) => `IP:${this.at(host).address}`).join(','));
   }
 
-  /** Starts the pods with the file of a recipe, in which each key of `replaced` gives way to its value. */
-  async start(recipe: string, replaced: Record<string, string>): Promise<void> {
+  /**
+   * Starts the pods with what `rehome init` writes for these options, and with a recipe in which each key of `replaced` gives way to its
+   * value. `inside` has further settings of that listener.
+   */
+  async start(
+    recipe: string,
+    options: { trunk: string; servers: string },
+    replaced: Record<string, string> = {},
+    inside: object = {},
+  ): Promise<void> {
     let text = readFile(`examples/recipes/${recipe}.yaml`);
     for (const [given, own] of Object.entries(replaced)) {
       assert.ok(text.includes(given), `the recipe has no ${given}`);
       text = text.replaceAll(given, own);
     }
+    const places = [0, 1, 2].map((index) => placeOf(this.network, index));
+    const machines = places.map((place) => place.public.address).join();
+    const configs = configsOfInit({ ...options, machines }).map((each) => withRecipe(each, parse(text)));
     // No pod may look up or contact a real provider.
-    for (const { addresses, sources = [] } of parse(text).targets)
-      for (const each of [...addresses, ...sources]) assert.match(each, /^(?:127\.|localhost:)/);
+    for (const { addresses = [], sources = [] } of [...configs[0].targets, ...configs[0].listeners])
+      for (const each of [...addresses, ...sources]) assert.match(each, /^(?:127\.|localhost\b)/);
     const launcher = ['env', `NODE_EXTRA_CA_CERTS=${join(this.authority.directory, 'ca.crt')}`];
     const cluster = await StaticCluster.start({
       network: this.network,
       callees: [],
-      places: [0, 1, 2].map((index) => ({ ...placeOf(this.network, index), launcher })),
+      places: places.map((place) => ({ ...place, launcher })),
       configure: (config, place) => {
-        const { listeners, routes, targets } = parse(text.replaceAll('$(POD_IP)', place.public.address));
+        const { listeners, routes, targets } = configs.find(({ pod }) => pod === place.pod);
+        Object.assign(listeners[1], inside);
         Object.assign(config, {
           listeners,
           routes,

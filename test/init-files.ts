@@ -1,0 +1,50 @@
+import { parse } from 'yaml';
+import { CommandLine } from '../src/cli/command-line.ts';
+import { COMMANDS } from '../src/cli/command-table.ts';
+import { configsOf } from '../src/cli/init/config-files.ts';
+import { setupIn, type Setup } from '../src/cli/init/setup.ts';
+
+/** The addresses with which the manual runs `rehome init`. */
+const USUAL = { machines: '10.0.0.11,10.0.0.12,10.0.0.13', trunk: '198.51.100.9', servers: '10.0.0.21' };
+
+/** What `rehome init` makes of these options. */
+export function setupOf(options: Record<string, string> = {}): Setup {
+  const words = Object.entries({ ...USUAL, ...options }).map(([name, value]) => `--${name}=${value}`);
+  return setupIn(new CommandLine(COMMANDS.init, words));
+}
+
+/** The config of each machine, as a document. */
+export function configsOfInit(options: Record<string, string> = {}) {
+  return [...configsOf(setupOf(options)).values()].map((text) => parse(text));
+}
+
+/** Follows "Using a recipe" in docs/start/static-mode.md. */
+export function withRecipe(config, { listeners = [], routes = [], targets = [], ...sections }) {
+  const { advertise, bind } = config.listeners.find(({ name }) => name === 'outside');
+  return {
+    ...config,
+    ...sections,
+    listeners: merged(config.listeners, listeners, { bind, advertise }).map((each) =>
+      withContact(each, config.listeners),
+    ),
+    routes: [...routes, ...config.routes.filter(({ from }) => !routes.some((each) => each.from === from))],
+    targets: merged(config.targets, targets, {}),
+  };
+}
+
+function merged(own, added, ofNewEntries) {
+  const extended = own.map((entry) => {
+    const { sources, ...settings } = added.find(({ name }) => name === entry.name) ?? {};
+    const all = sources && { sources: [...new Set([...(entry.sources ?? []), ...sources])] };
+    return { ...entry, ...settings, ...all };
+  });
+  const fresh = added.filter(({ name }) => !own.some((entry) => entry.name === name));
+  return [...extended, ...fresh.map((entry) => ({ ...ofNewEntries, ...entry }))];
+}
+
+function withContact(listener, own) {
+  const { contact } = own.find(({ name }) => name === listener.name) ?? own[0];
+  if (contact === undefined) return listener;
+  const { port, transports } = listener;
+  return { ...listener, contact: contact.replace(/\d+$/, port), contactTransports: transports };
+}
