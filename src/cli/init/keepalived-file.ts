@@ -13,7 +13,8 @@ export function keepalivedFile(
   return `# Keeps ${address} on a machine whose proxy is ready.
 global_defs {
   enable_script_security
-  script_user nobody nogroup
+  # No group is named, because that of this user differs between distributions.
+  script_user nobody
   vrrp_version 3
 }
 
