@@ -1,6 +1,8 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
+import { splitHostPort } from '../../common/host-port.ts';
 import type { Leg } from '../../dialog/record.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { ContactReport } from '../../schema/reports/contact-report.ts';
 import type { PodDetails, PodStatus } from '../../schema/reports/pod-report.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Calls } from '../calls/call-table.ts';
@@ -13,6 +15,7 @@ import type { NextHops } from '../routes/next-hop.ts';
 import type { Targets } from '../routes/targets.ts';
 import type { CallMoveOrder } from '../steering/call-move-order.ts';
 import type { Orders } from '../steering/orders.ts';
+import type { FloatingAddresses } from '../surveys/floating-addresses.ts';
 import type { LastingContacts } from '../surveys/lasting-contacts.ts';
 import type { MoveBrake } from '../takeover/move-brake.ts';
 import { boundTrunks, type BoundTrunksParts } from './bound-trunks.ts';
@@ -24,6 +27,7 @@ export interface PodDetailsParts extends BoundTrunksParts {
   readonly calls: Calls;
   readonly config: ProxyConfig;
   readonly diagnoses: Diagnoses;
+  readonly floatingAddresses: FloatingAddresses;
   readonly lastingContacts: LastingContacts;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
@@ -47,7 +51,7 @@ export function podDetails(pod: PodDetailsParts, status: PodStatus): PodDetails 
     brakeState: pod.brake.wait?.state,
     callsOnConnections: callsOnConnections(pod),
     peers: peerReports(config, pod.outcomes, pod.monotonicMs()),
-    contacts: pod.lastingContacts.reports,
+    contacts: contactsOf(pod),
     boundTrunks: unlessEmpty(boundTrunks(pod)),
     sources: Object.fromEntries(
       live.current.listeners.flatMap(({ name, sources }) => (sources ? [[name, sources]] : [])),
@@ -56,6 +60,14 @@ export function podDetails(pod: PodDetailsParts, status: PodStatus): PodDetails 
     replacementsOff: unlessEmpty(replacements.reports),
     orders: unlessEmpty(orders.inForce),
     callMove: callMove.report,
+  });
+}
+
+function contactsOf({ floatingAddresses, lastingContacts }: PodDetailsParts): ContactReport[] {
+  const holdings = floatingAddresses.look();
+  return lastingContacts.reports.map((report) => {
+    const holding = holdings.find(({ address }) => address === splitHostPort(report.address)?.host);
+    return holding?.wasHeld ? { ...report, holders: holding.holders } : report;
   });
 }
 

@@ -33,5 +33,7 @@ export const podFacts = shape({
   refusals: [4, list(refusalCount)],
   cdrsWaiting: [5, uint],
   steps: [6, list(stepFacts)],
+  /** Whether its machine has each floating address. Pods of 0.7 send none. */
+  floating: [7, list(shape({ address: [1, ownText], isHere: [2, flag] }))],
 });
 export type PodFacts = Decoded<typeof podFacts>;

@@ -21,7 +21,15 @@ const CLOCK_TOLERANCE_MS = 5_000;
 
 type Given = Pick<
   Core,
-  'cdrQueue' | 'diagnoses' | 'live' | 'reachability' | 'relays' | 'runtime' | 'sharedFacts' | 'targets'
+  | 'cdrQueue'
+  | 'diagnoses'
+  | 'floatingAddresses'
+  | 'live'
+  | 'reachability'
+  | 'relays'
+  | 'runtime'
+  | 'sharedFacts'
+  | 'targets'
 >;
 
 /** The problems that show only when the facts of all pods are added up or compared. */
@@ -43,6 +51,7 @@ export function clusterProblems(given: Given): ProblemSource {
       refusals: [],
       steps: steps.slice(-MAX_SHARED_COUNTS),
       cdrsWaiting: cdrQueue.size,
+      floating: given.floatingAddresses.own,
     });
     const all = [{ ...own, steps }, ...others];
     const counts = countsOf(all);

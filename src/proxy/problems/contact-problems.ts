@@ -1,12 +1,16 @@
-import { contactFault } from '../../schema/reports/contact-report.ts';
+import { splitHostPort } from '../../common/host-port.ts';
+import { contactFault, type ContactReport } from '../../schema/reports/contact-report.ts';
 import type { Core } from '../calls/core.ts';
+import type { Holding } from '../surveys/floating-addresses.ts';
 import type { Finding } from './problem-list.ts';
 
-type Parts = Pick<Core, 'lastingContacts' | 'listeners' | 'live' | 'servers'>;
+type Parts = Pick<Core, 'floatingAddresses' | 'lastingContacts' | 'listeners' | 'live' | 'servers'>;
 
 /** Each `contact` that would not help after the loss of a machine. */
 export function contactProblems(parts: Parts): Finding[] {
-  const faulty = parts.lastingContacts.reports.flatMap((report): Finding[] => {
+  const { reports } = parts.lastingContacts;
+  const floating = parts.floatingAddresses.look().flatMap((holding) => wrongHolders(holding, reports));
+  const faulty = reports.flatMap((report): Finding[] => {
     const { address, listener, state, target, transport } = report;
     const fault = contactFault(report);
     const subject = target === undefined ? `listener ${listener}` : `target ${target}`;
@@ -16,7 +20,23 @@ export function contactProblems(parts: Parts): Finding[] {
       ? [{ kind: 'ContactOnOnePod', subject, what }]
       : [{ kind: 'ContactUnreachable', subject, what: `${what} (tested over ${transport})` }];
   });
-  return [...faulty, ...missedTargets(parts)];
+  return [...floating, ...faulty, ...missedTargets(parts)];
+}
+
+/** A floating address belongs on one machine. An address that no pod has ever had counts as floating only if nothing answers there. */
+function wrongHolders(holding: Holding, reports: readonly ContactReport[]): Finding[] {
+  const { address: subject, holders, isComplete, wasHeld } = holding;
+  if (holders.length > 1) {
+    const what = `the machines of ${holders.join(', ')} all have the floating address ${subject}: VRRP does not pass between them`;
+    return [{ kind: 'FloatingAddressShared', subject, what }];
+  }
+  const tests = reports.filter(({ address }) => splitHostPort(address)?.host === subject);
+  const isSilent =
+    tests.some(({ state }) => state === 'silent') &&
+    tests.every(({ state }) => state === 'silent' || state === 'untested');
+  if (holders.length === 1 || !isComplete || !(wasHeld || isSilent)) return [];
+  const what = `no machine has the floating address ${subject}, which keepalived should place by VRRP`;
+  return [{ kind: 'FloatingAddressMissing', subject, what }];
 }
 
 /** The targets whose listener has a `contact`, but not for their transport. */

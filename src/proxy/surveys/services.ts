@@ -6,6 +6,7 @@ import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { CallResults } from './call-results.ts';
 import { Dependencies } from './dependencies.ts';
+import { FloatingAddresses } from './floating-addresses.ts';
 import { LastingContacts } from './lasting-contacts.ts';
 import { NewCallNeeds } from './new-call-needs.ts';
 import { PathComparisons } from './path-comparisons.ts';
@@ -19,6 +20,7 @@ export interface SurveyServices {
   readonly callResults: CallResults;
   readonly comparisons: PathComparisons;
   readonly dependencies: Dependencies;
+  readonly floatingAddresses: FloatingAddresses;
   readonly lastingContacts: LastingContacts;
   readonly newCallNeeds: NewCallNeeds;
   readonly sharedFacts: SharedFacts;
@@ -40,14 +42,17 @@ export function buildSurveys(given: Given): SurveyServices {
   const comparisons = new PathComparisons({ ...given, surveys });
   const parts = { ...given, comparisons, surveys, trials };
   const callResults = new CallResults(parts);
+  const sharedFacts = new SharedFacts(given);
+  const floatingAddresses = new FloatingAddresses({ ...given, sharedFacts });
   given.transactions.silent.watcher = callResults;
   return {
     callResults,
     comparisons,
     dependencies: new Dependencies(parts),
+    floatingAddresses,
     lastingContacts: new LastingContacts(given),
     newCallNeeds: new NewCallNeeds(given),
-    sharedFacts: new SharedFacts(given),
+    sharedFacts,
     silentEndpoints: new SilentEndpoints(parts),
     surveys,
     trials,

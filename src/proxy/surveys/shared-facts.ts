@@ -39,6 +39,11 @@ export class SharedFacts {
     });
   }
 
+  /** The facts of the other living pods. */
+  get others(): KnownFacts[] {
+    return this.#parts.mesh.alivePods().flatMap((pod) => this.#others.get(pod) ?? []);
+  }
+
   /** Returns the facts of all living pods, those of this pod first. */
   exchange(facts: PodFacts): [KnownFacts, ...KnownFacts[]] {
     const { mesh, peers, runtime } = this.#parts;
@@ -52,9 +57,6 @@ export class SharedFacts {
       for (const pod of mesh.alivePods())
         if (!peers.isOutdated(pod, FACTS_LEVEL)) peers.send(pod, { kind: 'facts', facts, systemMs });
     }
-    return [
-      { ...facts, pod: mesh.pod, aheadMs: 0 },
-      ...mesh.alivePods().flatMap((pod) => this.#others.get(pod) ?? []),
-    ];
+    return [{ ...facts, pod: mesh.pod, aheadMs: 0 }, ...this.others];
   }
 }

@@ -19,6 +19,8 @@ export interface SipConnections {
   isCertifiedFor?(flow: Flow, host: string): boolean;
   /** Whether an IP address is in the network of an interface of this machine. Simulated sockets leave it out. */
   isOnLink?(address: string): boolean;
+  /** Whether this machine has a floating address now; undefined for any other address. Simulated sockets leave it out. */
+  holdsFloating?(address: string): boolean | undefined;
   /** Passes on the messages that wait for their batch, and returns how many messages the sockets have read so far. */
   finishReading(): number;
   /** Why a request along a flow to a target has got no answer, if TLS is the cause. */

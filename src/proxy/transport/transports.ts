@@ -8,6 +8,7 @@ import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MissingCertificate } from './certificate-files.ts';
 import { ConnectionRoom, type RoomParts } from './connection-room.ts';
+import { holdsFloating } from './floating-presence.ts';
 import { FloatingSocket } from './floating-socket.ts';
 import type { Flow } from './flow.ts';
 import type { BoundListener } from './handshakes.ts';
@@ -84,7 +85,7 @@ export class Transports implements Sockets {
       if (!wanted) return binding;
       binding.tls?.replace(wanted.tls);
       this.#tcp.get(binding.name)?.adjust(wanted);
-      return { ...wanted, tls: binding.tls, targetTls: binding.targetTls };
+      return { ...wanted, floating: binding.floating, tls: binding.tls, targetTls: binding.targetTls };
     });
   }
 
@@ -130,6 +131,12 @@ export class Transports implements Sockets {
   isOnLink(address: string): boolean {
     const own = Object.values(networkInterfaces()).flatMap((each = []) => each);
     return new NetworkList(own.flatMap(({ cidr }) => cidr ?? [])).has(address);
+  }
+
+  /** A listener that expects PROXY headers is behind a load balancer. */
+  holdsFloating(address: string): boolean | undefined {
+    const isFloating = this.#bindings.some((each) => each.floating === address && !each.proxyProtocol);
+    return isFloating ? holdsFloating(address) : undefined;
   }
 
   connectionTo(flow: Flow): object | undefined {

@@ -11,6 +11,8 @@ export interface KindOfProblem {
 }
 
 const SETTLING_MS = 5_000;
+/** keepalived needs two seconds to move an address, and the pods as long again to tell each other. */
+const FLOATING_MS = 10_000;
 
 /** What a pod can find wrong, worst first. */
 export const PROBLEM_KINDS = {
@@ -36,6 +38,20 @@ export const PROBLEM_KINDS = {
     cost: 'In-dialog requests of their calls are held, and get 503 after 20 s.',
     action: 'Check that a quorum of the voters runs, and the network between the pods.',
     afterMs: SETTLING_MS,
+  },
+  FloatingAddressMissing: {
+    severity: 'critical',
+    cost: 'New calls, holds and BYEs that are sent to that address are lost.',
+    action:
+      'Start keepalived on each machine, and read its log for errors of VRRP or of the interface. If the address is that of a load balancer, start the balancer.',
+    afterMs: FLOATING_MS,
+  },
+  FloatingAddressShared: {
+    severity: 'critical',
+    cost: 'When a machine is lost, no other one announces the address. Calls, holds and BYEs are then lost until the ARP caches of the peers expire.',
+    action:
+      'Allow VRRP (IP protocol number 112) between the machines, and list all other machines under unicast_peer in each keepalived.conf.',
+    afterMs: FLOATING_MS,
   },
   CallsEnded: {
     severity: 'critical',
