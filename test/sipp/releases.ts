@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const LAST_RELEASE = 'c927c5e2';
+export const LAST_RELEASE = '34f32e6e';
 /** The releases whose pods must be able to share a cluster with today's. */
-const MESH_RELEASES = ['35dc2ae6', 'e3e6ba27', 'af154165', '8dca6d6f', LAST_RELEASE];
+const MESH_RELEASES = ['35dc2ae6', 'e3e6ba27', 'af154165', '8dca6d6f', 'c927c5e2', LAST_RELEASE];
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The releases from which tests upgrade: all at night, and otherwise the oldest and the last three. */

@@ -58,7 +58,7 @@ export const DEFAULT_PROGRESS_DEADLINE_MS = 600_000;
 export const DEFAULT_CALL_WAIT_MS = 600_000;
 
 /** Image of the proxies if the spec has none. */
-const DEFAULT_IMAGE = 'rehome:0.7.0';
+const DEFAULT_IMAGE = 'rehome:0.8.0';
 /** With more, the rules of the CRD would exceed the cost limit of the API server. */
 const MAX_ROUTES = 4_096;
 const MAX_TARGETS = 2_048;
@@ -229,7 +229,7 @@ export const sipClusterSchema = object({
     default: 12,
   },
   image: {
-    schema: matching('the name of an image, such as registry.example/rehome:0.7.0', IMAGE, 512),
+    schema: matching('the name of an image, such as registry.example/rehome:0.8.0', IMAGE, 512),
     doc: 'Container image of the pods.',
     restart: IN_TEMPLATE,
     default: DEFAULT_IMAGE,
