@@ -97,7 +97,10 @@ async function runProxy(line: CommandLine): Promise<number> {
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
   const { checkFiles, problemsOfStart } = await import('./cli/start-check.ts');
+  const { foreignAddressWarnings, meshBindProblems } = await import('./cli/socket-check.ts');
   if (!line.has('check')) {
+    const unbound = meshBindProblems(config.value);
+    if (unbound.length > 0) return print(problemsText(file, unbound), process.stderr, EXIT_USAGE);
     const { rereadConfig } = await import('./cli/reread-config.ts');
     const watched = {
       path: file,
@@ -110,7 +113,8 @@ async function runProxy(line: CommandLine): Promise<number> {
   const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
   const { setupWarnings } = await import('./cli/named-files-check.ts');
   const { problems, readings, warnings } = await checkFiles(config.value, file);
-  for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...warnings])
+  const ofMachine = [...setupWarnings(config.value), ...foreignAddressWarnings(config.value)];
+  for (const warning of [...warningsAbout(config.value), ...ofMachine, ...warnings])
     process.stderr.write(`${file}: warning: ${warning}\n`);
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
   return print(readings + verdictLine(file, config.value));

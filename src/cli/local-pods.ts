@@ -1,7 +1,4 @@
-import { dirname, join } from 'node:path';
-import { parseEnv } from 'node:util';
 import { formatHostPort } from '../common/host-port.ts';
-import { loadText } from '../runtime/load-config.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { httpAddresses } from '../proxy/admin/http-addresses.ts';
 import type { ProxyConfig } from '../schema/config/proxy-config.ts';
@@ -10,13 +7,10 @@ import { readHttpSection, problemsText, readProxyConfig } from './proxy-config-f
 
 /** The pod of a config file and the other proxies in its roster, which are found even if that pod is down. Throws UsageError. */
 export function podsOfConfig(file: string, token: string | null): DirectPod[] {
-  // The unit for systemd sets these variables.
-  const variables = loadText(join(dirname(file), 'environment'));
-  const environment = { ...(variables.ok && parseEnv(variables.value)), ...process.env };
-  const read = readProxyConfig(file, environment);
+  const read = readProxyConfig(file, process.env);
   if (!read.ok) {
     // The pod goes on with its former config, and reports what is wrong with this one.
-    const http = readHttpSection(file, environment);
+    const http = readHttpSection(file, process.env);
     if (http) return [ownPod(http, token)];
     throw new UsageError(`${problemsText(file, read.problems)}name a pod with --url or REHOME_URL instead`);
   }

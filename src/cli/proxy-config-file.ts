@@ -10,6 +10,7 @@ import { isPlainObject } from '../common/plain-object.ts';
 import { loadDocuments, loadText } from '../runtime/load-config.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import type { YamlDocument } from '../runtime/yaml-documents.ts';
+import { environmentBeside } from './environment-file.ts';
 import { plural } from './list-text.ts';
 import { problemLine } from './problem-line.ts';
 import { checkRoutingMemory } from './routing-memory.ts';
@@ -31,7 +32,10 @@ const WHOLE_PROCESS: ConfigRoom = {
   heapBytes: (PROCESS_MEMORY.limitBytes * MAX_ROUTING_PERCENT) / 100,
 };
 
-/** Reads the config of a proxy with the keys of its key files; the problems of all these files at once. */
+/**
+ * Reads the config of a proxy with the keys of its key files; the problems of all these files at once. The file `environment` beside it
+ * has the variables that `environment` lacks.
+ */
 export function readProxyConfig(
   file: string,
   environment: Environment,
@@ -40,7 +44,7 @@ export function readProxyConfig(
   const loaded = loadDocument(file, memoryBytes);
   if (!loaded.ok) return loaded;
   const { lineOf, typed, value } = loaded.value;
-  const read = readDocument(cleanSpelling(value, typed, proxySchema.json), environment, dirname(file));
+  const read = readDocument(cleanSpelling(value, typed, proxySchema.json), environment, file);
   const placed = (problem: Problem): Problem => ({ ...problem, line: lineOf(problem.path) });
   if (!read.ok) return { ok: false, problems: read.problems.map(placed) };
   const excess = checkRoutingMemory(read.value, Math.min(heapBytes, WHOLE_PROCESS.heapBytes));
@@ -50,9 +54,9 @@ export function readProxyConfig(
   return { ok: true, value: { ...read.value, mistakes } };
 }
 
-function readDocument(written: unknown, environment: Environment, folder: string): Parsed<ProxyConfig> {
-  const { document, problems: unknown } = expandEnvironment(written, podEnvironment(environment));
-  findKeyFiles(document, folder);
+function readDocument(written: unknown, environment: Environment, file: string): Parsed<ProxyConfig> {
+  const { document, problems: unknown } = withVariables(written, environment, file);
+  findKeyFiles(document, dirname(file));
   const parsed = parseProxyConfig(document);
   const keyFiles = KEY_SECTIONS.map((section) => readKeyFile(document, section));
   const others = [parsed, ...keyFiles].flatMap((each) => (each?.ok === false ? each.problems : []));
@@ -72,9 +76,22 @@ function readDocument(written: unknown, environment: Environment, folder: string
   return { ok: false, problems: [...unknown, ...elsewhere] };
 }
 
+function withVariables(
+  written: unknown,
+  environment: Environment,
+  file: string,
+): { document: unknown; problems: Problem[] } {
+  const beside = environmentBeside(file);
+  const { document, problems } = expandEnvironment(
+    written,
+    podEnvironment({ ...beside.variables, ...environment }),
+  );
+  return { document, problems: problems.length > 0 ? [...beside.problems, ...problems] : [] };
+}
+
 /** The section `http` of a config file, whatever is wrong with the others; undefined if it cannot be read either. */
 export function readHttpSection(file: string, environment: Environment): ProxyConfig['http'] | undefined {
-  const { document } = expandEnvironment(documentOf(file)?.value, podEnvironment(environment));
+  const { document } = withVariables(documentOf(file)?.value, environment, file);
   return isPlainObject(document) ? httpSchema.sanitise(document['http'] ?? {}) : undefined;
 }
 

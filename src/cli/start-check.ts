@@ -7,8 +7,9 @@ import type { ProxyConfig } from '../schema/config/proxy-config.ts';
 import { checkAccountFiles, checkNamedFiles } from './named-files-check.ts';
 import { readTables } from './offline-tables.ts';
 import { rereadConfig } from './reread-config.ts';
+import { meshBindProblems, portProblems } from './socket-check.ts';
 
-/** Checks all files that the config in `file` names. `spare` returns the memory that is left for reading a table. */
+/** Checks the sockets and all files that the config in `file` names. `spare` returns the memory that is left for reading a table. */
 export async function checkFiles(
   config: ProxyConfig,
   file: string,
@@ -17,7 +18,13 @@ export async function checkFiles(
   const tables = await readTables(config, '', (numbers) => filesOf(numbers, dirname(file), spare()));
   const accounts = await checkAccountFiles(config, file, spare());
   return {
-    problems: [...(await checkNamedFiles(config, Date.now())), ...tables.problems, ...accounts.problems],
+    problems: [
+      ...meshBindProblems(config),
+      ...portProblems(config),
+      ...(await checkNamedFiles(config, Date.now())),
+      ...tables.problems,
+      ...accounts.problems,
+    ],
     warnings: [...tables.warnings, ...accounts.warnings],
     readings: tables.readings + accounts.readings,
   };

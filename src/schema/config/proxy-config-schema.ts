@@ -266,7 +266,7 @@ export const proxySchema = object({
     schema: object({
       bind: {
         schema: hostPort,
-        doc: 'host:port to bind. Default: the address in the roster.',
+        doc: 'IP address and port to bind. Default: the address in the roster. If that has a host name, this setting is required.',
         restart: BINDS_SOCKET,
         optional: true,
       },

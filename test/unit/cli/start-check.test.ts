@@ -13,6 +13,7 @@ afterAll(() => {
 
 test('the check before a start covers credentials, number tables and accounts', async () => {
   const config = proxyConfig({
+    roster: { members: [{ pod: 'a', mesh: '127.0.0.1:7946' }] },
     listeners: [{ name: 'public', bind: '127.0.0.1', accounts: { file: 'accounts.csv' } }],
     routes: [{ from: 'public', via: 'public', numbers: { file: 'numbers.csv' } }],
     targets: [{ name: 'pbx', addresses: ['192.0.2.1'], credentials: { directory } }],
