@@ -11,9 +11,9 @@ const [SERVER_FAILURE, NO_SUCH_NAME, REFUSED] = [2, 3, 5];
 
 /**
  * Records by name and type, as a zone file has them: `'_sip._udp.a.example SRV': ['10 5 5060 b.a.example']`. Without any, the
- * answer is NXDOMAIN; `fails` stands for SERVFAIL.
+ * answer is NXDOMAIN; `fails` stands for SERVFAIL, and `silent` for no answer. A name such as `*.example` is a wildcard.
  */
-export type Zone = Record<string, readonly string[] | 'fails'>;
+export type Zone = Record<string, readonly string[] | 'fails' | 'silent'>;
 
 /** A DNS server over UDP, by default on the loopback interface. */
 export class DnsServer {
@@ -35,7 +35,9 @@ export class DnsServer {
     const server = new DnsServer(zone);
     const socket = server.#socket;
     socket.on('message', (query, { address, port }) => {
-      const send = socket.send.bind(socket, server.#answer(query), port, address);
+      const answer = server.#answer(query);
+      if (!answer) return;
+      const send = socket.send.bind(socket, answer, port, address);
       if (server.delayMs > 0) setTimeout(send, server.delayMs);
       else if (server.fault !== 'silent') send();
     });
@@ -59,12 +61,21 @@ export class DnsServer {
     this.#socket.close();
   }
 
-  #answer(query: Buffer): Buffer {
+  #recordsOf(name: string, type: string): Zone[string] {
+    const labels = name.split('.');
+    const owners = [name, ...labels.map((_, at) => ['*', ...labels.slice(at + 1)].join('.'))];
+    return (
+      owners.map((owner) => this.zone[`${owner} ${type}`]).find((records) => records !== undefined) ?? []
+    );
+  }
+
+  #answer(query: Buffer): Buffer | undefined {
     const { name, end } = readName(query);
     const code = query.readUInt16BE(end);
     const [type = ''] = Object.entries(TYPES).find(([, each]) => each === code) ?? [];
     this.asked.push(`${name} ${type}`);
-    const records = this.fault ? 'fails' : (this.zone[`${name} ${type}`] ?? []);
+    const records = this.fault ? 'fails' : this.#recordsOf(name, type);
+    if (records === 'silent') return undefined;
     const failure =
       records === 'fails' ? (this.fault ? REFUSED : SERVER_FAILURE) : records.length === 0 ? NO_SUCH_NAME : 0;
     const data = records === 'fails' ? [] : records.map((record) => dataOf(type, record.split(' ')));

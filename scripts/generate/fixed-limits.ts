@@ -278,9 +278,9 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
   'Sources and names': [
     {
-      what: 'host names of targets, of `sources` or of media relays that are being looked up',
+      what: 'host names of one kind, such as those of targets, that are being looked up',
       constant: ['proxy/transport/dns/watched-names.ts', 'MAX_QUERIES'],
-      beyond: 'The other names wait for their turn.',
+      beyond: 'The other names wait for their turn, unless a message is to be sent there.',
     },
     {
       what: 'peers that a pod remembers as having no TCP for large requests',
@@ -315,7 +315,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: "servers in the SRV records of a target, and IPv4 or IPv6 addresses of each, that count as the target's sources",
-      constant: ['proxy/transport/dns/watched-names.ts', 'MAX_KNOWN'],
+      constant: ['proxy/transport/dns/watched-name.ts', 'MAX_KNOWN'],
       beyond: 'The others are ignored.',
     },
     {

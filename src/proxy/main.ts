@@ -43,9 +43,11 @@ import { SavedState } from './control/saved-state.ts';
 import { RelayClient } from './media/relay-client.ts';
 import { openNumbers, type NumbersServices } from './numbers/services.ts';
 import { newPod, type Pod } from './pod.ts';
+import type { Finding } from './problems/problem-list.ts';
 import { buildProblems, type ProblemServices } from './problems/services.ts';
 import { OPERATOR_SILENT, configProblems } from './problems/setting-problems.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
+import { WatchedNames } from './transport/dns/watched-names.ts';
 import { AddressAssignment } from './transport/listeners.ts';
 import { followNetworkSettings, newTransports, type PodNetwork } from './transport/pod-network.ts';
 import { reportReceiveBuffers } from './transport/receive-buffers.ts';
@@ -185,21 +187,23 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const { addresses, config, saved } = await restore(written, runtime.log);
   const keys = new PodKeys(config, runtime.log, runtime.metrics);
   const voterFile = newVoterStore(join(config.dataDir, VOTER_FILE), runtime);
+  const hostNames = new WatchedNames(runtime);
   // The mesh asks for no record and has no effect before it starts, and by then the pod is there.
-  const node = await openMesh(config, runtime, { keys, voterFile }, () => ({ listed, pod }));
+  const node = await openMesh(config, runtime, { hostNames, keys, voterFile }, () => ({ listed, pod }));
   const mesh = new MeshView(config.pod, node);
   const feed = new ReportFeed(runtime.wheel, node.bootId);
   const memory = new MemoryBudget(MEMORY_SHARES, PROCESS_MEMORY);
-  const { targetHosts, targetTls, transports } = await openTransports(config, runtime, memory);
+  const { targetHosts, targetTls, transports } = await openTransports(config, runtime, { hostNames, memory });
   const numbers = await openNumbers({ config, file, runtime, touchReport: feed.touch });
   const accountFiles = new AccountFiles(runtime, dirname(file.path));
   await accountFiles.start(config.listeners);
   const pod: Pod = newPod({
     accountTables: accountFiles.tables,
     config: numbers.tables.config,
+    hostNames,
     memory,
     mesh,
-    relayChannel: new RelayClient(runtime, targetHosts.resolveName),
+    relayChannel: new RelayClient(runtime, hostNames.find),
     runtime,
     sockets: transports,
     targetHosts,
@@ -214,14 +218,11 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const problems = buildProblems(pod, watched);
   const restart = new Restart(pod, () => file.check());
   const admin = buildAdmin(pod, { ...watched, problems: problems.problems, restart });
-  const hep = new HepExport(runtime, { config, events: pod.events });
+  const hep = new HepExport(runtime, { config, events: pod.events, names: hostNames.of('collector') });
   followSettings(pod, { accountFiles, hep, keys, node });
   followNetworkSettings(network, pod.live);
   const control = buildControl(pod, { admin, feed, keys, network, node, numbers, saved });
-  problems.problems.watch(
-    () => configProblems(admin.reports.configFile),
-    () => (config.managed && control?.isWatched === false ? [OPERATOR_SILENT] : []),
-  );
+  problems.problems.watch(() => problemsOfSettings(config, admin, control));
   return {
     accountFiles,
     admin,
@@ -241,6 +242,18 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     transports,
     voterFile,
   };
+}
+
+/** What keeps the pod from getting new settings. */
+function problemsOfSettings(
+  { managed }: ProxyConfig,
+  { reports }: AdminServices,
+  control: Control | undefined,
+): Finding[] {
+  return [
+    ...configProblems(reports.configFile),
+    ...(managed && control?.isWatched === false ? [OPERATOR_SILENT] : []),
+  ];
 }
 
 /** The config with what the operator has last sent to this pod. */
@@ -263,9 +276,9 @@ function newListedShards({ config, live, runtime }: Pod, node: MeshNode): Listed
 async function openTransports(
   config: ProxyConfig,
   runtime: Runtime,
-  memory: MemoryBudget,
+  { hostNames, memory }: { hostNames: WatchedNames; memory: MemoryBudget },
 ): Promise<{ targetHosts: TargetHosts; targetTls: TargetTls; transports: Transports }> {
-  const targetHosts = new TargetHosts(runtime);
+  const targetHosts = new TargetHosts(hostNames);
   const targetTls = new TargetTls(runtime, targetHosts);
   await targetTls.replace(config.targets);
   const transports = newTransports(config, runtime, { memory, targetHosts, targetTls });
@@ -287,7 +300,7 @@ function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: A
 
 /** Makes what surrounds the pod follow the config in force. */
 function followSettings(
-  { cdrQueue, live }: Pod,
+  { cdrQueue, hostNames, live }: Pod,
   { accountFiles, hep, keys, node }: Pick<ProxyProcess, 'accountFiles' | 'hep' | 'keys' | 'node'>,
 ): void {
   live.onChange(['listeners'], ({ listeners }) => void accountFiles.follow(listeners));
@@ -296,7 +309,11 @@ function followSettings(
   });
   live.follow(['cdr'], ({ cdr: { http, postgres } = {} }) => {
     if (live.current.role === 'witness') return;
-    cdrQueue.delivery.use(postgres ? new PostgresReceiver(postgres) : http && new HttpReceiver(http));
+    const names = hostNames.of('receiver');
+    if (!postgres && !http) names.keep([]);
+    cdrQueue.delivery.use(
+      postgres ? new PostgresReceiver(postgres, names) : http && new HttpReceiver(http, names),
+    );
   });
   live.onChange(['control', 'mesh', 'tokens'], (config) => {
     keys.replace(config);
@@ -319,7 +336,7 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 function openMesh(
   config: ProxyConfig,
   { clock, lag, log, metrics, random, wallMs }: Runtime,
-  { keys, voterFile }: Pick<ProxyProcess, 'keys' | 'voterFile'>,
+  { hostNames, keys, voterFile }: Pick<ProxyProcess, 'keys' | 'voterFile'> & Pick<Pod, 'hostNames'>,
   built: () => { listed: ListedShards | undefined; pod: Pod },
 ): Promise<MeshNode> {
   const heap = new HeapGrowth(sharedClock);
@@ -330,6 +347,7 @@ function openMesh(
     metrics,
     clock: systemClock,
     keys: keys.mesh,
+    names: hostNames.of('member'),
     store: voterFile,
     listsStore: followsLists(config) ? new VoterFile(join(config.dataDir, LISTS_FILE)) : undefined,
     savedCalls: {

@@ -33,6 +33,7 @@ import { buildTakeover, type TakeoverServices } from './takeover/services.ts';
 import { buildTransactions } from './transactions/services.ts';
 import { buildTransfers } from './transfers/services.ts';
 import type { TargetHosts } from './transport/dns/target-hosts.ts';
+import type { WatchedNames } from './transport/dns/watched-names.ts';
 import { buildTransport } from './transport/services.ts';
 import type { Sockets } from './transport/sockets.ts';
 import { buildUpkeep, type UpkeepServices } from './upkeep/services.ts';
@@ -41,6 +42,7 @@ import { buildUpkeep, type UpkeepServices } from './upkeep/services.ts';
 export interface PodEnvironment extends PodBasics {
   /** If left out, hooks are reached over HTTP. */
   readonly hookClient?: HookClient | undefined;
+  readonly hostNames: WatchedNames;
   readonly mesh: MeshView;
   readonly relayChannel: RelayChannel;
   readonly sockets: Sockets;
@@ -84,9 +86,9 @@ export function newPod(environment: PodEnvironment): Pod {
 }
 
 function buildCore(environment: PodEnvironment): Core {
-  const { mesh, relayChannel, sockets, targetHosts } = environment;
+  const { mesh, relayChannel, sockets } = environment;
   const base = buildBase(environment);
-  const transport = { ...base, ...buildTransport(base, sockets, targetHosts) };
+  const transport = { ...base, ...buildTransport(base, sockets, environment) };
   const cluster = { ...transport, ...buildCluster(transport, mesh) };
   const transactions = { ...cluster, ...buildTransactions(cluster) };
   const phones = { ...transactions, ...buildPhones(transactions) };

@@ -1,44 +1,60 @@
 import type { SocketOptions } from 'node:dgram';
-import { lookup, V4MAPPED, type LookupAddress, type LookupOptions } from 'node:dns';
+import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
 
-const CACHE_MS = 5000;
-/** How many may wait for the addresses of one name. Each may keep a datagram in memory. */
-const MAX_WAITING = 1000;
 const WILDCARDS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
 
 type LookupOne = NonNullable<SocketOptions['lookup']>;
-type Use = (error: NodeJS.ErrnoException | null, addresses: LookupAddress[]) => void;
 
-/** Finds all addresses of a name, as `dns.lookup` does. */
-export type ResolveName = (name: string, options: LookupOptions & { all: true }, use: Use) => void;
+/** Resolves to the addresses of a host, which may be an IP address itself, or rejects with the code ENOTFOUND. */
+export type FindAddresses = (host: string) => Promise<readonly string[]>;
 
-interface Entry {
-  addresses: LookupAddress[];
-  expiresAtMs: number;
-  /** Callbacks of the query in progress. */
-  waiting: Use[];
+/** The host names that a pod needs for one purpose, such as those of its hooks. */
+export interface HostNames {
+  /** Keeps the names among these hosts resolved, in place of the former ones. */
+  keep(hosts: readonly string[]): void;
+  /** Waits for DNS only if the name has never had an address. */
+  readonly find: FindAddresses;
 }
 
-/**
- * Resolves names to addresses of a socket's family. Caches results for 5 s and sends one query at a time for each name: a query to an
- * unreachable resolver blocks a thread of libuv's pool, which writes of the voter file need, too.
- */
+/** Asks the system each time. It is for sockets outside a pod, such as those of the operator, whose peers have IP addresses. */
+export const SYSTEM_NAMES: HostNames = {
+  keep: () => undefined,
+  find: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
+};
+
+/** The `lookup` option for TCP sockets that may connect to any of the addresses that `find` gives. */
+export function lookupWith(find: FindAddresses): LookupFunction {
+  return (name, { all }, callback) => {
+    const found = (addresses: readonly string[]): void => {
+      const entries = addresses.map((address) => ({ address, family: isIP(address) }));
+      const [first] = entries;
+      if (first === undefined) callback(notFound(name), '');
+      else if (all === true) callback(null, entries);
+      else callback(null, first.address, first.family);
+    };
+    find(name).then(found, (error: unknown) => {
+      callback(error as Error, '');
+    });
+  };
+}
+
+/** Gives sockets the addresses of a name that they can reach from their own address. */
 export class AddressLookup {
+  /** `lookup` option for TCP sockets. */
+  readonly all: LookupFunction;
   readonly #bind: string;
   readonly #family: 4 | 6;
-  readonly #nowMs: () => number;
-  readonly #resolve: ResolveName;
-  readonly #entries = new Map<string, Entry>();
+  readonly #isDualStack: boolean;
   /** Saves the regular expression of `isIP` while datagrams go to the same address. */
   #lastLiteral: string | undefined;
 
-  /** `bind`: literal address that the sockets are bound to. */
-  constructor(bind: string, nowMs: () => number, resolve: ResolveName = lookup) {
+  /** `bind`: literal address that the sockets are bound to. `isDualStack`: whether sockets for IPv6 also reach IPv4 hosts. */
+  constructor(bind: string, find: FindAddresses = SYSTEM_NAMES.find, { isDualStack = false } = {}) {
     this.#bind = bind;
     this.#family = isIP(bind) === 6 ? 6 : 4;
-    this.#nowMs = nowMs;
-    this.#resolve = resolve;
+    this.#isDualStack = isDualStack && this.#family === 6;
+    this.all = lookupWith(async (name) => this.#usable(await find(name)));
   }
 
   /** Address family of the sockets. */
@@ -52,16 +68,10 @@ export class AddressLookup {
     return WILDCARDS.has(this.#bind) || (family !== 0 && family !== this.#family) ? undefined : this.#bind;
   }
 
-  /** `lookup` option for TCP sockets. */
-  readonly all: LookupFunction = (name, options, callback) => {
-    if (options.all !== true) this.#findOne(name, callback);
-    else this.#find(name, callback);
-  };
-
   /** `lookup` option for UDP sockets. For a literal address of their family, it calls back before it returns. */
   readonly one: LookupOne = (name, _options, callback) => {
     if (this.isLiteral(name)) callback(null, name, this.#family);
-    else this.#findOne(name, callback);
+    else this.all(name, {}, callback as Parameters<LookupFunction>[2]);
   };
 
   /** Whether this is an address of the sockets' family. */
@@ -71,51 +81,15 @@ export class AddressLookup {
     return true;
   }
 
-  #findOne(name: string, callback: Parameters<LookupOne>[2]): void {
-    this.#find(name, (error, addresses) => {
-      const [first] = addresses;
-      if (error !== null || first === undefined) callback(error ?? notFound(name), '', this.#family);
-      else callback(null, first.address, first.family);
-    });
-  }
-
-  #find(name: string, callback: Use): void {
-    const family = isIP(name);
-    const known = this.#entries.get(name);
-    if (family !== 0) process.nextTick(callback, null, [this.#literal(name, family)]);
-    else if (known !== undefined && this.#nowMs() < known.expiresAtMs)
-      process.nextTick(callback, null, known.addresses);
-    else if (known === undefined || known.waiting.length === 0) this.#query(name, callback);
-    else if (known.waiting.length < MAX_WAITING) known.waiting.push(callback);
-    else process.nextTick(callback, notFound(name), []);
-  }
-
   /** IPv6 sockets reach IPv4 hosts through mapped addresses (RFC 4291 §2.5.5.2). */
-  #literal(address: string, family: number): LookupAddress {
-    return family === 4 && this.#family === 6
-      ? { address: `::ffff:${address}`, family: 6 }
-      : { address, family };
-  }
-
-  #query(name: string, callback: Use): void {
-    const entry: Entry = { addresses: [], expiresAtMs: -Infinity, waiting: [callback] };
-    this.#entries.set(name, entry);
-    const options: LookupOptions & { all: true } = {
-      all: true,
-      family: this.#family,
-      hints: this.#family === 6 ? V4MAPPED : 0,
-    };
-    this.#resolve(name, options, (error, addresses) => {
-      if (error === null) {
-        entry.addresses = addresses;
-        entry.expiresAtMs = this.#nowMs() + CACHE_MS;
-      }
-      for (const waiting of entry.waiting.splice(0)) waiting(error, entry.addresses);
-    });
+  #usable(addresses: readonly string[]): readonly string[] {
+    const own = addresses.filter((address) => isIP(address) === this.#family);
+    return own.length === 0 && this.#isDualStack ? addresses.map((address) => `::ffff:${address}`) : own;
   }
 }
 
-/** The error of a name without an address. */
-export function notFound(name: string): NodeJS.ErrnoException {
-  return Object.assign(new Error(`no address for ${name}`), { code: 'ENOTFOUND' });
+/** The error of a name without an address. `why` is the code of a query that has failed. */
+export function notFound(name: string, why = 'ENOTFOUND'): NodeJS.ErrnoException {
+  const cause = why === 'ENOTFOUND' ? '' : ` (${why})`;
+  return Object.assign(new Error(`DNS has no address for ${name}${cause}`), { code: 'ENOTFOUND' });
 }

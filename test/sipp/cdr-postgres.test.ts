@@ -4,6 +4,7 @@ import pg from 'pg';
 import { printableJson } from '../../src/common/printable.ts';
 import type { DeliveryFailure } from '../../src/proxy/cdr/cdr-delivery.ts';
 import { PostgresReceiver } from '../../src/proxy/cdr/postgres-receiver.ts';
+import { SYSTEM_NAMES } from '../../src/runtime/address-lookup.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { readFile } from '../../scripts/repository.ts';
 import { Fleet } from './fleet.ts';
@@ -35,7 +36,7 @@ afterEach(async () => {
 afterAll(() => database.remove());
 
 async function send(cdrs: object[], settings = {}): Promise<DeliveryFailure | undefined> {
-  const receiver = new PostgresReceiver({ uriFile: database.uriFile, ...settings });
+  const receiver = new PostgresReceiver({ uriFile: database.uriFile, ...settings }, SYSTEM_NAMES);
   const lines = cdrs.map((cdr) => printableJson(JSON.stringify({ ...CDR, ...cdr })));
   return new Promise<DeliveryFailure>((resolve) => receiver.send(lines, resolve)).finally(() =>
     receiver.close(),
@@ -100,7 +101,7 @@ test.each([
 test('a commit that waits for a standby ends when the pod gives up', async () => {
   await send([]);
   await database.configure("synchronous_standby_names = 'absent'");
-  const receiver = new PostgresReceiver({ uriFile: database.uriFile });
+  const receiver = new PostgresReceiver({ uriFile: database.uriFile }, SYSTEM_NAMES);
   receiver.send([JSON.stringify(CDR)], () => undefined);
   const waiting = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
   await until(async () => (await database.query(waiting)).length > 0, 60_000, 'the commit');

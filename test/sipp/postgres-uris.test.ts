@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { DeliveryFailure } from '../../src/proxy/cdr/cdr-delivery.ts';
 import { PostgresReceiver } from '../../src/proxy/cdr/postgres-receiver.ts';
+import { SYSTEM_NAMES } from '../../src/runtime/address-lookup.ts';
 import { testNetwork } from './network.ts';
 import { Postgres } from './postgres.ts';
 
@@ -45,7 +46,7 @@ function send(receiver: PostgresReceiver): Promise<DeliveryFailure | undefined> 
 
 /** The version of TLS with which a CDR reaches the database `billing`, or "plain", or else the error. */
 async function outcomeOf(uri: string): Promise<string | undefined> {
-  const receiver = new PostgresReceiver({ uriFile: database.file('other', uri) });
+  const receiver = new PostgresReceiver({ uriFile: database.file('other', uri) }, SYSTEM_NAMES);
   return (await send(receiver).finally(() => receiver.close()))?.error;
 }
 
@@ -171,7 +172,7 @@ test('of several hosts, CDRs go to the one that takes writes, past a dead, a sil
 
 test('a changed URI applies to the next batch, and a broken one sends nothing to the old database', async () => {
   await database.query('CREATE DATABASE second');
-  const receiver = new PostgresReceiver({ uriFile: database.file('changing', database.uri) });
+  const receiver = new PostgresReceiver({ uriFile: database.file('changing', database.uri) }, SYSTEM_NAMES);
   const failures = [await send(receiver)];
   for (const uri of ['nonsense', database.uriOf('second')]) {
     database.file('changing', uri);
@@ -185,7 +186,7 @@ test('a changed URI applies to the next batch, and a broken one sends nothing to
 
 test('a renewed CA needs no restart', async () => {
   const copyAuthority = (): string => database.file('copied.crt', readFileSync(database.caFile, 'utf8'));
-  const receiver = new PostgresReceiver({ uriFile: database.uriFile, caFile: copyAuthority() });
+  const receiver = new PostgresReceiver({ uriFile: database.uriFile, caFile: copyAuthority() }, SYSTEM_NAMES);
   const failures = [await send(receiver)];
   database.renewAuthority();
   await database.configure();

@@ -9,6 +9,7 @@ import { RouteTable } from '../../src/proxy/routes/routes.ts';
 import { Targets, type TargetsParts } from '../../src/proxy/routes/targets.ts';
 import { usableRouting } from '../../src/proxy/routes/usable-routing.ts';
 import { TargetHosts } from '../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../src/proxy/transport/dns/watched-names.ts';
 import { Listeners } from '../../src/proxy/transport/listeners.ts';
 import { plan } from '../../src/reconcile/plan.ts';
 import type { ProxyConfig } from '../../src/schema/config/proxy-config.ts';
@@ -98,7 +99,7 @@ function build(config: ProxyConfig): void {
     runtime,
     listeners: new Listeners(config.listeners, runtime.random),
     sites: sitesOf(),
-    targetHosts: new TargetHosts(runtime),
+    targetHosts: new TargetHosts(new WatchedNames(runtime)),
   };
   new Targets(runtime, parts as TargetsParts).replace(config);
   new RouteTable(config).replace(usableRouting(config, config, ['other']));

@@ -1,3 +1,4 @@
+import type { HostNames } from '../../runtime/address-lookup.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { MeshEffect, RecordSource } from '../protocol/index.ts';
@@ -23,6 +24,8 @@ export interface MeshNodeParts {
   readonly listsStore?: VoterStore | undefined;
   /** Left out by a member that has no copies. */
   readonly savedCalls?: SavedCallsOptions;
+  /** Resolves the host names of the peers. Left out by a member whose peers have IP addresses. */
+  readonly names?: HostNames;
   readonly source: RecordSource;
   readonly onEffect: (effect: ProgramEffect) => void;
   readonly log: Logger;

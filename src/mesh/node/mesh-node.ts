@@ -71,7 +71,7 @@ export class MeshNode {
     const keys = parts.keys ?? KeyRing.of(config.mesh.keys);
     const peers = this.#peers;
     const { bind } = config.mesh;
-    const lookup = new AddressLookup(bind.address, nowMs);
+    const lookup = new AddressLookup(bind.address, parts.names?.find, { isDualStack: true });
     this.#parts = parts;
     this.#log = new MeshLog(log, metrics, nowMs);
     this.#metrics = new MeshMetrics(metrics, nowMs);
@@ -416,6 +416,7 @@ export class MeshNode {
     this.#peers.clear();
     for (const { pod, mesh } of peers)
       this.#peers.set(pod, parseHostPort(mesh) ?? { address: pod, port: this.#parts.config.mesh.bind.port });
+    this.#parts.names?.keep([...this.#peers.values()].map(({ address }) => address));
     this.#links.peersChanged();
   }
 

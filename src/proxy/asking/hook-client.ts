@@ -1,9 +1,8 @@
-import { lookup } from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
-import { connect } from 'node:net';
+import { connect, type LookupFunction } from 'node:net';
 import { urlToHttpOptions } from 'node:url';
-import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
+import { lookupWith, type FindAddresses } from '../../runtime/address-lookup.ts';
 import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import { FileError } from '../../runtime/text-file.ts';
 import { VERSION } from '../../runtime/version.ts';
@@ -30,20 +29,16 @@ export interface HookClient {
   connect(hook: HookSettings, connected: () => void): StopChoice;
 }
 
-const inAnyFamily: ResolveName = (name, _options, use) => {
-  lookup(name, { all: true }, use);
-};
-
 /** Posts over HTTP and HTTPS, and reuses connections. It follows no redirects. */
 export class HttpHookClient implements HookClient {
   readonly #plain = new http.Agent(KEEP_ALIVE);
   readonly #secure = new https.Agent(KEEP_ALIVE);
-  readonly #names: AddressLookup;
+  readonly #lookup: LookupFunction;
   readonly #tokens: HookFiles;
   readonly #authorities: HookFiles;
 
-  constructor(nowMs: () => number, resolve: ResolveName = inAnyFamily) {
-    this.#names = new AddressLookup('0.0.0.0', nowMs, resolve);
+  constructor(nowMs: () => number, find: FindAddresses) {
+    this.#lookup = lookupWith(find);
     this.#tokens = new HookFiles(readToken, nowMs);
     this.#authorities = new HookFiles(readAuthorities, nowMs);
   }
@@ -56,7 +51,7 @@ export class HttpHookClient implements HookClient {
     const options: RequestOptions = {
       method: 'POST',
       agent: url.startsWith('https:') ? this.#secure : this.#plain,
-      lookup: this.#names.all,
+      lookup: this.#lookup,
       ...(ca !== undefined && { ca }),
       headers: {
         accept: 'application/json',
@@ -71,7 +66,7 @@ export class HttpHookClient implements HookClient {
   connect({ url }: HookSettings, connected: () => void): StopChoice {
     const { hostname, port, protocol } = urlToHttpOptions(new URL(url));
     const to = { host: hostname ?? '', port: Number(port ?? (protocol === 'https:' ? 443 : 80)) };
-    const socket = connect({ ...to, lookup: this.#names.all }, () => {
+    const socket = connect({ ...to, lookup: this.#lookup }, () => {
       socket.destroy();
       connected();
     });

@@ -1,3 +1,4 @@
+import { urlToHttpOptions } from 'node:url';
 import type { Core } from '../calls/core.ts';
 import type { TargetChooser } from '../routes/target-chooser.ts';
 import { HttpHookClient, type HookClient } from './hook-client.ts';
@@ -9,9 +10,15 @@ export interface AskingServices {
   readonly chooser: TargetChooser;
 }
 
-export function buildAsking(
-  given: Core,
-  hooks: HookClient = new HttpHookClient(given.monotonicMs),
-): AskingServices {
+export function buildAsking(given: Core, hooks: HookClient = newHttpClient(given)): AskingServices {
   return { chooser: new ServiceChooser({ ...given, hookReach: new HookReach(given, hooks) }, hooks) };
+}
+
+/** The names of the hooks are resolved before the first call needs them. */
+function newHttpClient({ hostNames, live, monotonicMs }: Core): HookClient {
+  const names = hostNames.of('hook');
+  live.follow(['routes'], ({ routes }) => {
+    names.keep(routes.flatMap(({ hook }) => (hook && urlToHttpOptions(new URL(hook.url)).hostname) ?? []));
+  });
+  return new HttpHookClient(monotonicMs, names.find);
 }

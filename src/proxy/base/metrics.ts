@@ -181,7 +181,7 @@ export class ProxyMetrics extends CallMetrics {
 
   readonly dnsFailures: Counter<'of'> = this.counter(
     'rehome_dns_failures_total',
-    'DNS lookups that have failed, by whose name it was: of a target, of a source, of a relay, or of an endpoint (in Contact or Record-Route).',
+    'DNS lookups that have failed, by whose name it was: `target`, `source`, `relay`, `member` (of the mesh), `hook`, `receiver` (of CDRs), `collector` (HEP), `contact`, or `endpoint` (in Contact or Record-Route).',
     ['of'],
   );
 

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PeerAddress } from '../../dialog/record.ts';
+import type { HostNames } from '../../runtime/address-lookup.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import type { HepSettings } from '../../schema/config/capture-settings.ts';
+import { collectorOf, type HepSettings } from '../../schema/config/capture-settings.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { cseqMethodIn } from '../../sip/index.ts';
@@ -21,6 +22,7 @@ const NO_CALL_ID = 'unknown';
 export interface HepExportParts {
   readonly config: ProxyConfig;
   readonly events: CapturedEvents;
+  readonly names: HostNames;
 }
 
 /** Sends the messages, decisions and CDRs of a pod to the HEP collector, while the settings name one. */
@@ -38,6 +40,7 @@ export class HepExport {
   replace(settings: HepSettings | undefined): void {
     if (isDeepStrictEqual(settings, this.#running?.settings)) return;
     void this.stop();
+    this.#parts.names.keep(settings ? [collectorOf(settings).address] : []);
     if (settings) this.#start(settings);
     else this.#runtime.log.info('HEP turned off');
   }
@@ -60,10 +63,14 @@ export class HepExport {
   }
 
   #start(settings: HepSettings): void {
-    const { config, events } = this.#parts;
+    const { config, events, names } = this.#parts;
     const { address, excludeMethods = EXCLUDED_BY_DEFAULT } = settings;
     const name = config.podUid === undefined ? config.pod : podNameOf(config.pod);
-    const sender = new HepSender(this.#runtime, settings, { name, maxBytes: MEMORY_SHARES.hep });
+    const sender = new HepSender(this.#runtime, settings, {
+      find: names.find,
+      name,
+      maxBytes: MEMORY_SHARES.hep,
+    });
     const excluded = new Set(excludeMethods.map((method) => method.toUpperCase()));
     events.listener = this.#send.bind(this, sender, excluded);
     this.#running = { settings, sender };

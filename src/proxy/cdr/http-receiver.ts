@@ -4,6 +4,7 @@ import https from 'node:https';
 import net from 'node:net';
 import tls from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
+import { lookupWith, type HostNames } from '../../runtime/address-lookup.ts';
 import { FileError } from '../../runtime/text-file.ts';
 import { VERSION } from '../../runtime/version.ts';
 import type { HttpReceiverSettings } from '../../schema/config/cdr-settings.ts';
@@ -22,9 +23,12 @@ export class HttpReceiver implements CdrReceiver {
   readonly #settings: HttpReceiverSettings;
   readonly #protocol: typeof http | typeof https;
   readonly #agent: http.Agent;
+  readonly #lookup: net.LookupFunction;
   #checking: net.Socket | undefined;
 
-  constructor(settings: HttpReceiverSettings) {
+  constructor(settings: HttpReceiverSettings, names: HostNames) {
+    names.keep([urlToHttpOptions(new URL(settings.url)).hostname ?? '']);
+    this.#lookup = lookupWith(names.find);
     this.#settings = settings;
     this.#protocol = settings.url.startsWith('https:') ? https : http;
     this.#agent = new this.#protocol.Agent(KEEP_ALIVE);
@@ -53,7 +57,7 @@ export class HttpReceiver implements CdrReceiver {
     if (tokenFile !== undefined) readToken(tokenFile);
     const isSecure = this.#protocol === https;
     const { hostname, port } = urlToHttpOptions(new URL(url));
-    const where = { host: hostname ?? '', port: Number(port ?? (isSecure ? 443 : 80)) };
+    const where = { host: hostname ?? '', port: Number(port ?? (isSecure ? 443 : 80)), lookup: this.#lookup };
     const socket = isSecure
       ? tls.connect({
           ...where,
@@ -72,6 +76,7 @@ export class HttpReceiver implements CdrReceiver {
       const request = this.#protocol.request(url, {
         method: 'POST',
         agent: this.#agent,
+        lookup: this.#lookup,
         ...(caFile !== undefined && { ca: readAuthorities(caFile) }),
         headers: {
           'content-type': 'application/x-ndjson',
@@ -91,7 +96,7 @@ export class HttpReceiver implements CdrReceiver {
 /** Other errors, such as a reset, may be what the receiver makes of a CDR. */
 function isUnsent(error: unknown): boolean {
   const { code = '', syscall = '' } = error as NodeJS.ErrnoException;
-  const isOfConnecting = error instanceof AggregateError || ['connect', 'getaddrinfo'].includes(syscall);
+  const isOfConnecting = error instanceof AggregateError || syscall === 'connect' || code === 'ENOTFOUND';
   return isOfConnecting || error instanceof FileError || /CERT|^UNABLE_TO_/.test(code);
 }
 

@@ -1,3 +1,4 @@
+import type { HostNames } from '../../runtime/address-lookup.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import type { PostgresSettings } from '../../schema/config/cdr-settings.ts';
 import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
@@ -25,14 +26,15 @@ export function readConnectionUri(path: string, caFile?: string): Database {
 /** Writes CDRs to a table, over one connection, which it replaces when the URI or one of its files has changed. */
 export class PostgresReceiver implements CdrReceiver {
   readonly #settings: PostgresSettings;
-  readonly #connector = new Connector();
+  readonly #connector: Connector;
   #database: Database | undefined;
   #session: Session | undefined;
   #closing = new AbortController();
   /** The sessions whose table has no unique key on `cdr`. */
   readonly #keyless = new WeakSet<Session>();
 
-  constructor(settings: PostgresSettings) {
+  constructor(settings: PostgresSettings, names: HostNames) {
+    this.#connector = new Connector(names);
     this.#settings = settings;
   }
 

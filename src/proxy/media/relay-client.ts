@@ -1,7 +1,7 @@
 import { formatHostPort, MAX_PORT } from '../../common/host-port.ts';
 import { isIPv6 } from '../../common/ip-address.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { ResolveName } from '../../runtime/address-lookup.ts';
+import type { FindAddresses } from '../../runtime/address-lookup.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { UdpSocket } from '../transport/udp-socket.ts';
@@ -28,12 +28,12 @@ interface Open {
 /** Sends commands to media relays over UDP. */
 export class RelayClient implements RelayChannel {
   readonly #runtime: Runtime;
-  readonly #resolve: ResolveName | undefined;
+  readonly #find: FindAddresses | undefined;
   readonly #open = new Map<string, Open>();
   readonly #sockets = new Map<4 | 6, Promise<UdpSocket>>();
 
-  constructor(runtime: Runtime, resolve?: ResolveName) {
-    this.#resolve = resolve;
+  constructor(runtime: Runtime, find?: FindAddresses) {
+    this.#find = find;
     this.#runtime = runtime;
   }
 
@@ -112,7 +112,7 @@ export class RelayClient implements RelayChannel {
         },
         error: () => undefined,
       },
-      this.#resolve,
+      this.#find,
     );
     await socket.bind(family === 6 ? '::' : '0.0.0.0', 0);
     return socket;

@@ -1,8 +1,6 @@
 import { isIP } from 'node:net';
-import { isDeepStrictEqual } from 'node:util';
 import type { TargetAddress } from '../../schema/config/proxy-config.ts';
-import type { Runtime } from '../base/runtime.ts';
-import { WatchedNames, type NameResolver } from '../transport/dns/watched-names.ts';
+import type { WatchedNames } from '../transport/dns/watched-names.ts';
 
 /** Whoever has the name chooses its addresses, and each gets four pings a second. */
 const MAX_OF_NAME = 64;
@@ -15,29 +13,20 @@ export class RelayNames {
   readonly #names: WatchedNames;
 
   /** `changed` is called when a name has other addresses. */
-  constructor(runtime: Runtime, resolver: NameResolver, changed: () => void) {
-    this.#names = new WatchedNames(runtime, resolver, {
-      of: 'relay',
-      answered: (_name, _addresses, hasChanged) => {
-        if (hasChanged) changed();
-      },
+  constructor(names: WatchedNames, changed: () => void) {
+    this.#names = names;
+    names.follow('relay', (_name, { isOtherAnswer }) => {
+      if (isOtherAnswer) changed();
     });
-  }
-
-  /** The names whose last lookup has failed, and whether each has an earlier answer. */
-  get failing(): { name: string; hasResolved: boolean }[] {
-    return this.#names.failing.map((name) => ({ name, hasResolved: this.#addressesOf(name).length > 0 }));
   }
 
   /** Watches the names among these addresses. */
   replace(addresses: readonly TargetAddress[]): void {
-    const names = new Set(addresses.map(({ address }) => address).filter((address) => isIP(address) === 0));
-    if (!isDeepStrictEqual(names, new Set(this.#names.all.keys())))
-      this.#names.replace(new Map([...names].map((name) => [name, []])));
+    this.#names.of('relay').keep(addresses.map(({ address }) => address));
   }
 
   has(name: string | undefined): boolean {
-    return name !== undefined && this.#names.all.has(name);
+    return name !== undefined && this.#names.get('relay', name) !== undefined;
   }
 
   /** The relays that an address of a target stands for. */
@@ -54,7 +43,7 @@ export class RelayNames {
 
   /** Addresses of both IP versions may belong to the same relays, so IPv6 counts only for a name without IPv4. */
   #addressesOf(name: string): string[] {
-    const all = this.#names.all.get(name)?.own ?? [];
+    const all = this.#names.get('relay', name)?.own ?? [];
     const ipv4 = all.filter((address) => isIP(address) === 4);
     return (ipv4.length > 0 ? ipv4 : all).toSorted().slice(0, MAX_OF_NAME);
   }

@@ -8,7 +8,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
 import type { Reachability } from '../cluster/reachability.ts';
-import type { NameResolver } from '../transport/dns/watched-names.ts';
+import type { WatchedNames } from '../transport/dns/watched-names.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';
@@ -49,11 +49,11 @@ type RelayGroup = Omit<TargetConfig, 'addresses'> & { readonly addresses: readon
 
 export interface MediaRelayParts {
   readonly client: RelayChannel;
+  readonly hostNames: WatchedNames;
   readonly listeners: Pick<Listeners, 'isExternal'>;
   readonly reachability: Reachability;
   readonly remoteRelays: RemoteRelays;
   readonly sites: Sites;
-  readonly targetHosts: NameResolver;
   readonly touchReport: () => void;
 }
 
@@ -81,7 +81,7 @@ export class MediaRelays {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#engines = { rtpengine: new Rtpengine(client), RTPProxy: new RtpProxy(client) };
-    this.names = new RelayNames(runtime, parts.targetHosts, () => {
+    this.names = new RelayNames(parts.hostNames, () => {
       this.replace(this.#configured ?? []);
     });
   }

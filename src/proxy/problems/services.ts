@@ -19,6 +19,7 @@ import { FileProblems } from './file-problems.ts';
 import { loadProblems } from './load-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
+import { nameProblems } from './name-problems.ts';
 import { peerProblems } from './peer-problems.ts';
 import { deckProblems, listenerProblems, tableProblems } from './setting-problems.ts';
 import { pathProblems } from './path-problems.ts';
@@ -84,6 +85,7 @@ export function buildProblems(
     () => relayProblems(given),
     () => (given.brake.isHolding ? [{ kind: 'MovesHeld', what: given.brake.why }] : []),
     () => waitingCordon(given.config.pod, given.departure.cordonWait),
+    () => nameProblems(given.hostNames.failing),
     () => targetProblems(ofTargets),
     () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
   );

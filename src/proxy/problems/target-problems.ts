@@ -4,14 +4,12 @@ import type { MediaRelays } from '../media/relays.ts';
 import type { TargetChooser } from '../routes/target-chooser.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Targets } from '../routes/targets.ts';
-import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Finding } from './problem-list.ts';
 
 export interface TargetProblemParts {
   readonly chooser: Pick<TargetChooser, 'failing'>;
-  readonly relays: Pick<MediaRelays, 'names' | 'unavailable'>;
-  readonly targetHosts: Pick<TargetHosts, 'failing' | 'hasResolved'>;
+  readonly relays: Pick<MediaRelays, 'unavailable'>;
   readonly targetRegistrations: Pick<TargetRegistrations, 'reports'>;
   readonly targets: Pick<Targets, 'reports'>;
   readonly targetTls: Pick<TargetTls, 'failures'>;
@@ -19,12 +17,10 @@ export interface TargetProblemParts {
 
 /** What fails between this pod and its targets, relays, hooks and redirect servers. */
 export function targetProblems(parts: TargetProblemParts): Finding[] {
-  const { chooser, relays, targetHosts, targetRegistrations, targets, targetTls } = parts;
+  const { chooser, relays, targetRegistrations, targets, targetTls } = parts;
   const reachable = targets.reports.filter(({ unreachable }) => !unreachable);
   return [
     ...[...groupBy(reachable, ({ target }) => target)].flatMap(serverProblems),
-    ...targetHosts.failing.map((name) => nameProblem(name, targetHosts.hasResolved(name))),
-    ...relays.names.failing.map(({ hasResolved, name }) => nameProblem(name, hasResolved)),
     ...targetRegistrations.reports
       .filter(({ registered }) => !registered)
       .map(({ target, why }): Finding => ({
@@ -48,12 +44,6 @@ export function targetProblems(parts: TargetProblemParts): Finding[] {
       what: `${kind === 'hook' ? 'hook' : 'redirect server'} ${name} fails: ${why}`,
     })),
   ];
-}
-
-function nameProblem(subject: string, hasResolved: boolean): Finding {
-  return hasResolved
-    ? { kind: 'DnsFailing', subject, what: `DNS no longer resolves the name ${subject} of a target` }
-    : { kind: 'NameUnresolved', subject, what: `the name ${subject} of a target does not resolve in DNS` };
 }
 
 /** A server that drains is meant to go down. */

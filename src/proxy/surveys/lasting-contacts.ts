@@ -15,7 +15,7 @@ import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { reachKey, type ReachRow, type ReachTable } from '../cluster/reach-table.ts';
 import type { CheckParts } from '../routes/probe-request.ts';
 import type { Servers } from '../routes/servers.ts';
-import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
+import type { WatchedNames } from '../transport/dns/watched-names.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import { testContact } from './contact-test.ts';
 
@@ -41,8 +41,8 @@ export interface LastingContactsParts extends CheckParts {
   readonly addresses: ClusterAddresses;
   readonly config: ProxyConfig;
   readonly connections: SipConnections;
+  readonly hostNames: WatchedNames;
   readonly live: LiveConfig;
-  readonly names: EndpointNames;
   readonly reach: ReachTable;
   readonly servers: Servers;
 }
@@ -105,9 +105,10 @@ export class LastingContacts {
 
   /** Returns whether any endpoint gets a lasting Contact. */
   #round(): boolean {
-    const { config, reach, runtime } = this.#parts;
+    const { config, hostNames, reach, runtime } = this.#parts;
     const isOn = config.rehoming.checkTargets !== false;
     const tested = this.#given().filter(({ transport }) => isOn && TESTED.includes(transport));
+    hostNames.of('contact').keep(tested.map(hostOf));
     const byKey = new Map(tested.map((given) => [keyOf(given), given]));
     for (const [key, { row }] of this.#watches)
       if (!byKey.has(key) && this.#watches.delete(key)) reach.remove(row);
@@ -129,7 +130,7 @@ export class LastingContacts {
     const { listener, transport } = given;
     const port = splitHostPort(given.address)?.port ?? SIP_PORT;
     watch.dueMs = Infinity;
-    this.#resolve(given, port, (hosts) => {
+    this.#resolve(given, (hosts) => {
       const [address] = (watch.hosts = hosts);
       const done = this.#conclude.bind(this, watch);
       if (address === undefined) done(SILENT);
@@ -137,22 +138,18 @@ export class LastingContacts {
     });
   }
 
-  #resolve(given: Given, port: number, use: (hosts: readonly string[]) => void): void {
-    const { listeners, names } = this.#parts;
+  #resolve(given: Given, use: (hosts: readonly string[]) => void): void {
+    const { hostNames, listeners } = this.#parts;
     const host = hostOf(given);
     if (isIP(host) !== 0) {
       use([host]);
       return;
     }
-    const lookup = {
-      callId: '',
-      family: listeners.familyOf(given.listener),
-      port,
-      transport: given.transport,
+    const family = listeners.familyOf(given.listener);
+    const found = (addresses: readonly string[]): void => {
+      use(addresses.filter((address) => isIP(address) === family));
     };
-    names.find(host, lookup, (found) => {
-      use(found.map(({ address }) => address));
-    });
+    hostNames.find(host).then(found, found.bind(undefined, []));
   }
 
   /** A load balancer needs a few seconds to leave a dead pod, so one failure changes nothing. */

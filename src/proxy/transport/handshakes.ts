@@ -32,7 +32,7 @@ export interface BoundListener extends Pick<
   tls?: ListenerTls | undefined;
   targetTls?: TargetTls | undefined;
   /** Resolves the names to which its sockets send. */
-  names?: Pick<TargetHosts, 'lookupFrom' | 'resolveName'>;
+  names?: Pick<TargetHosts, 'find' | 'lookupFrom'>;
 }
 
 /** A socket that can carry SIP messages. */

@@ -5,6 +5,7 @@ import { EndpointNames } from './dns/endpoint-names.ts';
 import { newDns } from './dns/name-servers.ts';
 import { SourceHosts } from './dns/source-hosts.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
+import type { WatchedNames } from './dns/watched-names.ts';
 import { KnownTargets } from './known-targets.ts';
 import { Listeners } from './listeners.ts';
 import { NamedSources } from './named-sources.ts';
@@ -15,6 +16,7 @@ import { Wire } from './wire.ts';
 export interface TransportServices {
   readonly backlog: Backlog;
   readonly connections: SipConnections;
+  readonly hostNames: WatchedNames;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly named: NamedSources;
@@ -26,7 +28,7 @@ export interface TransportServices {
 export function buildTransport(
   given: BaseServices,
   sockets: Sockets,
-  targetHosts: TargetHosts,
+  { hostNames, targetHosts }: Pick<TransportServices, 'hostNames' | 'targetHosts'>,
 ): TransportServices {
   const { config, live, runtime, sites } = given;
   targetHosts.followSites(sites);
@@ -38,12 +40,7 @@ export function buildTransport(
     targetHosts.replace(targets.filter(({ mediaRelays }) => mediaRelays === undefined));
   });
   const listeners = new Listeners(config.listeners, runtime.random);
-  const named = new NamedSources(
-    config.listeners,
-    targetHosts,
-    new SourceHosts(runtime, targetHosts),
-    knownTargets,
-  );
+  const named = new NamedSources(config.listeners, targetHosts, new SourceHosts(hostNames), knownTargets);
   const slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   live.onChange(['listeners'], (changed) => {
     listeners.replace(changed.listeners);
@@ -52,6 +49,7 @@ export function buildTransport(
   return {
     backlog: new Backlog(runtime),
     connections: sockets,
+    hostNames,
     knownTargets,
     listeners,
     named,

@@ -219,7 +219,7 @@ export class Transports implements Sockets {
         this.#events.drop('udp_error');
       },
     };
-    return new UdpSocket(isIPv6(bind) ? 6 : 4, events, names?.resolveName, {
+    return new UdpSocket(isIPv6(bind) ? 6 : 4, events, names?.find, {
       sharesPort: socket !== undefined,
     });
   }

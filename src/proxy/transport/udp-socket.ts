@@ -1,5 +1,5 @@
 import { createSocket, type Socket } from 'node:dgram';
-import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
+import { AddressLookup, type FindAddresses } from '../../runtime/address-lookup.ts';
 import { bindAt } from '../../runtime/listen.ts';
 import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 
@@ -31,8 +31,8 @@ export class UdpSocket {
   #outgoing: Outgoing[] = [];
 
   /** `sharesPort`: one socket for all addresses and one for a single address may have the same port. */
-  constructor(family: 4 | 6, events: UdpEvents, resolve?: ResolveName, { sharesPort = false } = {}) {
-    this.#names = new AddressLookup(family === 6 ? '::' : '0.0.0.0', () => performance.now(), resolve);
+  constructor(family: 4 | 6, events: UdpEvents, find?: FindAddresses, { sharesPort = false } = {}) {
+    this.#names = new AddressLookup(family === 6 ? '::' : '0.0.0.0', find);
     this.#events = events;
     this.#socket = createSocket({
       type: family === 6 ? 'udp6' : 'udp4',

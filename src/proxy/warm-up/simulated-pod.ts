@@ -13,6 +13,7 @@ import { newPod } from '../pod.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { MeshEvents } from '../takeover/mesh-events.ts';
 import { TargetHosts } from '../transport/dns/target-hosts.ts';
+import { WatchedNames } from '../transport/dns/watched-names.ts';
 import type { Send } from '../transport/flow.ts';
 import type { Sockets } from '../transport/sockets.ts';
 import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
@@ -55,12 +56,14 @@ export class SimulatedPod {
       this.reply();
       return false;
     });
+    const hostNames = new WatchedNames(runtime);
     this.#pod = newPod({
       config,
+      hostNames,
       mesh,
       runtime,
       relayChannel: { ask: () => undefined, close: () => Promise.resolve() },
-      targetHosts: new TargetHosts(runtime),
+      targetHosts: new TargetHosts(hostNames),
       tokens: new TokenKeys(config.mesh.keys),
       sockets: simulatedSockets(({ address }, text) => {
         this.#sent.push({ address, text });

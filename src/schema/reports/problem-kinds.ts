@@ -125,8 +125,8 @@ export const PROBLEM_KINDS = {
   },
   NameUnresolved: {
     severity: 'critical',
-    cost: 'No call goes to this address, and calls from it are not recognised.',
-    action: 'Correct the name in the target, or repair DNS.',
+    cost: 'The pod cannot reach the server, member, relay or hook of this name, and does not recognise calls from it.',
+    action: 'Correct the name in the config, or repair DNS.',
   },
   TargetDown: {
     severity: 'critical',
@@ -298,7 +298,7 @@ export const PROBLEM_KINDS = {
   DnsFailing: {
     severity: 'warning',
     cost: 'Running pods keep the last answer, but a pod that starts now has no address for this name.',
-    action: 'Restart no pod now. Repair DNS, or correct the name in the target.',
+    action: 'Restart no pod now. Repair DNS, or correct the name in the config.',
   },
   ClockWrong: {
     severity: 'warning',

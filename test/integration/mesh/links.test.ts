@@ -34,7 +34,7 @@ class Side {
         keys: new KeyRing(options.keys ?? [KEY]),
         bind,
         peers: new Map(Object.entries(options.peers)),
-        lookup: new AddressLookup(bind.address, nowMs),
+        lookup: new AddressLookup(bind.address),
         nowMs,
         random: Math.random,
       },

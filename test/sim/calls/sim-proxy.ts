@@ -9,6 +9,7 @@ import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.
 import type { RelayChannel } from '../../../src/proxy/media/engines/relay-channel.ts';
 import { newPod, type Pod } from '../../../src/proxy/pod.ts';
 import { TargetHosts } from '../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../src/proxy/transport/dns/watched-names.ts';
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
 import type { Receive, Sockets } from '../../../src/proxy/transport/sockets.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
@@ -59,6 +60,9 @@ export class SimProxy implements Program {
     this.random = parts.streamOf('mesh');
     this.loop = new EventLoop(parts.network, parts.streamOf('event loop'));
     const runtime = this.#newRuntime(parts);
+    const hostNames = new WatchedNames(runtime, this.#resolve.bind(this, parts.dns), () =>
+      Promise.resolve(new Map()),
+    );
     this.pod = newPod({
       config: parts.config,
       hookClient: parts.hookClient,
@@ -67,9 +71,8 @@ export class SimProxy implements Program {
       mesh: new MeshView(node.name, viewedMesh(node, this.loop, parts)),
       relayChannel: this.#newRelayChannel(parts),
       tokens: new TokenKeys([{ id: 'key', secret: 'key' }]),
-      targetHosts: new TargetHosts(runtime, this.#resolve.bind(this, parts.dns), () =>
-        Promise.resolve(new Map()),
-      ),
+      hostNames,
+      targetHosts: new TargetHosts(hostNames),
       touchReport: () => undefined,
       sockets: this.#newSockets(parts),
     });

@@ -7,7 +7,8 @@ import { newPod, type Pod } from '../../../src/proxy/pod.ts';
 import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
 import type { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
 import { TargetHosts } from '../../../src/proxy/transport/dns/target-hosts.ts';
-import type { FindServers, ResolveAll } from '../../../src/proxy/transport/dns/watched-names.ts';
+import { WatchedNames } from '../../../src/proxy/transport/dns/watched-names.ts';
+import type { FindServers, ResolveAll } from '../../../src/proxy/transport/dns/watched-name.ts';
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
 import type { Cdr } from '../../../src/schema/reports/cdr.ts';
 import type { ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
@@ -63,6 +64,7 @@ export class TestPod {
     { accountTables, hookClient }: { accountTables?: Pod['accountTables']; hookClient?: HookClient } = {},
   ) {
     this.config = config;
+    const hostNames = new WatchedNames(this.runtime, resolve, findServers);
     this.pod = newPod({
       config,
       runtime: this.runtime,
@@ -79,7 +81,8 @@ export class TestPod {
       tokens: this.tokens,
       hookClient,
       accountTables,
-      targetHosts: new TargetHosts(this.runtime, resolve, findServers),
+      hostNames,
+      targetHosts: new TargetHosts(hostNames),
       touchReport: () => undefined,
       sockets: {
         start: (receive) => {

@@ -1,6 +1,6 @@
-import { lookup } from 'node:dns/promises';
 import { BackOff } from '../../../common/back-off.ts';
 import { MINUTE_MS } from '../../../common/time-units.ts';
+import type { FindAddresses } from '../../../runtime/address-lookup.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import { collectorOf, type HepSettings } from '../../../schema/config/capture-settings.ts';
 import type { Runtime } from '../../base/runtime.ts';
@@ -8,17 +8,8 @@ import { handshakeErrorText } from '../../transport/handshake-errors.ts';
 import { openSocket, type CollectorSocket, type SocketEvents } from './collector-socket.ts';
 
 const MAX_RETRY_MS = 5_000;
-/** How often the name of the collector is looked up again. A socket that lasts this long counts as a success. */
-const CHECK_MS = 30_000;
-
-/** Finds the addresses of a host. */
-export type FindAddresses = (host: string) => Promise<string[]>;
-
-/** Uses the resolver of the system, whose search domains complete the name of a Service. */
-async function findAddresses(host: string): Promise<string[]> {
-  const found = await lookup(host, { all: true, order: 'ipv4first' });
-  return found.map(({ address }) => address);
-}
+/** How often the address in use is compared with those of the name. A socket that lasts this long counts as a success. */
+const CHECK_MS = 10_000;
 
 /** Keeps a socket to the collector: it follows the name in DNS, and after a failure it tries the next address. */
 export class CollectorLink {
@@ -37,7 +28,7 @@ export class CollectorLink {
     runtime: Runtime,
     settings: HepSettings,
     events: Omit<SocketEvents, 'failed'>,
-    find = findAddresses,
+    find: FindAddresses,
   ) {
     this.#runtime = runtime;
     this.#settings = settings;

@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { maskSecrets } from '../../../dialog/mask-secrets.ts';
+import type { FindAddresses } from '../../../runtime/address-lookup.ts';
 import type { HepSettings } from '../../../schema/config/capture-settings.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { CollectorLink } from './collector-link.ts';
+import type { SocketEvents } from './collector-socket.ts';
 import { HepEncoder, type HepContent } from './hep-encoder.ts';
 
 /** Memory of a waiting packet besides its payload. */
@@ -26,12 +28,12 @@ export class HepSender {
   constructor(
     runtime: Runtime,
     settings: HepSettings,
-    { name, maxBytes }: { name: string; maxBytes: number },
+    { find, name, maxBytes }: { find: FindAddresses; name: string; maxBytes: number },
   ) {
     this.#runtime = runtime;
     this.#encoder = new HepEncoder(name, settings.password);
     this.#maxBytes = maxBytes;
-    this.#link = new CollectorLink(runtime, settings, {
+    const events: Omit<SocketEvents, 'failed'> = {
       ready: () => {
         this.#schedule();
       },
@@ -39,7 +41,8 @@ export class HepSender {
         for (let count = 0; count < packets; count++)
           runtime.metrics.countHepPacket(error ? 'failed' : 'sent');
       },
-    });
+    };
+    this.#link = new CollectorLink(runtime, settings, events, find);
   }
 
   send(content: HepContent): void {

@@ -1,5 +1,5 @@
-import { lookup } from 'node:dns/promises';
 import { formatHostPort } from '../../../common/host-port.ts';
+import type { HostNames } from '../../../runtime/address-lookup.ts';
 import { connectionErrorText } from '../../transport/handshake-errors.ts';
 import { isSocket, type Database, type DatabaseHost } from './database.ts';
 import { Session, type Attempt } from './session.ts';
@@ -11,13 +11,18 @@ const ADDRESS_TIMEOUT_MS = 4_000;
 export class Connector {
   /** Loading blocks the event loop, so it should not wait for the first call. */
   readonly #library = import('pg');
+  readonly #names: HostNames;
   /** The address that was being tried when the last search ran out of time. The next one begins after it. */
   #interruptedAt: string | undefined;
+
+  constructor(names: HostNames) {
+    this.#names = names;
+  }
 
   /** Rejects with what each address has said. */
   async connect(database: Database, signal: AbortSignal): Promise<Session> {
     const errors = new Set<string>();
-    const servers = await serversOf(database, errors);
+    const servers = await serversOf(database, this.#names, errors);
     const isOneOfMany = servers.length > 1;
     const timeoutMs = database.connectTimeoutMs ?? (isOneOfMany ? ADDRESS_TIMEOUT_MS : undefined);
     const first = servers.findIndex((server) => nameOf(server) === this.#interruptedAt) + 1;
@@ -61,12 +66,17 @@ export class Connector {
   }
 }
 
-async function serversOf({ hosts, isRandomOrder }: Database, errors: Set<string>): Promise<DatabaseHost[]> {
+async function serversOf(
+  { hosts, isRandomOrder }: Database,
+  names: HostNames,
+  errors: Set<string>,
+): Promise<DatabaseHost[]> {
+  names.keep(hosts.map(({ address }) => address).filter((address) => !isSocket(address)));
   const servers: DatabaseHost[] = [];
   for (const host of hosts)
     try {
-      const found = isSocket(host.address) ? [host] : await lookup(host.address, { all: true });
-      for (const { address } of found) {
+      const found = isSocket(host.address) ? [host.address] : await names.find(host.address);
+      for (const address of found) {
         const index = isRandomOrder ? Math.floor(Math.random() * (servers.length + 1)) : servers.length;
         servers.splice(index, 0, { ...host, address });
       }

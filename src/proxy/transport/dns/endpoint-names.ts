@@ -9,12 +9,12 @@ import {
   type DomainServer,
   type DomainServers,
 } from './domain-servers.ts';
-import { Lookup } from './lookup.ts';
+import { isNoRecord, Lookup } from './lookup.ts';
 import type { Dns } from './name-servers.ts';
 
 /** How long an answer counts before the name server is asked again, in ms. "No address" is an answer, too. */
 const TTL_MS = 30_000;
-/** How long an older answer is used while the name server is asked again, in ms: a slow one must not delay the requests of calls. */
+/** How long an older answer is used while the name server is asked again, in ms: a slow one must not delay the requests of calls. An answer that is older still is used only while the name servers fail. */
 const SERVES_MS = 300_000;
 /** Endpoints choose the names, so the numbers of known and open ones, and of their servers, are bounded. */
 const MAX_KNOWN = 1000;
@@ -32,29 +32,35 @@ export interface HostLookup {
 
 type Use<T> = (answer: T | undefined) => void;
 
+interface Known<T> {
+  readonly answer: T | undefined;
+  readonly askAgainMs: number;
+  readonly servesUntilMs: number;
+}
+
 /** Queries to name servers, with their answers. Callers with the same question share one query. */
 class Questions<T> {
   readonly #nowMs: () => number;
   readonly #failed: () => void;
-  readonly #known: BoundedMap<string, { answer: T | undefined; askAgainMs: number }>;
+  readonly #known = new BoundedMap<string, Known<T>>({ count: MAX_KNOWN });
   /** Callbacks that wait for an answer. */
   readonly #open = new Map<string, Use<T>[]>();
 
   constructor(nowMs: () => number, failed: () => void) {
     this.#nowMs = nowMs;
     this.#failed = failed;
-    this.#known = new BoundedMap({ count: MAX_KNOWN, age: { ms: SERVES_MS, nowMs } });
   }
 
   /** Calls `use` with the answer, at once if there has been one; with undefined if there is none. */
   ask(key: string, question: () => Promise<T>, use: Use<T>): void {
-    const known = this.#known.get(key);
+    const last = this.#known.get(key);
+    const known = last && last.servesUntilMs > this.#nowMs() ? last : undefined;
     if (known) use(known.answer);
     if (known && known.askAgainMs > this.#nowMs()) return;
     const users = known ? [] : [use];
     const waiting = this.#open.get(key);
     if (waiting) waiting.push(...users);
-    else if (this.#open.size >= MAX_OPEN) for (const user of users) user(undefined);
+    else if (this.#open.size >= MAX_OPEN) for (const user of users) user(last?.answer);
     else this.#send(key, question, users);
   }
 
@@ -62,21 +68,22 @@ class Questions<T> {
     this.#open.set(key, users);
     question().then(
       (answer) => {
-        this.#known.set(key, { answer, askAgainMs: this.#nowMs() + TTL_MS });
         this.#settle(key, answer);
       },
-      () => {
+      (error: unknown) => {
         this.#failed();
         const former = this.#known.get(key);
-        const askAgainMs = this.#nowMs() + TTL_MS;
-        if (former) former.askAgainMs = askAgainMs;
-        else this.#known.set(key, { answer: undefined, askAgainMs });
-        this.#settle(key, former?.answer);
+        if (!isNoRecord(error)) this.#settle(key, former?.answer);
+        // A name that DNS no longer has keeps its answer only for the rest of that answer's time.
+        else if (former && former.servesUntilMs > this.#nowMs())
+          this.#settle(key, former.answer, former.servesUntilMs);
+        else this.#settle(key, undefined);
       },
     );
   }
 
-  #settle(key: string, answer: T | undefined): void {
+  #settle(key: string, answer: T | undefined, servesUntilMs = this.#nowMs() + SERVES_MS): void {
+    this.#known.set(key, { answer, askAgainMs: this.#nowMs() + TTL_MS, servesUntilMs });
     const waiting = this.#open.get(key) ?? [];
     this.#open.delete(key);
     // Each in a turn of its own, so that an error of one does not reach the others.

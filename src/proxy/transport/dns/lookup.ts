@@ -6,6 +6,7 @@ export class Lookup {
   /** Why each question has failed. */
   readonly failures: Map<string, string> = new Map();
   #ttlSeconds = Infinity;
+  #whyOutdated: string | undefined;
   readonly #answers = new Map<string, Promise<readonly unknown[]>>();
   readonly #former: ReadonlyMap<string, Promise<readonly unknown[]>>;
 
@@ -27,6 +28,11 @@ export class Lookup {
     return this.#ttlSeconds;
   }
 
+  /** Why former records have had to stay; undefined if none has. A question that has never had records may fail without harm. */
+  get whyOutdated(): string | undefined {
+    return this.#whyOutdated;
+  }
+
   readonly noteTtl = (seconds: number): void => {
     this.#ttlSeconds = Math.min(this.#ttlSeconds, seconds);
   };
@@ -34,7 +40,9 @@ export class Lookup {
   async #instead(question: string, error: unknown): Promise<readonly unknown[]> {
     if (isNoRecord(error)) return [];
     this.failures.set(question, whyFailed(error));
-    return (await this.#former.get(question)) ?? [];
+    const records = (await this.#former.get(question)) ?? [];
+    if (records.length > 0) this.#whyOutdated = whyFailed(error);
+    return records;
   }
 }
 

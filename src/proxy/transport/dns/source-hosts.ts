@@ -1,7 +1,6 @@
 import { canonicalHost } from '../../../common/ip-address.ts';
 import { SetMap } from '../../../common/set-map.ts';
-import type { Runtime } from '../../base/runtime.ts';
-import { allAddressesOf, WatchedNames, type NameResolver } from './watched-names.ts';
+import type { WatchedNames } from './watched-names.ts';
 
 /** The addresses of the host names in `sources`, and of their SIP servers. */
 export class SourceHosts {
@@ -11,12 +10,10 @@ export class SourceHosts {
   /** The addresses under which each name is listed there. */
   readonly #listed = new Map<string, readonly string[]>();
 
-  constructor(runtime: Runtime, resolver: NameResolver) {
-    this.#names = new WatchedNames(runtime, resolver, {
-      of: 'source',
-      answered: (name, _addresses, hasChanged) => {
-        if (hasChanged) this.#list(name);
-      },
+  constructor(names: WatchedNames) {
+    this.#names = names;
+    names.follow('source', (name, { areOthersRemembered }) => {
+      if (areOthersRemembered) this.#list(name);
     });
   }
 
@@ -31,13 +28,14 @@ export class SourceHosts {
     this.#listenersOf = new SetMap();
     for (const [listener, names] of byListener)
       for (const name of names) this.#listenersOf.add(name, listener);
-    this.#names.replace(new Map([...byListener.values()].flat().map((name) => [name, [undefined]])));
-    for (const name of this.#listed.keys()) if (!this.#names.all.has(name)) this.#list(name);
+    const names = [...byListener.values()].flat();
+    this.#names.replace('source', new Map(names.map((name) => [name, [undefined]])));
+    for (const name of new Set([...this.#listed.keys(), ...names])) this.#list(name);
   }
 
   #list(name: string): void {
-    const known = this.#names.all.get(name);
-    const addresses = known ? allAddressesOf(known).map(canonicalHost) : [];
+    const known = this.#names.get('source', name);
+    const addresses = known?.remembered({ withServers: true }).map(canonicalHost) ?? [];
     for (const address of this.#listed.get(name) ?? []) this.#namesAt.delete(address, name);
     for (const address of addresses) this.#namesAt.add(address, name);
     if (known) this.#listed.set(name, addresses);

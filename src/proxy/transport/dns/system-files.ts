@@ -13,11 +13,16 @@ export interface SearchRules {
   readonly ndots: number;
 }
 
+interface Reading<Content> {
+  version: string | undefined;
+  readonly content: Promise<Content>;
+}
+
 /** A file of the system, parsed again whenever it has changed. A missing file counts as empty. */
 export class SystemFile<Content> {
   readonly #path: string;
   readonly #parse: (text: string) => Content;
-  #last: { version: string; content: Promise<Content> } | undefined;
+  #last: Reading<Content> | undefined;
 
   constructor(path: string, parse: (text: string) => Content) {
     this.#path = path;
@@ -27,12 +32,17 @@ export class SystemFile<Content> {
   async read(): Promise<Content> {
     const { ino, mtimeMs, size } = (await stat(this.#path).catch(() => undefined)) ?? {};
     const version = [ino, mtimeMs, size].join();
-    if (this.#last?.version !== version)
-      this.#last = {
-        version,
-        content: readFile(this.#path, 'latin1').then(this.#parse, () => this.#parse('')),
-      };
-    return this.#last.content;
+    if (this.#last?.version === version) return this.#last.content;
+    const former = this.#last?.content;
+    const content = readFile(this.#path, 'latin1').then(this.#parse, () => {
+      if (ino === undefined) return this.#parse('');
+      // The process may have had no descriptor left, so the file is read again next time.
+      last.version = undefined;
+      return former ?? this.#parse('');
+    });
+    const last: Reading<Content> = { version, content };
+    this.#last = last;
+    return content;
   }
 }
 

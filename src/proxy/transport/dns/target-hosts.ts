@@ -4,24 +4,14 @@ import { canonicalHost } from '../../../common/ip-address.ts';
 import { orderForCall } from '../../../common/rendezvous.ts';
 import { SetMap } from '../../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
-import { AddressLookup, notFound, type ResolveName } from '../../../runtime/address-lookup.ts';
+import { AddressLookup, type FindAddresses } from '../../../runtime/address-lookup.ts';
 import type { TargetAddress, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { NO_SITE } from '../../../sites/view.ts';
-import type { Runtime } from '../../base/runtime.ts';
 import type { Sites } from '../../base/sites.ts';
-import { addressesInOrder, findServers, type DomainServers } from './domain-servers.ts';
-import { HostAddresses } from './host-addresses.ts';
-import { newDns } from './name-servers.ts';
-import {
-  WatchedNames,
-  type FindServers,
-  type NameResolver,
-  type ResolveAll,
-  type WatchedName,
-} from './watched-names.ts';
+import { addressesInOrder, type DomainServers } from './domain-servers.ts';
+import type { WatchedName } from './watched-name.ts';
+import type { WatchedNames } from './watched-names.ts';
 
-/** How long an address counts after its last answer, in ms: a name server may return only some addresses at a time. */
-const REMEMBERED_MS = 3_600_000;
 const NO_SERVERS: DomainServers = new Map();
 
 /** Where requests to a target are sent. */
@@ -47,10 +37,10 @@ export interface ServerChoice {
   allows(transport: Transport): boolean;
 }
 
-/** Who may call under a name in the config. */
-interface KnownName {
-  /** Its addresses, and when each one was last in an answer. */
-  readonly addresses: Map<string, number>;
+/** How the config lists a name. */
+interface ListedName {
+  /** Whether the servers in its SRV records count. */
+  readonly withServers: boolean;
   /** The sites with which the config lists it. */
   readonly sites: readonly string[];
 }
@@ -58,43 +48,30 @@ interface KnownName {
 type ReachedSites = Pick<Sites, 'own' | 'reaches'>;
 
 /** The addresses of all targets that this pod reaches. Names count by what they resolve to. */
-export class TargetHosts implements NameResolver {
-  readonly resolve: ResolveAll;
-  readonly findServers: FindServers;
-  readonly #runtime: Runtime;
+export class TargetHosts {
+  /** For a socket that is given a name: one that had no address yet, or comes from the record of an older pod. */
+  readonly find: FindAddresses;
   readonly #watched: WatchedNames;
   #literals: ReadonlySet<string> = new Set();
-  #names: ReadonlyMap<string, KnownName> = new Map();
+  #names: ReadonlyMap<string, ListedName> = new Map();
   /** The names of each address; undefined after a change, until they are needed. */
   #byAddress: SetMap<string> | undefined;
   #sites: ReachedSites = { own: NO_SITE, reaches: () => true };
   #changed: () => void = () => undefined;
   #serversOn: (address: string) => readonly KnownServer[] = () => [];
 
-  /** Sources, media relays and sockets use the same two functions. */
-  constructor(runtime: Runtime, resolve?: ResolveAll, find?: FindServers) {
-    const dns = newDns();
-    const hosts = new HostAddresses(dns);
-    this.#runtime = runtime;
-    this.resolve = resolve ?? hosts.of.bind(hosts);
-    this.findServers = find ?? findServers.bind(undefined, dns);
-    this.#watched = new WatchedNames(runtime, this, { of: 'target', answered: this.#learn.bind(this) });
+  constructor(watched: WatchedNames) {
+    this.#watched = watched;
+    this.find = watched.find;
+    watched.follow('target', (_name, { areOthersRemembered, isOtherAnswer }) => {
+      if (areOthersRemembered) this.#byAddress = undefined;
+      if (isOtherAnswer) this.#changed();
+    });
   }
-
-  /** For a socket that is given a name: one that has no address yet, or comes from the record of an older pod. */
-  readonly resolveName: ResolveName = (name, { family }, use) => {
-    const settle = (all: readonly string[]): void => {
-      const found = all
-        .map((address) => ({ address, family: isIP(address) }))
-        .filter((each) => each.family === family);
-      use(found.length === 0 ? notFound(name) : null, found);
-    };
-    this.resolve(name).then(settle, settle.bind(undefined, []));
-  };
 
   /** The same as the `lookup` option of connections from this local address. */
   lookupFrom(bind: string): LookupFunction {
-    return new AddressLookup(bind, this.#runtime.monotonicMs, this.resolveName).all;
+    return new AddressLookup(bind, this.find).all;
   }
 
   /** A request to this address has got no response. Its name may have other addresses by now. */
@@ -136,13 +113,8 @@ export class TargetHosts implements NameResolver {
     return [...this.#names.keys()];
   }
 
-  /** The names in the config whose last lookup has failed. */
-  get failing(): string[] {
-    return this.#watched.failing;
-  }
-
   hasResolved(name: string): boolean {
-    return (this.#names.get(name)?.addresses.size ?? 0) > 0;
+    return this.#addressesOf(name).length > 0;
   }
 
   /** Whether a message comes from a target. A connection that was made to a name is known by it. */
@@ -157,7 +129,20 @@ export class TargetHosts implements NameResolver {
   }
 
   #namesAt(address: string): ReadonlySet<string> {
-    return (this.#byAddress ??= byAddress(this.#names, this.#sites)).get(address);
+    return (this.#byAddress ??= this.#index()).get(address);
+  }
+
+  #index(): SetMap<string> {
+    const all = new SetMap<string>();
+    for (const [name, { sites }] of this.#names)
+      for (const address of this.#addressesOf(name))
+        if (sites.some((site) => this.#sites.reaches(site, address))) all.add(address, name);
+    return all;
+  }
+
+  #addressesOf(name: string): string[] {
+    const listed = this.#names.get(name);
+    return (listed && this.#watched.get('target', name)?.remembered(listed)) ?? [];
   }
 
   /**
@@ -182,7 +167,7 @@ export class TargetHosts implements NameResolver {
   #resolved(target: TargetAddress, choice: ServerChoice): readonly TargetServer[] {
     const { callId, family } = choice;
     const { address: name, byDns = [target.transport] } = target;
-    const known = this.#watched.all.get(name);
+    const known = this.#watched.get('target', name);
     if (known === undefined) return [target];
     // A target that names TLS is reached from any listener.
     const transports = byDns.filter((each) => choice.allows(each) || (each === 'TLS' && byDns.length === 1));
@@ -217,33 +202,15 @@ export class TargetHosts implements NameResolver {
     this.#literals = new Set(
       all.filter(({ address }) => !names.has(address)).map(({ address }) => canonicalHost(address)),
     );
-    const knownAs = (name: string): KnownName => ({
-      addresses: this.#names.get(name)?.addresses ?? new Map<string, number>(),
-      sites: [...sites.get(name)],
-    });
-    this.#names = new Map([...names.keys()].map((name) => [name, knownAs(name)]));
+    this.#names = new Map(
+      [...names].map(([name, { length }]) => [
+        name,
+        { withServers: length > 0, sites: [...sites.get(name)] },
+      ]),
+    );
     this.#byAddress = undefined;
-    this.#watched.replace(names);
+    this.#watched.replace('target', names);
   }
-
-  #learn(name: string, addresses: readonly string[], hasChanged: boolean): void {
-    const known = this.#names.get(name)?.addresses;
-    if (!known) return;
-    const nowMs = this.#runtime.monotonicMs();
-    if (addresses.some((address) => !known.has(address))) this.#byAddress = undefined;
-    for (const address of addresses) known.set(address, nowMs);
-    for (const [address, answeredMs] of known)
-      if (nowMs - answeredMs > REMEMBERED_MS && known.delete(address)) this.#byAddress = undefined;
-    if (hasChanged) this.#changed();
-  }
-}
-
-function byAddress(names: ReadonlyMap<string, KnownName>, reached: ReachedSites): SetMap<string> {
-  const all = new SetMap<string>();
-  for (const [name, { addresses, sites }] of names)
-    for (const address of addresses.keys())
-      if (sites.some((site) => reached.reaches(site, address))) all.add(address, name);
-  return all;
 }
 
 /** The transport of a domain, unless DNS chooses it. */
@@ -252,8 +219,8 @@ function namedTransport({ byDns = [] }: TargetAddress): Transport | undefined {
 }
 
 /** A name with a port has none (RFC 3263 §4.2). */
-function serversOfDomain(target: TargetAddress, { domains }: WatchedName): DomainServers {
-  return (target.byDns && domains.get(namedTransport(target))?.servers) ?? NO_SERVERS;
+function serversOfDomain(target: TargetAddress, known: WatchedName): DomainServers {
+  return (target.byDns && known.serversFor(namedTransport(target))) ?? NO_SERVERS;
 }
 
 /** The host of that name itself, if it has a port or no SRV records (RFC 3263 §4.2). */

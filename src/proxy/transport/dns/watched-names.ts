@@ -1,121 +1,184 @@
+import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import { SECOND_MS } from '../../../common/time-units.ts';
-import type { Transport } from '../../../common/transport.ts';
+import { BoundedMap } from '../../../common/bounded-map.ts';
+import type { FindAddresses, HostNames } from '../../../runtime/address-lookup.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { DomainServers, ServerSearch } from './domain-servers.ts';
-import type { AddressQuestion } from './host-addresses.ts';
-import { isNoRecord, Lookup, whyFailed } from './lookup.ts';
+import { findServers } from './domain-servers.ts';
+import { HostAddresses } from './host-addresses.ts';
+import { newDns } from './name-servers.ts';
+import {
+  WatchedName,
+  type FindServers,
+  type NameChange,
+  type NameParts,
+  type ResolveAll,
+  type WantedDomains,
+} from './watched-name.ts';
 
 /** A name is looked up again after its TTL, within these limits, in ms. */
 const REFRESH_MS = { least: 2_000, most: 30_000 };
-/** The same for a name that has no address yet, and after its addresses have fallen silent. */
+/** The same for a name that has no address yet, after its addresses have fallen silent, and while sockets ask for it. */
 const RETRY_MS = 5_000;
-/** So many names are looked up at once. A config may have thousands. */
+/** The same while sockets ask for a name that has no address, such as that of a member that is about to start. */
+const URGENT_MS = 1_000;
+/** So many names of one use are looked up at once. A config may have thousands, which must not delay those of other uses. */
 const MAX_QUERIES = 32;
-/** Servers of a domain, and addresses of each: far more than a request is tried at, since all of them may send calls. */
-const MAX_KNOWN = 64;
-const KNOWN = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
+/** Names that nobody watches, such as one in the record of an older call, are kept up to this number and for this time after their last use. */
+const UNWATCHED = { count: 1_000, ms: 300_000 };
 
-/** Resolves to all addresses of a name, or rejects. */
-export type ResolveAll = (name: string, question?: AddressQuestion) => Promise<readonly string[]>;
+/** What a pod needs a name for. It is also the label of the metric for failures. */
+export type NameUse =
+  'collector' | 'contact' | 'hook' | 'member' | 'receiver' | 'relay' | 'source' | 'target';
 
-/** Resolves to the servers of a domain, or rejects. */
-export type FindServers = (domain: string, search: ServerSearch) => Promise<DomainServers>;
+/** Earlier releases left these names to the system, which may know them from other sources than DNS. */
+const OF_SYSTEM: readonly NameUse[] = ['collector', 'hook', 'member', 'receiver'];
 
-/** The two questions about a name. */
-export interface NameResolver {
-  readonly resolve: ResolveAll;
-  readonly findServers: FindServers;
-}
-
-/** The transports for which the servers of a name are looked for; undefined stands for any. A name with a port has none. */
-export type WantedDomains = readonly (Transport | undefined)[];
-
-/** The last answers for a name. */
-export interface WatchedName {
-  /** The addresses of the name itself, in the order of the answer. */
-  readonly own: readonly string[];
-  readonly domains: ReadonlyMap<Transport | undefined, { readonly servers: DomainServers }>;
-  /** Whether the last lookup of its addresses has failed. */
-  readonly isFailing: boolean;
-}
-
-interface Domain {
-  servers: DomainServers;
-  /** The lookup that has found them. */
-  lookup: Lookup;
-}
-
-interface Entry extends WatchedName {
+/** A name whose last lookup has failed. */
+export interface FailingName {
   readonly name: string;
-  own: readonly string[];
-  domains: ReadonlyMap<Transport | undefined, Domain>;
-  isFailing: boolean;
-  /** The TTL of its own addresses. */
-  ttlSeconds: number;
-  askedMs: number;
+  readonly uses: readonly NameUse[];
+  readonly why: string;
+  /** Whether an earlier answer is in use. */
+  readonly hasResolved: boolean;
+}
+
+interface Entry {
+  readonly known: WatchedName;
   timer: TimerEntry | undefined;
 }
 
-/** Who watches the names. */
-export interface NameWatcher {
-  /** The label of the metric for failures. */
-  readonly of: 'relay' | 'source' | 'target';
-  /** A name has got an answer: these addresses of its own, or of its servers. */
-  answered(name: string, addresses: readonly string[], hasChanged: boolean): void;
+/** The names of one use. */
+interface Watch {
+  wanted: ReadonlyMap<string, WantedDomains>;
+  /** Those that wait for a lookup, in order, and the number of lookups in progress. */
+  due: Set<Entry>;
+  queries: number;
+  answered: (name: string, change: NameChange) => void;
 }
 
-/** Keeps the host names of the config resolved. A name follows its TTL, and keeps its last answer while DNS fails. */
+/** The one store of a pod's host names, whatever they are for. A name follows its TTL, and keeps its last answer while DNS fails. */
 export class WatchedNames {
   readonly #runtime: Runtime;
-  readonly #resolver: NameResolver;
-  readonly #watcher: NameWatcher;
-  #entries: ReadonlyMap<string, Entry> = new Map();
-  /** The names that wait for a lookup, in order, and those that have one. */
-  #due = new Set<Entry>();
-  readonly #asked = new Set<Entry>();
+  readonly #parts: NameParts;
+  readonly #watches = new Map<NameUse, Watch>();
+  readonly #entries = new Map<string, Entry>();
+  readonly #unwatched: BoundedMap<string, Entry>;
 
-  constructor(runtime: Runtime, resolver: NameResolver, watcher: NameWatcher) {
+  constructor(runtime: Runtime, resolve?: ResolveAll, find?: FindServers) {
+    const dns = newDns();
+    const hosts = new HostAddresses(dns);
+    const nowMs = runtime.monotonicMs;
     this.#runtime = runtime;
-    this.#resolver = resolver;
-    this.#watcher = watcher;
+    this.#unwatched = new BoundedMap({ count: UNWATCHED.count, age: { ms: UNWATCHED.ms, nowMs } });
+    this.#parts = {
+      resolve: resolve ?? hosts.of.bind(hosts),
+      findServers: find ?? findServers.bind(undefined, dns),
+      nowMs,
+      answered: ({ name }, change) => {
+        for (const [, watch] of this.#watchesOf(name)) watch.answered(name, change);
+      },
+      failed: ({ name }, { isKnown, question, why }) => {
+        for (const [of] of this.#watchesOf(name)) runtime.metrics.dnsFailures.inc({ of });
+        const fields = { code: 'DNS_FAILED', name, question, why };
+        if (!isKnown) runtime.log.warn('DNS lookup failed; keeping the last answer', fields);
+      },
+    };
   }
 
-  get all(): ReadonlyMap<string, WatchedName> {
-    return this.#entries;
-  }
-
-  /** The names whose last lookup has failed. */
-  get failing(): string[] {
-    return [...this.#entries.values()].filter(({ isFailing }) => isFailing).map(({ name }) => name);
-  }
-
-  /** Replaces the names, and looks them up. Those that stay keep their answers, and new ones come first. */
-  replace(wanted: ReadonlyMap<string, WantedDomains>): void {
-    const former = this.#entries;
-    for (const { name, timer } of former.values()) if (!wanted.has(name)) this.#runtime.wheel.clear(timer);
-    const entries = [...wanted].map(([name, domains]) =>
-      withDomains(former.get(name) ?? newEntry(name), domains),
+  get failing(): FailingName[] {
+    return [...this.#entries.values()].flatMap(({ known: { failure: why, hasResolved, name } }) =>
+      why === undefined ? [] : { name, uses: this.#watchesOf(name).map(([use]) => use), why, hasResolved },
     );
-    this.#entries = new Map(entries.map((entry) => [entry.name, entry]));
-    this.#due = new Set([...entries.filter(({ name }) => !former.has(name)), ...entries]);
+  }
+
+  /** The answers for a name, if it is among those of this use. */
+  get(use: NameUse, name: string): WatchedName | undefined {
+    return this.#watches.get(use)?.wanted.has(name) === true ? this.#entries.get(name)?.known : undefined;
+  }
+
+  /** Sets the function that is called after each answer for a name of this use. */
+  follow(use: NameUse, answered: Watch['answered']): void {
+    this.#watchFor(use).answered = answered;
+  }
+
+  /** The names of a use that needs only their own addresses. */
+  of(use: NameUse): HostNames {
+    const keep = (hosts: readonly string[]): void => {
+      const wanted = new Map(hosts.filter((host) => isIP(host) === 0).map((name) => [name, []]));
+      if (!isDeepStrictEqual(wanted, this.#watchFor(use).wanted)) this.replace(use, wanted);
+    };
+    return { keep, find: this.find };
+  }
+
+  /** Replaces the names of a use, and looks them up. Those that stay keep their answers, and new ones come first. */
+  replace(use: NameUse, wanted: ReadonlyMap<string, WantedDomains>): void {
+    const watch = this.#watchFor(use);
+    const former = watch.wanted;
+    watch.wanted = wanted;
+    for (const name of former.keys()) if (!wanted.has(name)) this.#release(name);
+    const entries = [...wanted.keys()].map((name) => this.#adjust(this.#entryFor(name)));
+    watch.due = new Set([...entries.filter(({ known }) => !former.has(known.name)), ...entries]);
     this.#askNext();
   }
+
+  /** The addresses of a host for a socket, those of IPv4 first. An old answer is given at once, and renewed in the background. */
+  readonly find: FindAddresses = async (host) => {
+    if (isIP(host) !== 0) return [host];
+    const entry = this.#entryFor(host);
+    if (!this.#entries.has(host)) this.#unwatched.set(host, entry);
+    const { known } = entry;
+    if (!known.isAsked && known.ageMs >= (known.own.length > 0 ? RETRY_MS : URGENT_MS)) void this.#ask(entry);
+    return (await known.addresses()).toSorted((one, other) => isIP(one) - isIP(other));
+  };
 
   /** Looks a name up before its time, because its addresses do not answer. */
   doubt(name: string): void {
     const entry = this.#entries.get(name);
-    if (!entry || this.#asked.has(entry) || this.#due.has(entry)) return;
-    this.#askAgain(entry, Math.min(RETRY_MS, refreshMsOf(entry)));
+    if (!entry || entry.known.isAsked || this.#watchesOf(name).some(([, { due }]) => due.has(entry))) return;
+    this.#askAgain(entry, Math.min(RETRY_MS, refreshMsOf(entry.known)));
+  }
+
+  #watchFor(use: NameUse): Watch {
+    const empty = { wanted: new Map(), due: new Set<Entry>(), queries: 0, answered: () => undefined };
+    const watch = this.#watches.get(use) ?? empty;
+    this.#watches.set(use, watch);
+    return watch;
+  }
+
+  #watchesOf(name: string): [NameUse, Watch][] {
+    return [...this.#watches].filter(([, { wanted }]) => wanted.has(name));
+  }
+
+  #entryFor(name: string): Entry {
+    const entry = this.#entries.get(name) ?? this.#unwatched.get(name);
+    return entry ?? { known: new WatchedName(name, this.#parts), timer: undefined };
+  }
+
+  /** Makes the lookups of a name ask what all its uses need. */
+  #adjust(entry: Entry): Entry {
+    const { known } = entry;
+    const watches = this.#watchesOf(known.name);
+    known.want(watches.flatMap(([, { wanted }]) => wanted.get(known.name) ?? []));
+    known.mayBeLocal = watches.some(([use]) => OF_SYSTEM.includes(use));
+    this.#unwatched.delete(known.name);
+    this.#entries.set(known.name, entry);
+    return entry;
+  }
+
+  #release(name: string): void {
+    const entry = this.#adjust(this.#entryFor(name));
+    if (this.#watchesOf(name).length > 0) return;
+    this.#runtime.wheel.clear(entry.timer);
+    this.#entries.delete(name);
   }
 
   /** The interval counts from the start of the last lookup. */
   #askAgain(entry: Entry, intervalMs: number): void {
-    const { monotonicMs, wheel } = this.#runtime;
-    const waitMs = entry.askedMs + intervalMs - monotonicMs();
+    const { wheel } = this.#runtime;
+    const waitMs = intervalMs - entry.known.ageMs;
     const ask = (): void => {
-      this.#due.add(entry);
+      for (const [, { due }] of this.#watchesOf(entry.known.name)) due.add(entry);
       this.#askNext();
     };
     wheel.clear(entry.timer);
@@ -124,114 +187,27 @@ export class WatchedNames {
   }
 
   #askNext(): void {
-    for (const entry of this.#due) {
-      if (this.#asked.size >= MAX_QUERIES) return;
-      if (this.#asked.has(entry)) continue;
-      this.#due.delete(entry);
-      this.#asked.add(entry);
-      this.#runtime.wheel.clear(entry.timer);
-      entry.askedMs = this.#runtime.monotonicMs();
-      void this.#ask(entry);
-    }
+    for (const watch of this.#watches.values())
+      for (const entry of watch.due) {
+        if (watch.queries >= MAX_QUERIES) break;
+        if (!entry.known.isAsked) void this.#ask(entry, watch);
+      }
   }
 
-  async #ask(entry: Entry): Promise<void> {
-    const searches = [...entry.domains].map(([only, domain]) => this.#search(entry, domain, only));
-    const lookup = new Lookup();
-    try {
-      this.#learn(
-        entry,
-        await this.#resolver.resolve(entry.name, { former: entry.own, noteTtl: lookup.noteTtl }),
-      );
-      entry.ttlSeconds = lookup.ttlSeconds;
-    } catch (error) {
-      for (const search of searches) await search;
-      // A domain with servers needs no address of its own.
-      if (isNoRecord(error) && hasServers(entry)) this.#learn(entry, []);
-      else this.#failed(entry, whyFailed(error));
-    }
-    for (const search of searches) await search;
-    this.#asked.delete(entry);
-    if (this.#entries.get(entry.name) === entry) this.#askAgain(entry, refreshMsOf(entry));
+  /** `watch` is the use in whose turn the name is asked. A name that a socket needs does not wait for a turn. */
+  async #ask(entry: Entry, watch?: Watch): Promise<void> {
+    const { known } = entry;
+    for (const { due } of this.#watches.values()) due.delete(entry);
+    this.#runtime.wheel.clear(entry.timer);
+    if (watch) watch.queries++;
+    await known.lookUp();
+    if (watch) watch.queries--;
+    if (this.#entries.get(known.name) === entry) this.#askAgain(entry, refreshMsOf(known));
     this.#askNext();
   }
-
-  #learn(entry: Entry, addresses: readonly string[]): void {
-    const hasChanged = !isDeepStrictEqual(new Set(entry.own), new Set(addresses));
-    entry.own = addresses;
-    entry.isFailing = false;
-    this.#watcher.answered(entry.name, addresses, hasChanged);
-  }
-
-  #failed(entry: Entry, why: string): void {
-    this.#report(entry.name, `${entry.name} A`, why, entry.isFailing);
-    entry.isFailing = true;
-  }
-
-  async #search({ name }: Entry, domain: Domain, only: Transport | undefined): Promise<void> {
-    const { lookup: former, servers: before } = domain;
-    const lookup = new Lookup(former);
-    try {
-      domain.servers = await this.#resolver.findServers(name, { lookup, only, bounds: KNOWN });
-      domain.lookup = lookup;
-    } catch (error) {
-      lookup.failures.set(`${name} SRV`, whyFailed(error));
-    }
-    for (const [question, why] of lookup.failures)
-      this.#report(name, question, why, former.failures.has(question));
-    // The order of the transports is their preference.
-    this.#watcher.answered(
-      name,
-      addressesOf(domain.servers),
-      !isDeepStrictEqual([...before], [...domain.servers]),
-    );
-  }
-
-  /** A failure that lasts is logged once. */
-  #report(name: string, question: string, why: string, isKnown: boolean): void {
-    const { log, metrics } = this.#runtime;
-    metrics.dnsFailures.inc({ of: this.#watcher.of });
-    if (!isKnown)
-      log.warn('DNS lookup failed; keeping the last answer', { code: 'DNS_FAILED', name, question, why });
-  }
 }
 
-/** The addresses of a name, and of all its servers. */
-export function allAddressesOf({ domains, own }: WatchedName): string[] {
-  return [...own, ...[...domains.values()].flatMap(({ servers }) => addressesOf(servers))];
-}
-
-function addressesOf(servers: DomainServers): string[] {
-  return [...servers.values()].flat().flatMap(({ addresses }) => addresses);
-}
-
-function hasServers({ domains }: Entry): boolean {
-  return [...domains.values()].some(({ servers }) => servers.size > 0);
-}
-
-function refreshMsOf(entry: Entry): number {
-  if (entry.isFailing && allAddressesOf(entry).length === 0) return RETRY_MS;
-  const ttls = [entry, ...[...entry.domains.values()].map(({ lookup }) => lookup)].map(
-    ({ ttlSeconds }) => ttlSeconds,
-  );
-  return Math.max(REFRESH_MS.least, Math.min(REFRESH_MS.most, SECOND_MS * Math.min(...ttls)));
-}
-
-function newEntry(name: string): Entry {
-  return {
-    name,
-    own: [],
-    domains: new Map(),
-    isFailing: false,
-    ttlSeconds: Infinity,
-    askedMs: -Infinity,
-    timer: undefined,
-  };
-}
-
-function withDomains(entry: Entry, wanted: WantedDomains): Entry {
-  const domainFor = (only: Transport | undefined): Domain =>
-    entry.domains.get(only) ?? { servers: new Map(), lookup: new Lookup() };
-  entry.domains = new Map(wanted.map((only) => [only, domainFor(only)]));
-  return entry;
+function refreshMsOf({ failure, hasResolved, ttlMs }: WatchedName): number {
+  if (failure !== undefined && !hasResolved) return RETRY_MS;
+  return Math.max(REFRESH_MS.least, Math.min(REFRESH_MS.most, ttlMs));
 }

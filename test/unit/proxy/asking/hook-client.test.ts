@@ -6,6 +6,7 @@ import https from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HttpHookClient } from '../../../../src/proxy/asking/hook-client.ts';
+import { SYSTEM_NAMES } from '../../../../src/runtime/address-lookup.ts';
 import { CertificateAuthority } from '../../../../workbench/kubernetes/server/certificates.ts';
 
 let server: http.Server;
@@ -24,7 +25,7 @@ function fileWith(text: string): string {
   return join(directory, 'file');
 }
 
-function post(hook: object, client = new HttpHookClient(() => nowMs)): Promise<unknown> {
+function post(hook: object, client = new HttpHookClient(() => nowMs, SYSTEM_NAMES.find)): Promise<unknown> {
   return new Promise((resolve) => client.post(hook, '{"ü":1}', resolve));
 }
 
@@ -41,7 +42,7 @@ test('requests share a connection, and carry the token that its file has now', a
     ports.add(request.socket.remotePort);
     response.end(`${request.method} ${request.headers.authorization} ${request.headers['content-length']}`);
   });
-  const client = new HttpHookClient(() => nowMs);
+  const client = new HttpHookClient(() => nowMs, SYSTEM_NAMES.find);
   expect(await post({ url, tokenFile: fileWith('\uFEFFone\r\n') }, client)).toBe('POST Bearer one 8');
   nowMs += 2_000;
   await new Promise(setImmediate);
@@ -52,7 +53,9 @@ test('requests share a connection, and carry the token that its file has now', a
 test('the check of a path opens a connection, and sends nothing', async () => {
   const url = await serve(() => undefined);
   const closed = once(server, 'connection').then(([socket]) => once(socket, 'close').then(() => socket));
-  await new Promise((resolve) => new HttpHookClient(() => nowMs).connect({ url }, resolve));
+  await new Promise((resolve) =>
+    new HttpHookClient(() => nowMs, SYSTEM_NAMES.find).connect({ url }, resolve),
+  );
   expect((await closed).bytesRead).toBe(0);
 });
 
@@ -63,7 +66,7 @@ test('a request that meets a stale connection is sent once more, on a new one', 
     else response.end('fresh');
     used.add(socket);
   });
-  const client = new HttpHookClient(() => nowMs);
+  const client = new HttpHookClient(() => nowMs, SYSTEM_NAMES.find);
   await Promise.all([post({ url }, client), post({ url }, client)]);
   await new Promise(setImmediate);
   expect(await post({ url }, client)).toBe('fresh');
@@ -76,7 +79,7 @@ test('the limits of a response count anew for each request on a connection', asy
     response.writeContinue();
     response.end('a'.repeat(16_000));
   });
-  const client = new HttpHookClient(() => nowMs);
+  const client = new HttpHookClient(() => nowMs, SYSTEM_NAMES.find);
   for (let count = 0; count < 12; count++) expect(await post({ url }, client)).toHaveLength(16_000);
   expect(ports.size).toBeLessThan(3);
 });
@@ -138,27 +141,20 @@ describe('a hook has failed', () => {
 
 test('a request that is stopped closes the connection of a trickling answer', async () => {
   const url = await serve((_request, response) => response.write('{'));
-  const stop = new HttpHookClient(() => nowMs).post({ url }, '{}', () => undefined);
+  const stop = new HttpHookClient(() => nowMs, SYSTEM_NAMES.find).post({ url }, '{}', () => undefined);
   const [, response] = await once(server, 'request');
   stop();
   await once(response, 'close');
   expect(response.writableFinished).toBe(false);
 });
 
-test('all requests wait for one lookup of a name', async () => {
-  const url = (await serve((_request, response) => response.end('found'))).replace(
-    '127.0.0.1',
-    'router.invalid',
-  );
-  const lookups = [];
+test('a hook is reached at the address that the pod knows for its name', async () => {
+  const url = await serve((request, response) => response.end(request.headers.host));
   const client = new HttpHookClient(
     () => nowMs,
-    (_name, _options, use) => lookups.push(use),
+    () => Promise.resolve(['127.0.0.1']),
   );
-  const answers = Promise.all([1, 2, 3].map(() => post({ url }, client)));
-  await new Promise(setImmediate);
-  lookups[0](null, [{ address: '127.0.0.1', family: 4 }]);
-  expect([await answers, lookups.length]).toEqual([['found', 'found', 'found'], 1]);
+  expect(await post({ url: url.replace('127.0.0.1', 'router.invalid') }, client)).toMatch(/^router.invalid:/);
 });
 
 test('HTTPS trusts only the CA in caFile', async () => {

@@ -15,7 +15,11 @@ let hep: HepExport;
 beforeEach(async () => {
   collector = await HepCollector.start('TCP');
   pod = new TestPod(proxyConfig({ topologyHiding: { callId: 'mask' } }));
-  hep = new HepExport(pod.runtime, { config: pod.config, events: pod.pod.events });
+  hep = new HepExport(pod.runtime, {
+    config: pod.config,
+    events: pod.pod.events,
+    names: pod.pod.hostNames.of('collector'),
+  });
   await pod.pod.start();
 });
 

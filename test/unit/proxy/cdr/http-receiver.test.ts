@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { HttpReceiver } from '../../../../src/proxy/cdr/http-receiver.ts';
+import { SYSTEM_NAMES } from '../../../../src/runtime/address-lookup.ts';
 
 async function post(listener: RequestListener, token = 'secret\n'): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'token-'));
@@ -13,10 +14,13 @@ async function post(listener: RequestListener, token = 'secret\n'): Promise<unkn
   const server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
   writeFileSync(tokenFile, token);
-  const receiver = new HttpReceiver({
-    url: `http://127.0.0.1:${server.address().port}/?key=secret`,
-    tokenFile,
-  });
+  const receiver = new HttpReceiver(
+    {
+      url: `http://127.0.0.1:${server.address().port}/?key=secret`,
+      tokenFile,
+    },
+    SYSTEM_NAMES,
+  );
   const failure = await new Promise((resolve) => receiver.send(['{"cdr":"ä"}', '{}'], resolve));
   receiver.close();
   server.close();
@@ -48,7 +52,7 @@ test.each([
 test('a batch counts as unsent if nothing listens, but not if the receiver hangs up on it', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const receiver = new HttpReceiver({ url: `http://127.0.0.1:${server.address().port}/` });
+  const receiver = new HttpReceiver({ url: `http://127.0.0.1:${server.address().port}/` }, SYSTEM_NAMES);
   await once(server.close(), 'close');
   expect(await new Promise((resolve) => receiver.send(['{}'], resolve))).toMatchObject({ isUnsent: true });
   expect(await post((request) => request.destroy())).toMatchObject({ isUnsent: false });

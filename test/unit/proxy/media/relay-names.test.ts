@@ -48,9 +48,9 @@ test('a call stays at its address while DNS rotates, leaves that address out, or
   const { relay } = setUp();
   for (answer of [[ONE, OTHER], RELAYS.filter((each) => each !== relay), undefined]) await wait(31_000);
   expect([commands(), pod.sentTo(CALLER.address, 'INVITE')]).toEqual([[], []]);
-  expect([listed(), pod.pod.relays.names.failing]).toEqual([
+  expect([listed(), pod.pod.hostNames.failing]).toMatchObject([
     RELAYS.filter((each) => each !== relay),
-    [{ name: NAME, hasResolved: true }],
+    [{ name: NAME, uses: ['relay'], hasResolved: true }],
   ]);
 });
 

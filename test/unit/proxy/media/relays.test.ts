@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { MediaRelays, type MediaRelayParts } from '../../../../src/proxy/media/relays.ts';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import type { TargetConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { proxyConfig, sitesOf } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
@@ -28,6 +29,7 @@ test('a relay that does not answer is reported until it is removed, and each cha
   const relays = new MediaRelays(runtime, {
     remoteRelays: { changes: 0 },
     client,
+    hostNames: new WatchedNames(runtime),
     sites: sitesOf(),
     touchReport: () => reports++,
   } as MediaRelayParts);

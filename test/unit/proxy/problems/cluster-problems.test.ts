@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { clusterProblems } from '../../../../src/proxy/problems/cluster-problems.ts';
+import { nameProblems } from '../../../../src/proxy/problems/name-problems.ts';
 import { ProblemList } from '../../../../src/proxy/problems/problem-list.ts';
 import { targetProblems } from '../../../../src/proxy/problems/target-problems.ts';
 import { mergedProblems } from '../../../../src/schema/reports/listed-problem.ts';
@@ -14,8 +15,10 @@ async function watched(settings = {}, layout = {}) {
   const lists = world.pods.map((name) => {
     const { pod } = world.proxy(name);
     const list = new ProblemList(pod.runtime);
-    list.watch(clusterProblems(pod), () =>
-      targetProblems({ ...pod, targetTls: { failures: { reports: [] } } }),
+    list.watch(
+      clusterProblems(pod),
+      () => nameProblems(pod.hostNames.failing),
+      () => targetProblems({ ...pod, targetTls: { failures: { reports: [] } } }),
     );
     list.start();
     return list;
@@ -77,5 +80,7 @@ test('a name that no longer resolves is told from a name that never has', async 
   for (const pod of world.pods) LASTING_FAILURES.noDns(world, { pod, forMs: 200_000 });
   expect(await after(60_000)).toEqual([expect.stringContaining('DNS no longer resolves')]);
   world.configure({ targets: [{ name: 'pbx', addresses: ['misspelt.example:5060'] }] });
-  expect(await after(30_000)).toEqual(['the name misspelt.example of a target does not resolve in DNS']);
+  expect(await after(30_000)).toEqual([
+    expect.stringContaining('the name misspelt.example of a target does not resolve in DNS'),
+  ]);
 });

@@ -1,6 +1,6 @@
 import type { HookClient } from '../../../../src/proxy/asking/hook-client.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import type { ResolveAll } from '../../../../src/proxy/transport/dns/watched-names.ts';
+import type { ResolveAll } from '../../../../src/proxy/transport/dns/watched-name.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import {
   buildRequest,

@@ -3,6 +3,7 @@ import type { ProxyMetrics } from '../../../../src/proxy/base/metrics.ts';
 import { Targets } from '../../../../src/proxy/routes/targets.ts';
 import { Transactions } from '../../../../src/proxy/transactions/transactions.ts';
 import { TargetHosts, type TargetServer } from '../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { Listeners } from '../../../../src/proxy/transport/listeners.ts';
 import type { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
@@ -76,7 +77,7 @@ beforeEach(() => {
     reach: loneReach(),
     runtime,
     sites: sitesOf(),
-    targetHosts: new TargetHosts(runtime),
+    targetHosts: new TargetHosts(new WatchedNames(runtime)),
     transactions,
   });
 });

@@ -1,5 +1,5 @@
 import type { PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
-import type { ResolveAll } from '../../../../src/proxy/transport/dns/watched-names.ts';
+import type { ResolveAll } from '../../../../src/proxy/transport/dns/watched-name.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { MarkedEndpoint } from '../../../../src/schema/reports/observed-servers.ts';
 import { buildResponse, type SipMessage } from '../../../../src/sip/index.ts';

@@ -2,6 +2,7 @@ import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { createServer as createTcpServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { createServer, type TlsOptions } from 'node:tls';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-limits.ts';
@@ -51,7 +52,7 @@ async function trunkTo(server: Server, tls: TargetConfig['tls']): Promise<Trunk>
   const address = { address: HOST, port: (server.address() as AddressInfo).port, transport: 'TLS' } as const;
   const clock = new ManualClock();
   const runtime = fakeRuntime(clock);
-  const targetTls = new TargetTls(runtime, new TargetHosts(runtime));
+  const targetTls = new TargetTls(runtime, new TargetHosts(new WatchedNames(runtime)));
   await targetTls.replace([
     { name: 'carrier', addresses: [address], ...(tls && { tls }) },
     // Its settings must not count for another port of the same host.

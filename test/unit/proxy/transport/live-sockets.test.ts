@@ -6,6 +6,7 @@ import { WebSocket } from 'ws';
 import { LiveConfig } from '../../../../src/proxy/base/live-config.ts';
 import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { followNetworkSettings, newTransports } from '../../../../src/proxy/transport/pod-network.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
@@ -50,7 +51,7 @@ function configOf(listener: object, others: object = {}): ProxyConfig {
 async function start(listener: object = {}): Promise<void> {
   [port, received, runtime] = [await freePort(POD), [], fakeRuntime(new ManualClock())];
   live = new LiveConfig(configOf(listener), runtime);
-  const targetHosts = new TargetHosts(runtime);
+  const targetHosts = new TargetHosts(new WatchedNames(runtime));
   const targetTls = new TargetTls(runtime, targetHosts);
   transports = newTransports(live.current, runtime, { memory: new MemoryBudget(), targetHosts, targetTls });
   followNetworkSettings({ targetTls, transports }, live);

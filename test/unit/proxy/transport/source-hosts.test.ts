@@ -23,6 +23,10 @@ async function wait(ms: number): Promise<void> {
   await new Promise(setImmediate);
 }
 
+async function waitAnHour(): Promise<void> {
+  for (let minutes = 0; minutes <= 60; minutes++) await wait(60_000);
+}
+
 /** The addresses from which a call is not forbidden. */
 function admitted(): string[] {
   return [ONE, OTHER, THIRD].filter((address) => {
@@ -44,9 +48,28 @@ test('a name in sources admits all its addresses, at its own listener only', () 
   expect(admitted()).toEqual([ONE, OTHER]);
 });
 
-test('a name follows DNS, and keeps its last answer while DNS fails', async () => {
-  answers['sip.carrier.example'] = [OTHER];
+test('a name whose answers rotate admits all of them, as it does in a target', async () => {
+  answers['sip.carrier.example'] = [THIRD];
   await wait(30_100);
+  expect(admitted()).toEqual([ONE, OTHER, THIRD]);
+});
+
+test('a name in sources admits what the same name has given to a target before', async () => {
+  const targets = [{ name: 'pbx', addresses: ['rotating.example:5060'] }];
+  const withTarget = (sources) => ({ ...configWith(sources), targets: proxyConfig({ targets }).targets });
+  answers['rotating.example'] = [ONE];
+  pod.pod.live.replace(withTarget(['192.0.2.99']));
+  await wait(100);
+  answers['rotating.example'] = [OTHER];
+  await wait(30_100);
+  pod.pod.live.replace(withTarget(['rotating.example']));
+  await wait(100);
+  expect(admitted()).toEqual([ONE, OTHER]);
+});
+
+test('a name forgets an address after an hour, and keeps its last answer while DNS fails', async () => {
+  answers['sip.carrier.example'] = [OTHER];
+  await waitAnHour();
   expect(admitted()).toEqual([OTHER]);
   answers = { 'pbx.example': [THIRD] };
   await wait(30_100);
@@ -64,7 +87,7 @@ test('a name with only SRV records admits its servers, and follows them', async 
   await wait(0);
   expect(admitted()).toEqual([ONE]);
   addresses = [OTHER];
-  await wait(30_100);
+  await waitAnHour();
   expect(admitted()).toEqual([OTHER]);
   expect(await pod.metric('rehome_dns_failures_total{of="source"}')).toBeFalsy();
 });

@@ -5,6 +5,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { connect, createServer } from 'node:tls';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
@@ -37,9 +38,11 @@ async function startPod(given: object[]): Promise<Loopback & { port: number }> {
   const { targets } = proxyConfig({ targets: given, routes: [] });
   const runtime = fakeRuntime(new ManualClock());
   const hosts = new TargetHosts(
-    runtime,
-    () => Promise.resolve([FRONT]),
-    () => Promise.resolve(new Map()),
+    new WatchedNames(
+      runtime,
+      () => Promise.resolve([FRONT]),
+      () => Promise.resolve(new Map()),
+    ),
   );
   hosts.replace(targets);
   const targetTls = new TargetTls(runtime, hosts);

@@ -3,6 +3,7 @@ import { cpSync } from 'node:fs';
 import { connect as connectTcp, type AddressInfo } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
@@ -219,7 +220,7 @@ describe('a connection that a trunk has opened', () => {
     const runtime = fakeRuntime(new ManualClock());
     const directories = [`${authority.directory}/sip`];
     const tls = new ListenerTls({ directories, clients: { directory: authority.directory } }, runtime);
-    const targetTls = new TargetTls(runtime, new TargetHosts(runtime));
+    const targetTls = new TargetTls(runtime, new TargetHosts(new WatchedNames(runtime)));
     const port = await freePort(POD);
     const pod = new Loopback([{ name: 'public', bind: POD, port, transports: ['TLS'], tls, targetTls }]);
     await pod.start();
@@ -269,7 +270,7 @@ describe('a TLS connection to a target', () => {
   async function call(tls: TargetConfig['tls'], serverName?: string): Promise<Server & { drops: string[] }> {
     const server = await startServer();
     const runtime = fakeRuntime(new ManualClock());
-    const targetTls = new TargetTls(runtime, new TargetHosts(runtime));
+    const targetTls = new TargetTls(runtime, new TargetHosts(new WatchedNames(runtime)));
     await targetTls.replace([
       {
         name: 'trunk',

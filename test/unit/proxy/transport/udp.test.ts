@@ -1,8 +1,10 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { connect } from 'node:net';
 import { createSocket, type Socket } from 'node:dgram';
+import { WatchedNames } from '../../../../src/proxy/transport/dns/watched-names.ts';
 import { BURST } from '../../../../src/proxy/transport/message-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
+import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
 
 const closers: (() => unknown)[] = [];
@@ -178,7 +180,11 @@ describe('start', () => {
 it('UDP asks for a name once while the name servers say nothing, however many datagrams wait', async () => {
   const asked: string[] = [];
   const ignored = { message: (): void => undefined, error: (): void => undefined };
-  const socket = new UdpSocket(4, ignored, (name) => asked.push(name));
+  const names = new WatchedNames(
+    fakeRuntime(new ManualClock()),
+    (name) => new Promise(() => asked.push(name)),
+  );
+  const socket = new UdpSocket(4, ignored, names.find);
   await socket.bind('127.0.77.1', 0);
   closers.push(() => socket.close());
   for (let sent = 0; sent < 100; sent++)

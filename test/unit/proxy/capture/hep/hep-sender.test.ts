@@ -4,6 +4,7 @@ import type { Runtime } from '../../../../../src/proxy/base/runtime.ts';
 import { CollectorLink } from '../../../../../src/proxy/capture/hep/collector-link.ts';
 import { HepEncoder, PAYLOAD, type HepContent } from '../../../../../src/proxy/capture/hep/hep-encoder.ts';
 import { HepSender } from '../../../../../src/proxy/capture/hep/hep-sender.ts';
+import { SYSTEM_NAMES } from '../../../../../src/runtime/address-lookup.ts';
 import type { HepSettings } from '../../../../../src/schema/config/capture-settings.ts';
 import { until } from '../../../../../workbench/until.ts';
 import { HepCollector } from '../../../../hep-collector.ts';
@@ -45,7 +46,11 @@ async function collectorOn(...given: Parameters<typeof HepCollector.start>): Pro
 
 function senderTo({ port }: HepCollector, settings: Partial<HepSettings>): HepSender {
   const address = `localhost:${String(port)}`;
-  const sender = new HepSender(runtime, { address, ...settings }, { name: 'a', maxBytes: MAX_BYTES });
+  const sender = new HepSender(
+    runtime,
+    { address, ...settings },
+    { find: SYSTEM_NAMES.find, name: 'a', maxBytes: MAX_BYTES },
+  );
   cleanUp.push(sender.close.bind(sender));
   return sender;
 }

@@ -54,6 +54,20 @@ describe('a name', () => {
     expect(answers).toHaveLength(2);
   });
 
+  test.each([
+    ['keeps its address through a long failure of DNS', 'ETIMEOUT', ['192.0.2.1']],
+    ['loses its address some minutes after it has left DNS', 'ENOTFOUND', []],
+  ])('%s', async (_what, code, addresses) => {
+    find('a.example');
+    answers[0].resolve(['192.0.2.1']);
+    for (; nowMs < 3_600_000; nowMs += 400_000) {
+      find('a.example');
+      answers.at(-1).reject(Object.assign(new Error(), { code }));
+      await settled();
+    }
+    expect(heard).toHaveBeenLastCalledWith('a.example', ...addresses);
+  });
+
   test('that does not resolve is not asked for again within 30 s', async () => {
     find('a.example');
     answers[0]?.reject(new Error('not found'));

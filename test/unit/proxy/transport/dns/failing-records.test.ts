@@ -3,6 +3,7 @@ import type { Transport } from '../../../../../src/common/transport.ts';
 import type { Runtime } from '../../../../../src/proxy/base/runtime.ts';
 import { findServers } from '../../../../../src/proxy/transport/dns/domain-servers.ts';
 import { TargetHosts } from '../../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../../src/proxy/transport/dns/watched-names.ts';
 import type { TargetAddress } from '../../../../../src/schema/config/proxy-config.ts';
 import { DnsServer, type Zone } from '../../../../dns-server.ts';
 import { fakeRuntime, ManualClock } from '../../fakes.ts';
@@ -44,9 +45,11 @@ class Names {
     };
     this.#addresses = addresses;
     this.hosts = new TargetHosts(
-      this.runtime,
-      (name) => watched(client.resolve4(name)),
-      (domain, search) => watched(findServers(client, domain, search)),
+      new WatchedNames(
+        this.runtime,
+        (name) => watched(client.resolve4(name)),
+        (domain, search) => watched(findServers(client, domain, search)),
+      ),
     );
   }
 

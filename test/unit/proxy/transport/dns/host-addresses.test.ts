@@ -10,6 +10,8 @@ import { DnsServer } from '../../../../dns-server.ts';
 let server: DnsServer;
 let folder: string;
 let hosts: HostAddresses;
+/** The names that the system knows without DNS. */
+const IN_SYSTEM = { localhost: ['127.0.0.1'], 'pbx.ldap.example': ['192.0.2.7'] };
 
 beforeEach(async () => {
   server = await DnsServer.open();
@@ -18,6 +20,7 @@ beforeEach(async () => {
   hosts = new HostAddresses(
     newDns(() => [server.address]),
     folder,
+    (name) => Promise.resolve(IN_SYSTEM[name] ?? []),
   );
 });
 
@@ -68,6 +71,43 @@ test('the search ends at the first name with an address, and tells its TTL', asy
 test('a failure for one search domain is not taken for a name that does not exist', async () => {
   server.zone = { 'pbx.voice.svc.test A': 'fails' };
   await expect(hosts.of('pbx.voice')).rejects.toHaveProperty('code', 'ESERVFAIL');
+});
+
+test('a silent search domain does not hide the name as it is written', async () => {
+  server.zone = { 'pbx.voice.svc.test A': 'silent', 'pbx.voice A': ['192.0.2.2'] };
+  expect(await hosts.of('pbx.voice')).toEqual(['192.0.2.2']);
+}, 30_000);
+
+test('a name whose own query fails is still found with a search domain', async () => {
+  server.zone = { 'pbx.a.example A': 'fails', 'pbx.a.example.svc.test A': ['192.0.2.1'] };
+  const found = [];
+  const addresses = await hosts.of('pbx.a.example', { noteName: (name) => found.push(name) });
+  expect([addresses, found]).toEqual([['192.0.2.1'], ['pbx.a.example.svc.test']]);
+});
+
+test('the search ends when the query that gave the last answer fails', async () => {
+  server.zone = { 'pbx.sip.svc.test A': 'fails', 'pbx.svc.test A': ['192.0.2.80'] };
+  await expect(hosts.of('pbx', { foundAs: 'pbx.sip.svc.test' })).rejects.toHaveProperty('code', 'ESERVFAIL');
+});
+
+test.each([
+  ['fails at the first lookup', 'fails', undefined],
+  ['has vanished', [], 'pbx.a.example'],
+])('a name that %s does not take the wildcard of a search domain', async (_what, records, foundAs) => {
+  server.zone = { 'pbx.a.example A': records, '*.svc.test A': ['192.0.2.80'] };
+  await expect(hosts.of('pbx.a.example', { foundAs })).rejects.toThrow();
+});
+
+test('a name that is meant for a wildcard keeps it while an earlier search domain fails', async () => {
+  server.zone = { '*.svc.test A': ['192.0.2.80'], 'pbx.sip.svc.test A': [] };
+  expect(await hosts.of('pbx')).toEqual(['192.0.2.80']);
+  server.zone['pbx.sip.svc.test A'] = 'fails';
+  expect(await hosts.of('pbx', { foundAs: 'pbx.svc.test' })).toEqual(['192.0.2.80']);
+});
+
+test('a full name is left to the system only if the question says so', async () => {
+  await expect(hosts.of('pbx.ldap.example')).rejects.toHaveProperty('code', 'ENOTFOUND');
+  expect(await hosts.of('pbx.ldap.example', { mayBeLocal: true })).toEqual(['192.0.2.7']);
 });
 
 test('the addresses of one IP version stay while only their query fails', async () => {

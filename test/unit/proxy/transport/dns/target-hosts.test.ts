@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Transport } from '../../../../../src/common/transport.ts';
 import type { DomainServer, DomainServers } from '../../../../../src/proxy/transport/dns/domain-servers.ts';
 import { TargetHosts } from '../../../../../src/proxy/transport/dns/target-hosts.ts';
+import { WatchedNames } from '../../../../../src/proxy/transport/dns/watched-names.ts';
 import type { TargetAddress } from '../../../../../src/schema/config/proxy-config.ts';
 import { fakeRuntime, ManualClock } from '../../fakes.ts';
 
@@ -27,7 +28,7 @@ beforeEach(() => {
     asked.push(name);
     return answered(answer);
   };
-  hosts = new TargetHosts(fakeRuntime(clock), resolve, () => answered(servers));
+  hosts = new TargetHosts(new WatchedNames(fakeRuntime(clock), resolve, () => answered(servers)));
 });
 
 async function know(...addresses: string[]): Promise<void> {
@@ -75,7 +76,7 @@ describe('TargetHosts', () => {
       asked.push(name);
       return new Promise(() => undefined);
     };
-    hosts = new TargetHosts(fakeRuntime(clock), resolve);
+    hosts = new TargetHosts(new WatchedNames(fakeRuntime(clock), resolve));
     await know('trunk.example');
     for (let rounds = 0; rounds < 10; rounds++) await wait(REFRESH_MS);
     expect(asked).toEqual(['trunk.example']);
