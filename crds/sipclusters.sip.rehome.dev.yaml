@@ -416,7 +416,7 @@ spec:
                               - rule: self.upperAscii() in ['AUTO', 'CONTACT', 'SOURCE']
                                 message: must be one of Auto, Contact, Source
                           media:
-                            description: "What the endpoints send and receive in calls with a media relay. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do. Values: RTP, SRTP, WebRTC. Default: RTP."
+                            description: "What the endpoints are offered first in calls with a media relay. A call keeps what it has negotiated. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do. Values: RTP, SRTP, WebRTC. Default: RTP."
                             default: RTP
                             type: string
                             maxLength: 32
@@ -1742,13 +1742,25 @@ spec:
                         type: array
                         items:
                           type: string
+                      rehoming:
+                        description: How the endpoints of the target are re-homed.
+                        nullable: true
+                        type: object
+                        properties:
+                          method:
+                            description: "The request that re-homes the legs of this target, whatever their User-Agent prefers. Set Update for a server that passes re-INVITEs on, such as FreeSWITCH under another name. Default: `rehoming.method`. Values: Reinvite, Update, Auto, Challenge."
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['REINVITE', 'UPDATE', 'AUTO', 'CHALLENGE']
+                                message: must be one of Reinvite, Update, Auto, Challenge
                       endpoints:
                         description: The media of the servers in calls with a media relay, both to the target and from it.
                         nullable: true
                         type: object
                         properties:
                           media:
-                            description: "What the servers send and receive. Default: `endpoints.media` of the listener. Values: RTP, SRTP, WebRTC."
+                            description: "What the servers are offered first. A call keeps what it has negotiated. Default: `endpoints.media` of the listener. Values: RTP, SRTP, WebRTC."
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1762,7 +1774,7 @@ spec:
                             maxLength: 63
                             type: string
                           mediaFlags:
-                            description: Flags of rtpengine for the session descriptions that the servers get, in addition to `mediaRelays.flags`. Flags about the source of media, such as `strict-source`, apply to the media that the servers send.
+                            description: Flags of rtpengine for the session descriptions that the servers get, in addition to `mediaRelays.flags`. Codecs that they remove are also removed from the offers of the servers, unless no codec would remain. Flags about the source of media, such as `strict-source`, apply to the media that the servers send.
                             maxItems: 16
                             type: array
                             items:
@@ -3245,7 +3257,7 @@ spec:
                   type: object
                   properties:
                     method:
-                      description: "The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. Calls with a media relay use Reinvite instead. Values: Reinvite, Update, Auto, Challenge. Default: Reinvite."
+                      description: "The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. With a media relay, Challenge is the same as Reinvite. FreeSWITCH gets an UPDATE with Reinvite and Auto too, if `body` is Outbound. A target can set its own method. Values: Reinvite, Update, Auto, Challenge. Default: Reinvite."
                       default: Reinvite
                       type: string
                       maxLength: 32

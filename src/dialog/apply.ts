@@ -4,6 +4,7 @@ import { contactUri } from './contact-uri.ts';
 import type { Editable } from './editable.ts';
 import { noteFinalResponse } from './final-response.ts';
 import type { Exchange } from './forward-response.ts';
+import { noteHoldInAnswer, noteHoldInOffer } from './holds.ts';
 import { legOfRequest } from './in-dialog-check.ts';
 import { acknowledge, closeRequest, findOpen, openRequest, type ForwardingDetails } from './open-request.ts';
 import { noteInCall, noteSender, provesAlive } from './last-alive.ts';
@@ -19,7 +20,6 @@ import {
   type PeerAddress,
   type Subscription,
 } from './record.ts';
-import { noteHoldInAnswer, noteHoldInOffer } from './server-offer.ts';
 import { noteRelayedRefresh } from './session-timer.ts';
 import { noteRemoteCSeq } from './skipped-cseqs.ts';
 import { renewed } from './subscription.ts';
@@ -288,6 +288,7 @@ function commit(record: EditableRecord, offerer: LegIndex, offer: string, answer
   near.sdpSent = answer;
   far.sdpSent = offer;
   far.sdpReceived = answer;
+  near.isOfferDue = far.isOfferDue = false;
   if (!record.replacement && !record.callerReplacement) return;
   noteFormats(record, 0);
   noteFormats(record, 1);

@@ -9,6 +9,7 @@ import {
   withoutTypes,
 } from '../sip/index.ts';
 import { replacementAt } from './either-leg.ts';
+import { isHeldBy } from './holds.ts';
 import {
   otherLeg,
   type ContinuedSession,
@@ -20,7 +21,8 @@ import {
 
 /*
  * After a server has been replaced, the other endpoint goes on with the session that it had with the first one, and the new server has a session
- * of its own. So the pod keeps each description within the rules of RFC 3264 §8 for the endpoint that gets it.
+ * of its own. So the pod keeps each description within the rules of RFC 3264 §8 for the endpoint that gets it. It also counts the
+ * versions once it has offered a description that no endpoint has written.
  */
 
 /** Far more than the streams of a call have. */
@@ -45,12 +47,28 @@ export function sessionToContinue(record: DialogRecord, leg: LegIndex): Continue
   };
 }
 
+/** Whether an endpoint of the call has been replaced, or is about to be. */
+export function hasNewEndpoint({ continuedSession }: DialogRecord): boolean {
+  return continuedSession !== undefined && continuedSession.hasFirstEndpoints !== true;
+}
+
+/** Lets the pod choose the versions of all further descriptions. */
+export function countVersions(record: EditableRecord): void {
+  record.continuedSession ??= {
+    payloadTypes: [],
+    calleePayloadTypes: [],
+    callerVersion: record.replacement?.offeredVersion ?? '',
+    calleeVersion: record.callerReplacement?.offeredVersion ?? '',
+    hasFirstEndpoints: true,
+  };
+}
+
 /**
  * A description of the server with the streams that the endpoint of leg `to` knows, and without payload types to which an earlier server has given another
  * meaning (RFC 3264 §8.3.2). A relay cannot be asked to renumber them.
  */
 export function fittedTo({ continuedSession, legs }: DialogRecord, to: LegIndex, sdp: string): string {
-  if (!continuedSession) return sdp;
+  if (!continuedSession || continuedSession.hasFirstEndpoints === true) return sdp;
   const { sdpReceived, sdpSent } = legs[to];
   const { session, streams } = parseStreams(inOrderOf(sdp, sdpSent));
   const own = payloadTypesOf(sdpReceived);
@@ -73,9 +91,18 @@ export function descriptionFor({ continuedSession, legs }: DialogRecord, leg: Le
   return followingDescription(sdp, sdpSent, continuedSession[versionKeyOf(leg)]);
 }
 
+/** The description in force, for an endpoint that is to get it again. Its version is raised above that of any offer in between. */
+export function repeatedDescription(record: EditableRecord, index: LegIndex): string {
+  const leg = record.legs[index];
+  if (record.continuedSession) leg.sdpSent = descriptionFor(record, index, leg.sdpSent);
+  return leg.sdpSent;
+}
+
 /** Notes an offer that the endpoint of a leg has got: even if it refuses, no other description may have that version. */
 export function noteUsedVersion(record: EditableRecord, leg: LegIndex, offer: string): void {
   if (offer === '') return;
+  // The next offer of the pod to an endpoint that holds the call would have this version.
+  if (isHeldBy(record, leg) && !record.media && record.state === 'confirmed') countVersions(record);
   const { continuedSession, legs, media } = record;
   const replacement = replacementAt(record, otherLeg(leg));
   if (continuedSession)

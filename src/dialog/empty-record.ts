@@ -97,6 +97,7 @@ export function emptyLeg(): EditableLeg {
     firstPeer: undefined,
     firstContact: '',
     sdpOriginal: '',
+    isOfferDue: false,
     target: '',
     server: undefined,
     serverName: '',

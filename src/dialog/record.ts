@@ -116,6 +116,8 @@ export interface Leg extends RecordPart {
   readonly sdpReceived: string;
   /** What the endpoint itself sent where a media relay has changed it to `sdpReceived`; '' otherwise. */
   readonly sdpOriginal: string;
+  /** The pod has changed `sdpSent`, and the endpoint has yet to accept that in a re-INVITE. */
+  readonly isOfferDue: boolean;
 
   /** Allow, Supported and User-Agent of the endpoint, '' when unknown. */
   readonly allow: string;
@@ -226,6 +228,8 @@ export interface ContinuedSession {
   /** Versions of the last offers that caller and callee have got and perhaps refused; '' for none. */
   readonly callerVersion: string;
   readonly calleeVersion: string;
+  /** No endpoint has been replaced. The pod only counts the versions, because it has made an offer of its own during a hold. */
+  readonly hasFirstEndpoints?: boolean | undefined;
 }
 
 /** The CSeq numbers of a REFER on both legs, by which its NOTIFYs name it (RFC 3515 §2.4.6). */

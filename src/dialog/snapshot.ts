@@ -188,6 +188,7 @@ const legFields: Fields<Stored<Leg>> = {
   firstContact: [53, text],
   aliveMs: [56, uint],
   isUnconfirmed: [57, flag],
+  isOfferDue: [110, flag],
   lastInvite: [58, optional(struct<AcceptedInvite>({ cseq: [1, uint], atMs: [2, uint] }))],
 };
 
@@ -220,6 +221,7 @@ const continuedSession: FieldType<ContinuedSession> = struct<ContinuedSession>({
   calleePayloadTypes: [4, payloadTypes],
   callerVersion: [2, text],
   calleeVersion: [3, text],
+  hasFirstEndpoints: [5, optional(flag)],
 });
 
 const leg: FieldType<Leg> = struct(legFields, emptyLeg);

@@ -1,7 +1,9 @@
 import { buildCancel } from '../dialog/cancel.ts';
+import { repeatedDescription } from '../dialog/continued-session.ts';
 import { takeCSeq } from '../dialog/epoch-cseq.ts';
 import { withBranch, type Hop } from '../dialog/hop.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
+import { offerDuringHold } from '../dialog/own-offer.ts';
 import { otherLeg, type Leg, type LegIndex, type Subscription } from '../dialog/record.ts';
 import { refreshHeaders } from '../dialog/subscription.ts';
 import {
@@ -18,6 +20,7 @@ import { createBranch } from './branch.ts';
 import type { RehomeEffect } from './effect.ts';
 import { unansweredOffer } from './finish-inherited.ts';
 import type { LegProgress, RehomeJob } from './job.ts';
+import { ruleFor } from './method.ts';
 import { transactionLifeMs } from './policy.ts';
 
 /** The hop of a new request on a leg. */
@@ -37,8 +40,8 @@ function offerFor(job: RehomeJob, leg: LegIndex): string {
  * Whether the job is to let the caller make a new offer. A media relay between the endpoints keeps their descriptions in
  * agreement by itself.
  */
-export function challengesCaller({ policy, record }: RehomeJob): boolean {
-  return policy.method === 'Challenge' && !record.media && !record.subscription;
+export function challengesCaller(job: RehomeJob): boolean {
+  return !job.record.media && !job.record.subscription && ruleFor(job, 0) === 'Challenge';
 }
 
 /**
@@ -61,8 +64,25 @@ export function bringsOffer({ earlyAnswer, offered }: LegProgress, response: Sip
 export function answerFor(job: RehomeJob, progress: LegProgress, response: SipMessage): string {
   const offer = sdpOf(response);
   return offer !== '' && bringsOffer(progress, response)
-    ? asAnswer(job.record.legs[progress.leg].sdpSent, offer)
+    ? asAnswer(repeatedDescription(job.record, progress.leg), offer)
     : '';
+}
+
+/** Returns the body of the next request, and notes which description of the other party it stands for. */
+function takeOffer(job: RehomeJob, progress: LegProgress): string {
+  const { record } = job;
+  const { leg, method } = progress;
+  if (progress.direction === 'wanted') progress.direction = 'asSent';
+  progress.offered = method === 'INVITE' && !asksForOffer(job, progress) ? offerFor(job, leg) : '';
+  if (progress.offered === '' || unansweredOffer(job, leg) !== undefined) return progress.offered;
+  const wanted =
+    progress.direction === 'mirrored' ? undefined : offerDuringHold(record, leg, progress.offered);
+  if (wanted !== undefined) {
+    progress.direction = 'wanted';
+    return wanted;
+  }
+  if (record.continuedSession) progress.offered = repeatedDescription(record, leg);
+  return progress.offered;
 }
 
 /** Sends the re-homing request to a leg; undefined when an INVITE has nothing to offer. */
@@ -74,9 +94,8 @@ export function sendAttempt(
 ): RehomeEffect | undefined {
   const { record } = job;
   const { leg, method } = progress;
-  const known = method === 'INVITE' ? offerFor(job, leg) : '';
-  if (method === 'INVITE' && known === '') return undefined;
-  const sdp = asksForOffer(job, progress) ? '' : known;
+  if (method === 'INVITE' && offerFor(job, leg) === '') return undefined;
+  const sdp = takeOffer(job, progress);
   const hop = hopOf(job, leg, random);
   const cseq = takeCSeq(record.legs[leg], record.epoch);
   const { subscription } = record;
@@ -86,7 +105,6 @@ export function sendAttempt(
   progress.phase = 'inFlight';
   progress.dueMs = Infinity;
   progress.text = text;
-  progress.offered = sdp;
   progress.cseq = cseq;
   progress.boundMs = Infinity;
   progress.cancelled = false;

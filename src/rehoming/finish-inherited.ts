@@ -1,3 +1,4 @@
+import { repeatedDescription } from '../dialog/continued-session.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
 import { buildLegResponse, repeatAnswer } from '../dialog/local-response.ts';
 import { acknowledge, closeRequest } from '../dialog/open-request.ts';
@@ -74,7 +75,7 @@ function retransmit(job: RehomeJob, inherited: Inherited, random: () => number):
     return [{ type: 'reply', leg, text, peer: open.peer }];
   }
   // The answer to the late offer is unknown; the last agreed description is the best guess.
-  const sdp = ackNeedsAnswer(open) ? record.legs[otherLeg(leg)].sdpSent : '';
+  const sdp = ackNeedsAnswer(open) ? repeatedDescription(record, otherLeg(leg)) : '';
   return [ackOpen(job, open, sdp, random)];
 }
 

@@ -1,6 +1,5 @@
 import { nextCSeq, takeOverRecord } from '../dialog/epoch-cseq.ts';
 import type { LegHop } from '../dialog/hop.ts';
-import { allows } from '../dialog/peer-capabilities.ts';
 import type {
   AcceptedInvite,
   DialogRecord,
@@ -66,6 +65,11 @@ export interface LegProgress {
   proved: boolean;
   /** The leg gets a re-INVITE even if it is home: its session description has changed, or its session needs a refresh. */
   reoffer: boolean;
+  /**
+   * The direction of the last offer. `wanted`: the endpoint holds the call, and was offered what the other party wants in place of the
+   * direction in `offered`. `mirrored`: the endpoint has dropped its hold at such an offer, and gets `offered` unchanged from now on.
+   */
+  direction: 'asSent' | 'wanted' | 'mirrored';
   /** Attempts in a row that ended with 491. */
   glares: number;
   /** Attempts that got a 500 without Retry-After, as a CSeq does that is too low. */
@@ -174,34 +178,6 @@ export function legsAway(record: DialogRecord, owner: NewOwner): LegIndex[] {
   return legs.filter((leg) => leg === owner.refresh || !isHome(record.legs[leg], owner));
 }
 
-/** User agents that accept an UPDATE but keep sending to the old target. */
-const IGNORE_UPDATE: readonly string[] = [
-  'belle-sip',
-  'drachtio',
-  'jssip',
-  'linphone',
-  'ringcentral',
-  'sip.js',
-];
-
-/** Whether an UPDATE makes the endpoint of a leg send to its new target (RFC 3311 §5.1). */
-export function followsUpdate(leg: Leg): boolean {
-  const userAgent = leg.userAgent.toLowerCase();
-  return allows(leg, 'UPDATE') && !IGNORE_UPDATE.some((name) => userAgent.includes(name));
-}
-
-/** The method that re-homes a leg. With a media relay, the former owner may have died before the endpoint knew the relay. */
-export function methodFor(
-  { legs, media, subscription }: DialogRecord,
-  index: LegIndex,
-  policy: RehomePolicy,
-): LegProgress['method'] {
-  if (subscription) return 'SUBSCRIBE';
-  const leg = legs[index];
-  const mayUpdate = !media && (policy.method === 'Update' || policy.method === 'Auto');
-  return mayUpdate && followsUpdate(leg) ? 'UPDATE' : 'INVITE';
-}
-
 /** Forgets what the job was doing for an endpoint. Its leg keeps the peer, whose pacing slot it may still have. */
 export function forgetEndpoint(job: RehomeJob, leg: LegIndex): void {
   const progress = job.legs[leg];
@@ -226,6 +202,7 @@ function newLegProgress(record: DialogRecord, leg: LegIndex, away: readonly LegI
     ack: undefined,
     proved: false,
     reoffer: false,
+    direction: 'asSent',
     glares: 0,
     outOfOrder: 0,
     silences: 0,

@@ -14,18 +14,13 @@ import {
   retransmitInherited,
   unansweredOffer,
 } from './finish-inherited.ts';
-import {
-  forgetEndpoint,
-  isHome,
-  methodFor,
-  type JobContext,
-  type LegProgress,
-  type RehomeJob,
-} from './job.ts';
+import { forgetEndpoint, isHome, type JobContext, type LegProgress, type RehomeJob } from './job.ts';
 import { repeatLastAcks } from './lost-acks.ts';
+import { methodFor } from './method.ts';
 import { failAttempt, loseDialog, refuse, silence } from './outcome.ts';
 import { transactionLifeMs } from './policy.ts';
 import { acknowledgeSuccess, markHome, succeed } from './success.ts';
+import { prefersUpdate } from './user-agents.ts';
 
 /** Wait in ms while an offer of an endpoint is in progress. */
 const BUSY_MS = 500;
@@ -108,10 +103,12 @@ function onGo(job: RehomeJob, progress: LegProgress, context: JobContext): Rehom
     return [release(progress)];
   }
   if (progress.reoffer || progress.tookUpdate) progress.method = 'INVITE';
-  else if (!progress.triedOtherMethod) progress.method = methodFor(job.record, progress.leg, job.policy);
+  else if (!progress.triedOtherMethod) progress.method = methodFor(job, progress.leg);
   const request = sendAttempt(job, progress, context.nowMs, context.random);
-  if (request !== undefined) return [...repeatLastAcks(job, progress.leg, context), request];
-  return [release(progress), ...refuse(job, progress, 0, context)];
+  if (request === undefined) return [release(progress), ...refuse(job, progress, 0, context)];
+  // The next owner must not give the version of that offer to another description.
+  const saves: RehomeEffect[] = progress.direction === 'wanted' ? [{ type: 'changed' }] : [];
+  return [...saves, ...repeatLastAcks(job, progress.leg, context), request];
 }
 
 /** Whether an endpoint has an offer in progress that is not inherited. */
@@ -252,7 +249,13 @@ function awaitsOffer(job: RehomeJob, { leg }: LegProgress): boolean {
 function readyMs(job: RehomeJob, progress: LegProgress): number {
   return progress.isLeftAlone || awaitsOffer(job, progress)
     ? Infinity
-    : Math.max(progress.dueMs, job.relayDueMs, heldUntilMs(job, progress.leg));
+    : Math.max(progress.dueMs, relayWaitMs(job, progress), heldUntilMs(job, progress.leg));
+}
+
+/** An endpoint that passes re-INVITEs on gets its UPDATE at once, so that its other calls are home when the offer of another relay comes. */
+function relayWaitMs(job: RehomeJob, { leg }: LegProgress): number {
+  if (job.relayDueMs === 0) return 0;
+  return prefersUpdate(job.record.legs[leg]) && methodFor(job, leg) === 'UPDATE' ? 0 : job.relayDueMs;
 }
 
 function legWakesAt(job: RehomeJob, progress: LegProgress): number {

@@ -6,8 +6,10 @@ import { endSubscriber, sendAttempt } from './attempt.ts';
 import { glareWaitMs, isTemporary, refusedWaitMs, unreachedWaitMs } from './back-off.ts';
 import type { RehomeEffect } from './effect.ts';
 import { uncopiedInvites } from './inherited.ts';
-import { followsUpdate, type JobContext, type LegProgress, type RehomeJob } from './job.ts';
+import type { JobContext, LegProgress, RehomeJob } from './job.ts';
+import { ruleFor } from './method.ts';
 import { markHome } from './success.ts';
+import { followsUpdate } from './user-agents.ts';
 
 /** Number of 491 responses that are retried before the next one counts as a rejection. */
 const GLARES = 5;
@@ -93,7 +95,7 @@ export function silence(
 }
 
 /**
- * Handles a rejection: the leg is tried again later or, once under `Auto`, immediately with the other method. If something
+ * Handles a rejection: the leg is tried again later or, once under `Auto` and `UpdateFirst`, immediately with the other method. If something
  * that the endpoint sent to the dead pod may be the cause, it is tried again soon.
  */
 export function refuse(
@@ -156,15 +158,11 @@ function endProved(progress: LegProgress): RehomeEffect[] {
 }
 
 function mayTryOtherMethod(job: RehomeJob, progress: LegProgress, status: number): boolean {
-  if (
-    job.policy.method !== 'Auto' ||
-    progress.method === 'SUBSCRIBE' ||
-    progress.triedOtherMethod ||
-    progress.tookUpdate
-  )
-    return false;
-  if (status < 400 || status >= 600) return false;
-  return progress.method === 'UPDATE' || followsUpdate(job.record.legs[progress.leg]);
+  const { leg, method, tookUpdate, triedOtherMethod } = progress;
+  if (triedOtherMethod || tookUpdate || status < 400 || status >= 600) return false;
+  const rule = ruleFor(job, leg);
+  if (method === 'UPDATE') return rule === 'Auto' || rule === 'UpdateFirst';
+  return method === 'INVITE' && rule === 'Auto' && followsUpdate(job.record.legs[leg]);
 }
 
 function glareWait(job: RehomeJob, progress: LegProgress, { random }: JobContext): number | undefined {

@@ -13,6 +13,8 @@ export type RehomeBody = 'Outbound' | 'Inbound' | 'None';
 /** Settings of re-homing. */
 export interface RehomePolicy {
   method: RehomeMethod;
+  /** The method that a target has set for its own endpoints. */
+  methodOf?: (target: string) => RehomeMethod | undefined;
   body: RehomeBody;
   /** T1 and T2 in milliseconds (RFC 3261 §17.1.1.1). */
   t1Ms: number;

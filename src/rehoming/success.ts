@@ -1,18 +1,19 @@
 import { contactUri } from '../dialog/contact-uri.ts';
+import { noteHoldInAnswer } from '../dialog/holds.ts';
 import { hasStableContact } from '../dialog/hop.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
 import { acknowledge } from '../dialog/open-request.ts';
 import { noteCapabilities } from '../dialog/peer-capabilities.ts';
 import { otherLeg, type LegIndex } from '../dialog/record.ts';
-import { noteHoldInAnswer } from '../dialog/server-offer.ts';
 import { noteOwnRefresh } from '../dialog/session-timer.ts';
-import { changesSession, flat, sdpOf, type SipMessage } from '../sip/index.ts';
+import { changesSession, flat, sdpOf, widensDirection, type SipMessage } from '../sip/index.ts';
 import { answerFor, hopOf } from './attempt.ts';
 import type { RehomeEffect } from './effect.ts';
 import { ackOpen, dropAcknowledged, unansweredOffer, stopRetransmitting } from './finish-inherited.ts';
 import { ackNeedsAnswer } from './inherited.ts';
 import type { JobContext, LegProgress, RehomeJob } from './job.ts';
 import { repeatLastAcks } from './lost-acks.ts';
+import { ruleFor } from './method.ts';
 
 /** How often a changed answer is offered to the other leg. The limit stops endpoints that change it every time. */
 const ROUNDS = 2;
@@ -37,17 +38,21 @@ export function succeed(
   // After a recent 2xx, the former owner may have seen no repeat at all, so one lost ACK must not end the call.
   const effects = repeatLastAcks(job, progress.leg, { nowMs, random }, RECENT_SHARE);
   job.lastInvites[progress.leg] = undefined;
+  const answer = sdpOf(success) || progress.earlyAnswer;
+  const hasDroppedHold = progress.direction === 'wanted' && widensDirection(answer, leg.sdpReceived);
   if (progress.method === 'INVITE') {
     leg.lastInvite = { cseq: success.cseq, atMs: nowMs };
     effects.push(...acknowledgeSuccess(job, progress, success, random));
-    effects.push(...takeAnswer(job, progress, sdpOf(success) || progress.earlyAnswer, random));
+    if (hasDroppedHold) keepHold(job, progress, answer);
+    else effects.push(...takeAnswer(job, progress, answer, random));
     progress.offered ||= leg.sdpSent;
     if (!progress.reoffer) leg.sdpSent = progress.offered;
   }
   dropInheritedAcks(job, progress.leg);
   progress.phase = 'home';
   progress.text = '';
-  progress.reoffer = progress.reoffer && progress.offered !== leg.sdpSent;
+  progress.reoffer = hasDroppedHold || (progress.reoffer && progress.offered !== leg.sdpSent);
+  if (progress.method === 'INVITE') leg.isOfferDue = progress.reoffer;
   progress.glares = 0;
   progress.silences = 0;
   progress.firstSentMs = 0;
@@ -72,9 +77,9 @@ export function succeed(
  * Whether the endpoint may go on sending to the old target: some do although they accept an UPDATE. Without a session
  * description there is no re-INVITE that could make sure, and with a stable Contact the old target is the new one.
  */
-function needsProof({ policy, record }: RehomeJob, { leg, method, proved }: LegProgress): boolean {
-  if (method !== 'UPDATE' || policy.method !== 'Auto' || proved) return false;
-  return record.legs[leg].sdpSent !== '' && !hasStableContact(record.legs[leg]);
+function needsProof(job: RehomeJob, { leg, method, proved }: LegProgress): boolean {
+  if (method !== 'UPDATE' || proved || ruleFor(job, leg) !== 'Auto') return false;
+  return job.record.legs[leg].sdpSent !== '' && !hasStableContact(job.record.legs[leg]);
 }
 
 /** Records that the endpoint of a leg sends to this pod. */
@@ -113,6 +118,15 @@ export function acknowledgeSuccess(
   return [{ type: 'ack', leg: progress.leg, text: progress.ack.text }];
 }
 
+/**
+ * Some endpoints answer without their own hold. The other party is not told, and the endpoint is offered the mirror of its hold after all,
+ * which puts it back where it was.
+ */
+function keepHold({ record }: RehomeJob, progress: LegProgress, answer: string): void {
+  record.legs[progress.leg].sdpReceived = flat(answer);
+  progress.direction = 'mirrored';
+}
+
 /** Stores the answer of an endpoint. It answers an inherited late offer, or is offered to the other leg if it changed. */
 function takeAnswer(
   job: RehomeJob,
@@ -136,9 +150,11 @@ function takeAnswer(
     dropAcknowledged(job);
     return [ack];
   }
-  if (known !== '' && isNewToOther(job, progress, answer, known) && job.rounds < ROUNDS) {
+  const told = progress.direction === 'mirrored' ? far.sdpSent : known;
+  if (told !== '' && isNewToOther(job, progress, answer, told) && job.rounds < ROUNDS) {
     job.rounds++;
     far.sdpSent = leg.sdpReceived;
+    far.isOfferDue = true;
     job.legs[otherLeg(progress.leg)].reoffer = true;
   }
   return [];

@@ -1,6 +1,6 @@
 import { formatHostPort } from '../common/host-port.ts';
 import type { CalleeStart } from '../dialog/call-start.ts';
-import { noteUsedVersion } from '../dialog/continued-session.ts';
+import { noteUsedVersion, repeatedDescription } from '../dialog/continued-session.ts';
 import type { Editable } from '../dialog/editable.ts';
 import { bareLeg, replacementAt, replacementOf } from '../dialog/either-leg.ts';
 import { emptyRehomeResult } from '../dialog/empty-record.ts';
@@ -174,11 +174,10 @@ interface OwedAck {
 
 /** Closes the INVITEs of a lost server that the other endpoint has accepted. Returns the ACKs that the pod has to send in its place. */
 export function takeOwedAcks(record: EditableRecord, leg: LegIndex): OwedAck[] {
-  const other = record.legs[otherLeg(leg)];
   const owed = record.open.filter(({ answer, from }) => from === leg && answer !== '');
   return owed.map((open) => {
     const needsAnswer = open.lateOffer && !open.settled && open.offer !== '';
-    const sdp = needsAnswer ? asAnswer(other.sdpSent, open.offer) : '';
+    const sdp = needsAnswer ? asAnswer(repeatedDescription(record, otherLeg(leg)), open.offer) : '';
     acknowledge(open);
     return { cseq: open.cseqOut, sdp };
   });

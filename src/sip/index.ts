@@ -61,7 +61,13 @@ export {
   withNextVersion,
 } from './session-description.ts';
 export { formatSessionExpires, parseSessionExpires, type SessionExpires } from './session-expires.ts';
-export { answeringDirection, directionOf, withoutHold } from './stream-direction.ts';
+export {
+  answeringDirection,
+  directionOf,
+  widensDirection,
+  withoutHold,
+  withoutMirroredHold,
+} from './stream-direction.ts';
 export { inOrderOf } from './stream-order.ts';
 export {
   asRequestUri,

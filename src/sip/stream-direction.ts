@@ -14,7 +14,10 @@ export function directionOf(sdp: string): string {
   // Most descriptions need no parsing.
   if (sdp.search(RESTRICTIONS) < 0) return 'sendrecv';
   const { session, streams } = parseStreams(sdp);
-  const stream = streams.find(({ port }) => port !== 0)?.text ?? '';
+  return directionIn(session, streams.find(({ port }) => port !== 0)?.text ?? '');
+}
+
+function directionIn(session: string, stream: string): string {
   return (DIRECTION.exec(stream) ?? DIRECTION.exec(session))?.[1] ?? 'sendrecv';
 }
 
@@ -28,4 +31,47 @@ export function answeringDirection(sdp: string, offer: string): string {
   const { session, streams } = parseStreams(sdp.replace(DIRECTION_LINES, ''));
   const direction = MIRRORED.get(directionOf(offer)) ?? 'sendrecv';
   return [session, ...streams.map(({ text }) => `${text.trimEnd()}\r\na=${direction}\r\n`)].join('');
+}
+
+/** The direction of each stream, in the order of the description. */
+function directionsOf(sdp: string): string[] {
+  const { session, streams } = parseStreams(sdp);
+  return streams.map(({ text }) => directionIn(session, text));
+}
+
+function sends(direction: string): boolean {
+  return direction.startsWith('send');
+}
+
+function receives(direction: string): boolean {
+  return direction.includes('recv');
+}
+
+/**
+ * A description without the restrictions that only mirror the description `holding` of its receiver (RFC 3264 §6.1). If its author holds
+ * the call too, the author still receives nothing.
+ */
+export function withoutMirroredHold(sdp: string, holding: string, holdsToo: boolean): string {
+  const [given, ofHolder] = [directionsOf(sdp), directionsOf(holding)];
+  const { session, streams } = parseStreams(sdp.replace(DIRECTION_LINES, ''));
+  const wanted = given.map((direction, index) => {
+    const cause = ofHolder[index];
+    if (cause === undefined || streams[index]?.port === 0) return direction;
+    const wouldReceive = receives(direction) || (!sends(cause) && !holdsToo);
+    if (sends(direction) || !receives(cause)) return wouldReceive ? 'sendrecv' : 'sendonly';
+    return wouldReceive ? 'recvonly' : 'inactive';
+  });
+  if (wanted.join() === given.join()) return sdp;
+  return (
+    session + streams.map(({ text }, index) => `${text.trimEnd()}\r\na=${wanted[index] ?? ''}\r\n`).join('')
+  );
+}
+
+/** Whether a description sends or receives a stream that the `last` one of the same endpoint did not. */
+export function widensDirection(sdp: string, last: string): boolean {
+  const before = directionsOf(last);
+  return directionsOf(sdp).some((direction, index) => {
+    const former = before[index] ?? direction;
+    return (sends(direction) && !sends(former)) || (receives(direction) && !receives(former));
+  });
 }

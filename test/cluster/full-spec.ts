@@ -214,6 +214,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         whenServerDrains: 'Replace',
         transfers: 'Handle',
         dtmf: 'RFC4733',
+        rehoming: { method: 'Update' },
         endpoints: { media: 'SRTP', mediaInterface: 'public', mediaFlags: ['codec-strip-G729'] },
         replacement: { calls: 'All', keepHeaders: ['X-Tenant'], giveUpAfter: '20s', maxPerCall: 2 },
         credentials: { secretName: 'trunk', realm: 'carrier.example' },

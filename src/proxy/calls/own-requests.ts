@@ -15,6 +15,7 @@ import type { NextHops } from '../routes/next-hop.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { withChangedLeg } from './invented-dialog.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
@@ -25,6 +26,7 @@ import {
   type EndedDialog,
   type OwedByesParts,
 } from './owed-byes.ts';
+import { allowingTransfers } from './transfers.ts';
 
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;
@@ -66,6 +68,7 @@ export interface OwnRequestUser {
 
 export interface OwnRequestsParts extends OwedByesParts {
   readonly credentials: Credentials;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly nextHops: NextHops;
   readonly send: Send;
@@ -85,7 +88,11 @@ export class OwnRequests {
   /** Sends a finished request to a leg's endpoint, and retransmits it only while the pod may act for the call. */
   open(dialog: Dialog, leg: LegIndex, request: OwnRequest, user: OwnRequestUser): void {
     const record = editableOf(dialog);
-    const { branch, isPrivate, method, text } = request;
+    const { branch, isPrivate, method } = request;
+    const hasAllow = method === 'INVITE' || method === 'UPDATE';
+    const text = hasAllow
+      ? allowingTransfers(this.#parts.knownTargets, { record }, leg, request.text)
+      : request.text;
     this.#parts.nextHops.ofLeg(record, leg, (flow) => {
       this.#openAt(flow, record, { method, text: viaOver(text, flow.transport), branch, isPrivate }, user);
     });

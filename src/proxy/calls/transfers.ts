@@ -1,7 +1,9 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
+import { withTransfersAllowed } from '../../dialog/allow.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Call } from './call.ts';
 import { TIMER_C_MS } from './outgoing-invite.ts';
 
@@ -38,7 +40,22 @@ export class Transfers {
   }
 }
 
-/** Whether the pod carries out the REFERs of a leg's endpoint. */
-export function handlesTransfers({ servers }: Call, leg: LegIndex): boolean {
-  return servers[leg]?.settings?.transfers === 'Handle';
+/** A dialog that is no call any more has no servers. */
+type CallEnds = Pick<Call, 'record'> & Partial<Pick<Call, 'servers'>>;
+
+/** Whether the pod carries out the REFERs of a leg's endpoint. That need not be a server which this pod knows. */
+export function handlesTransfers(
+  targets: KnownTargets,
+  { record, servers }: CallEnds,
+  leg: LegIndex,
+): boolean {
+  const { firstPeer, peer, site, target } = record.legs[leg];
+  // A pod takes no address that it does not reach for one of a target.
+  if (target === '') return targets.handlesTransfersAt(site, (firstPeer ?? peer).address);
+  return (targets.named(target) ?? servers?.[leg]?.settings)?.transfers === 'Handle';
+}
+
+/** A message for the endpoint of a leg, which allows transfers if the pod would carry them out. */
+export function allowingTransfers(targets: KnownTargets, call: CallEnds, to: LegIndex, text: string): string {
+  return handlesTransfers(targets, call, to) ? withTransfersAllowed(text) : text;
 }

@@ -1,5 +1,6 @@
 import { descriptionFor, fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
 import { replacementAt } from '../../dialog/either-leg.ts';
+import { asWantedBy } from '../../dialog/holds.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -7,7 +8,7 @@ import {
   type LegIndex,
   type MediaSession,
 } from '../../dialog/record.ts';
-import { asWantedBy, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
+import { isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike, withAudioFormats } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { Place } from '../cluster/reachability.ts';

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { fnv1a } from '../../common/fnv.ts';
+import { hasNewEndpoint } from '../../dialog/continued-session.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
@@ -259,7 +260,7 @@ export class SessionCommands {
   }
 
   #sessionOf(record: DialogRecord, relay: RelayAddress): RelaySession {
-    const { continuedSession, id, legs, media, mediaName, remainingTarget } = record;
+    const { id, legs, media, mediaName, remainingTarget } = record;
     const { listeners, relays } = this.#parts;
     const target = media?.target ?? '';
     const sideOf = (index: LegIndex): RelaySide => {
@@ -287,7 +288,7 @@ export class SessionCommands {
       id: mediaName?.id ?? publicPartOf(id),
       sides: [sideOf(sideAt(record, 0)), sideOf(sideAt(record, 1))],
       flags: relays.settingsOf(target)?.flags ?? [],
-      isContinued: continuedSession !== undefined,
+      isContinued: hasNewEndpoint(record),
     };
   }
 }

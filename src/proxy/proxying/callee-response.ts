@@ -1,4 +1,3 @@
-import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyResponse, type Applied } from '../../dialog/apply.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import type { LegHop } from '../../dialog/hop.ts';
@@ -6,16 +5,18 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
-import { handlesTransfers } from '../calls/transfers.ts';
+import { allowingTransfers } from '../calls/transfers.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 
 interface CalleeResponseParts {
+  readonly knownTargets: KnownTargets;
   readonly runtime: Runtime;
   readonly writer: CallWriter;
 }
 
 /** Makes a response to the first INVITE of a call into the caller's, and applies it to the record. */
 export function applyCalleeResponse(
-  { runtime, writer }: CalleeResponseParts,
+  { knownTargets, runtime, writer }: CalleeResponseParts,
   call: Call,
   { request, response }: { request: SipMessage; response: SipMessage },
   callerHop: LegHop,
@@ -23,7 +24,7 @@ export function applyCalleeResponse(
   const exchange = { response, request, vias: request.vias };
   return writer.edit(call, (record) => {
     const relayed = forwardResponse(record, 1, exchange, callerHop);
-    const text = handlesTransfers(call, 0) ? withTransfersAllowed(relayed) : relayed;
+    const text = allowingTransfers(knownTargets, call, 0, relayed);
     return { text, applied: applyResponse(record, 1, exchange, { text, nowMs: runtime.wallMs() }) };
   });
 }

@@ -1,4 +1,3 @@
-import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyRequest } from '../../dialog/apply.ts';
 import { noteFailedAttempt } from '../../dialog/billing.ts';
 import { type FailedAttempt } from '../../dialog/billing-record.ts';
@@ -17,7 +16,7 @@ import type { CallWriter } from '../calls/call-writer.ts';
 import type { CallEnd } from '../cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
-import { handlesTransfers } from '../calls/transfers.ts';
+import { allowingTransfers } from '../calls/transfers.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
@@ -48,6 +47,7 @@ import {
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import type { Forks } from '../calls/forks.ts';
 import { InviteAttempt } from '../calls/invite-attempt.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { SearchNotes } from './search-notes.ts';
 
@@ -86,6 +86,7 @@ export interface CalleeSearchParts {
   readonly credentials: Credentials;
   readonly diagnoses: Diagnoses;
   readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly runtime: Runtime;
@@ -327,7 +328,7 @@ export class CalleeSearch {
       applyRequest(record, 0, invite, { ...written, vias: invite.vias, peer: record.legs[0].peer });
       return { flow: gateways.toCallee(record.legs[1], this.#secondTry), forwarded: written };
     });
-    const text = handlesTransfers(call, 1) ? withTransfersAllowed(forwarded.text) : forwarded.text;
+    const text = allowingTransfers(this.#parts.knownTargets, call, 1, forwarded.text);
     return {
       text: replaces === undefined ? text : withHeader(text, H.Replaces, replaces),
       method: 'INVITE',

@@ -22,6 +22,7 @@ import type { OwedAnswers } from '../calls/owed-answers.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import type { Gateways } from '../cluster/gateways.ts';
+import { allowingTransfers } from '../calls/transfers.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
@@ -32,6 +33,7 @@ import type { ClientUser, ServerHandle } from '../transactions/handles.ts';
 import { acceptsInvite } from '../transactions/responses.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
 import type { RequestMarks } from './request-marks.ts';
@@ -107,6 +109,7 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly closer: CallCloser;
   readonly credentials: Credentials;
   readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly marks: RequestMarks;
   readonly media: MediaSessions;
@@ -181,7 +184,8 @@ export class InDialogExchange implements WaitingRequest {
     this.#cseqOut = forwarded.cseqOut;
     this.#sendings++;
     const { referTo } = this.#start;
-    const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
+    const shown = this.#withOwnAllow(otherLeg(this.#start.from), this.#start.request, forwarded.text);
+    const text = referTo === undefined ? shown : withHeader(shown, H.ReferTo, referTo);
     const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
     if (needsCopy(this.#start)) writer.save(call, 'request', deliver);
     else writer.saveApplied(call, applied, deliver);
@@ -477,9 +481,20 @@ export class InDialogExchange implements WaitingRequest {
     const exchange = { response, request, vias: request.vias };
     const nowMs = this.#runtime.wallMs();
     return this.#parts.writer.edit(call, (record) => {
-      const text = forwardResponse(record, otherLeg(from), exchange, back);
+      const text = this.#withOwnAllow(
+        from,
+        response,
+        forwardResponse(record, otherLeg(from), exchange, back),
+      );
       return { text, applied: applyResponse(record, otherLeg(from), exchange, { text, nowMs }) };
     });
+  }
+
+  /** An endpoint goes by the last Allow that it has got. */
+  #withOwnAllow(to: LegIndex, given: SipMessage, text: string): string {
+    return given.has(H.Allow)
+      ? allowingTransfers(this.#parts.knownTargets, this.#start.call, to, text)
+      : text;
   }
 
   #failed(cause: 'timeout' | 'transport'): void {

@@ -31,6 +31,7 @@ import { countWithTarget, isHungUp, type SearchStart, type SearchUser } from './
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import { type ExclusiveStart } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import { LateAnswers } from './late-answers.ts';
 import { continueRecord, type NewCall, type NewRecord } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
@@ -45,6 +46,7 @@ export interface InitialInviteParts {
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly consents: ConsentTaker;
+  readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
   readonly marks: RequestMarks;
   readonly media: MediaSessions;

@@ -15,6 +15,7 @@ import type { Ending } from '../calls/call-closer.ts';
 import type { Answer } from '../calls/cross-check.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { CallOffers } from './call-offers.ts';
 import { offersOf } from './call-offers.ts';
@@ -23,6 +24,7 @@ import { RehomedCall, type RehomedCallParts } from './rehomed-call.ts';
 
 export interface RehomingParts extends RehomedCallParts {
   readonly config: ProxyConfig;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
@@ -35,6 +37,8 @@ export interface RehomingParts extends RehomedCallParts {
 /** Begins the offers by which this pod re-homes a call, refreshes its session, or tells its endpoints of a change. */
 export class Rehoming {
   readonly #parts: RehomingParts;
+  readonly #methodOf = (target: string): RehomePolicy['method'] | undefined =>
+    this.#parts.knownTargets.named(target)?.rehoming?.method;
 
   constructor(parts: RehomingParts) {
     this.#parts = parts;
@@ -43,7 +47,13 @@ export class Rehoming {
   /** Which requests are sent. Jobs that have begun keep theirs. */
   get policy(): RehomePolicy {
     const { rehoming, sip } = this.#parts.config;
-    return { method: rehoming.method, body: rehoming.body, t1Ms: sip.t1Ms, t2Ms: sip.t2Ms };
+    return {
+      method: rehoming.method,
+      methodOf: this.#methodOf,
+      body: rehoming.body,
+      t1Ms: sip.t1Ms,
+      t2Ms: sip.t2Ms,
+    };
   }
 
   /** The number of legs that wait for their turn. */

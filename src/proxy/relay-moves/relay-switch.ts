@@ -1,7 +1,7 @@
 import { descriptionFor } from '../../dialog/continued-session.ts';
 import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { emptyRehomeResult } from '../../dialog/empty-record.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord, LegIndex } from '../../dialog/record.ts';
 import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { asOffer } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -112,17 +112,20 @@ export class RelaySwitches {
     const { record } = call;
     const { legs = BOTH_LEGS, relay, target } = change;
     const observer = change.taken();
-    writer.change(call, (changed) => {
+    const edit = (changed: EditableRecord): void => {
       const [caller, callee] = changed.legs;
       for (const leg of changed.legs) leg.sdpOriginal ||= leg.sdpReceived;
       caller.sdpSent = callee.sdpReceived = descriptionFor(record, 0, asOffer(forCaller));
       callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
+      for (const leg of legs) changed.legs[leg].isOfferDue = true;
       changed.media = relays.sessionAt(target, relay);
       // An endpoint that has refused a move has nothing left to accept after the return.
       for (const leg of BOTH_LEGS.filter((each) => !legs.includes(each)).map((each) => changed.legs[each]))
         if (leg.home.pod === mesh.pod && leg.rehomeResult.state === 'refused')
           leg.rehomeResult = { ...emptyRehomeResult(), sinceMs: leg.rehomeResult.sinceMs };
-    });
+    };
+    // The next owner has to know that the endpoints may have got these offers.
+    writer.change(call, edit, 'now');
     runtime.decisions.aboutCall(record, 'relay', `offers the endpoints media relay ${nameOfRelay(relay)}`);
     call.hasLostMedia = false;
     const present = legs.filter((leg) => !hasReferrerLeft(record, leg));

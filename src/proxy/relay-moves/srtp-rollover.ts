@@ -1,3 +1,4 @@
+import { hasNewEndpoint } from '../../dialog/continued-session.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 
 /*
@@ -30,7 +31,7 @@ export function isDecrypted({ legs }: DialogRecord, leg: LegIndex, mayRewrite: b
 /** Whether another relay may be unable to go on with the SRTP of a call. */
 export function mayLoseSrtp(record: DialogRecord, { ageMs, mayRewrite, packets }: RelayedStreams): boolean {
   // After a replacement, both endpoints would keep their keys, and so the counters of what they receive.
-  const keepsKeys = record.continuedSession !== undefined && record.legs.every(hasKeys);
+  const keepsKeys = hasNewEndpoint(record) && record.legs.every(hasKeys);
   return ([0, 1] as const).some((leg) => {
     const sent = Math.max(packets[leg] ?? 0, ageMs / ptimeOf(record.legs[leg]));
     return isDecrypted(record, leg, mayRewrite) && (keepsKeys || sent >= SAFE_PACKETS);

@@ -13,10 +13,12 @@ import type { CallWriter } from '../calls/call-writer.ts';
 import { handlesTransfers } from '../calls/transfers.ts';
 import type { Reachability } from '../cluster/reachability.ts';
 import type { ConsentTaker } from '../proxying/request-takers.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 
 export interface ConsentsParts {
+  readonly knownTargets: KnownTargets;
   readonly notes: ReplacementNotes;
   readonly reachability: Reachability;
   readonly writer: CallWriter;
@@ -53,7 +55,7 @@ export class Consents implements ConsentTaker {
   #placedByServer(call: Call, record: EditableRecord, invite: SipMessage, success: SipMessage): void {
     const ofCaller = consentIn(invite);
     // A transfer has to know the versions of all offers.
-    if (handlesTransfers(call, 0)) replacementOf(record, 0);
+    if (handlesTransfers(this.#parts.knownTargets, call, 0)) replacementOf(record, 0);
     if (ofCaller) this.#keep(call, 0, invite, ofCaller);
     if (!record.callerReplacement) return;
     noteAliases(record.legs[1], success);

@@ -1,4 +1,3 @@
-import { withTransfersAllowed } from '../../dialog/allow.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
@@ -13,13 +12,14 @@ import { Forks } from '../calls/forks.ts';
 import { InviteAttempt } from '../calls/invite-attempt.ts';
 import type { Run } from '../calls/operation-run.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
-import { handlesTransfers } from '../calls/transfers.ts';
+import { allowingTransfers } from '../calls/transfers.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Credentials } from '../routes/credentials.ts';
 import { LogIn, type LogInStep } from '../routes/log-in.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/path-walk.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 
 /** Repeats of a 2xx for which a pod that has lost the call leaves the ACK to the next owner. */
@@ -42,6 +42,7 @@ export interface InviteStart {
 
 export interface ServerInviteParts {
   readonly credentials: Credentials;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
@@ -88,7 +89,7 @@ export class ServerInvite {
       replacementOf(record, invitation.leg).calling = { ...calling, cancel: buildCancel(invite, []) };
     };
     this.#parts.writer.change(call, noteCancel, 'request', () => {
-      const text = handlesTransfers(call, invitation.leg) ? withTransfersAllowed(invite.text) : invite.text;
+      const text = allowingTransfers(this.#parts.knownTargets, call, invitation.leg, invite.text);
       if (!this.#isAbandoned) this.#open(text, hop.branch);
     });
   }

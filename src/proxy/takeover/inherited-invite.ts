@@ -25,11 +25,11 @@ import type { MediaSessions } from '../media/media-sessions.ts';
 import { applyCalleeResponse } from '../proxying/callee-response.ts';
 import type { Consents } from '../replacement/consents.ts';
 import type { Challenges } from '../routes/challenges.ts';
-import type { KeyPlaces } from '../routes/key-places.ts';
 import { shiftedLimits } from '../routes/time-limits.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { SoughtCaller } from './caller-search.ts';
@@ -50,14 +50,15 @@ export interface InheritedInviteParts {
   readonly closer: CallCloser;
   readonly consents: Consents;
   readonly dialogChecks: DialogChecks;
-  readonly dispatcher: Dispatcher;
   readonly gateways: Gateways;
-  readonly keyPlaces: KeyPlaces;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
   readonly owedResponses: OwedResponses;
+  /** Treats the INVITE as a new one, whose balancing key keeps its server. */
+  readonly resumeInvite: Dispatcher['resumeInvite'];
   readonly ringing: RingingCopies;
   readonly runtime: Runtime;
   readonly seekCaller: (caller: SoughtCaller) => void;
@@ -302,7 +303,7 @@ export class InheritedInvite {
   }
 
   #startAgain(): void {
-    const { challenges, closer, dispatcher, keyPlaces, media, runtime } = this.#parts;
+    const { challenges, closer, media, resumeInvite, runtime } = this.#parts;
     const { cancel, invite, tried } = this.#ringing;
     const record = this.#record;
     const ageMs = runtime.wallMs() - record.createdMs;
@@ -317,8 +318,7 @@ export class InheritedInvite {
     // A record of the first dialog must not come back with its pod.
     closer.discard(record);
     media.end(record);
-    keyPlaces.remember(record);
-    if (dispatcher.resumeInvite(invite, this.#callerFlow(), record)) {
+    if (resumeInvite(invite, this.#callerFlow(), record)) {
       this.#useOtherPath();
       runtime.metrics.ringingResumed.inc();
       runtime.log.info('ringing call resumed', { callId: record.legs[0].callId, shard: record.shard });

@@ -17,7 +17,7 @@ import { CarriedReports } from './carried-reports.ts';
 import { Drain, type NewDrain } from './drain.ts';
 import { Handovers } from './handovers.ts';
 import { Heirs } from './heirs.ts';
-import { InheritedInvite } from './inherited-invite.ts';
+import { InheritedInvite, type InheritedInviteParts } from './inherited-invite.ts';
 import { MeshEvents } from './mesh-events.ts';
 import { MoveBrake } from './move-brake.ts';
 import { MoveNotices } from './move-notices.ts';
@@ -96,7 +96,11 @@ function buildOwnerChanges(given: Given, moved: MovedCalls, history: TakeoverHis
   const seekCaller = (caller: SoughtCaller): void => {
     new CallerSearch(given, caller).start();
   };
-  const parts = { ...given, callRelease, callTakeover, history, moved, owned, seekCaller };
+  const resumeInvite: InheritedInviteParts['resumeInvite'] = (invite, flow, record) => {
+    given.keyPlaces.remember(record);
+    return given.dispatcher.resumeInvite(invite, flow, record);
+  };
+  const parts = { ...given, callRelease, callTakeover, history, moved, owned, resumeInvite, seekCaller };
   // Kinds of record register themselves. Ringing calls go before answered ones, whose release delivers waiting messages.
   const ringingTakeover = new RingingTakeover(runtime, {
     ...parts,

@@ -25,6 +25,7 @@ import type { CallWriter } from '../calls/call-writer.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
 import type { Operations, Resumable } from '../calls/operations.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
 import type { Peers } from '../cluster/peers.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import { statusOfRefusal } from '../proxying/refused-request.ts';
@@ -37,7 +38,7 @@ import { CallTransfer } from './call-transfer.ts';
 import { judgeRefer, refusalOfNewRefer, type PassedRefersParts } from './passed-refers.ts';
 import { answerSubscribe } from './refer-subscriptions.ts';
 import { referToFor, type ReferToParts } from './refer-to.ts';
-import { isFromServer, isOfHandledTarget } from './referrers.ts';
+import { isFromServer } from './referrers.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 import type { TransferReports } from './transfer-reports.ts';
 
@@ -80,7 +81,7 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     if (
       ANY_REFER.test(server.request.method) &&
       from !== undefined &&
-      isOfHandledTarget(this.#parts, call, from)
+      handlesTransfers(this.#parts.knownTargets, call, from)
     ) {
       this.#refer(received, from, passOn.bind(undefined, from));
       return true;

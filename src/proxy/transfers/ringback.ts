@@ -1,6 +1,6 @@
 import { descriptionFor } from '../../dialog/continued-session.ts';
+import { isHeldBy } from '../../dialog/holds.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
-import { isHeldBy } from '../../dialog/server-offer.ts';
 import { asOffer, directionOf, flat } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
@@ -88,6 +88,7 @@ export class Ringback {
         legs[remaining].sdpSent = legs[leg].sdpReceived = flat(
           descriptionFor(record, remaining, asOffer(forRemaining)),
         );
+        legs[remaining].isOfferDue = true;
         // The expected answer is no news for the referrer.
         legs[remaining].sdpReceived = flat(forReferrer);
         legs[leg].sdpOriginal = flat(offer);

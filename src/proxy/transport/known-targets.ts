@@ -1,5 +1,5 @@
 import { byName } from '../../common/by-name.ts';
-import { plainAddress } from '../../common/ip-address.ts';
+import { canonicalHost, plainAddress } from '../../common/ip-address.ts';
 import { SetMap } from '../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
@@ -37,6 +37,8 @@ export class KnownTargets {
   contacts: ReadonlySet<string> = new Set();
   /** By the key of their account; of several, the first. */
   #byAccount: ReadonlyMap<string, TargetConfig> = new Map();
+  /** The site and host of each address of the targets with `transfers: Handle`. */
+  #referrers: ReadonlySet<string> = new Set();
   #networks = new TargetNetworks();
   /** The listeners that face each target; empty unless some target has `sources`. */
   #facing: ReturnType<typeof facingListeners> = new Map();
@@ -57,6 +59,11 @@ export class KnownTargets {
       targets
         .toReversed()
         .flatMap((target) => (target.account ? [[accountKey(target.account), target]] : [])),
+    );
+    this.#referrers = new Set(
+      targets
+        .flatMap(({ addresses, transfers }) => (transfers === 'Handle' ? addresses : []))
+        .map(({ address, site }) => `${site} ${canonicalHost(address)}`),
     );
     this.#networks = new TargetNetworks(targets);
     this.hasTenants = targets.some(isTenant);
@@ -89,6 +96,11 @@ export class KnownTargets {
   /** Whether this name or IP address is written in the addresses of a target. */
   hasHost(host: string): boolean {
     return this.#byHost.get(plainAddress(host)).size > 0;
+  }
+
+  /** Whether a target with `transfers: Handle` lists this address in a site, even if this pod does not reach it. */
+  handlesTransfersAt(site: string, address: string): boolean {
+    return this.#referrers.size > 0 && this.#referrers.has(`${site} ${canonicalHost(address)}`);
   }
 
   named(name: string | undefined): TargetConfig | undefined {

@@ -43,6 +43,8 @@ const MAX_PROBE_TIMEOUT_SECONDS = 30;
 const MAX_RELAY_FLAGS = 16;
 const MAX_DNS_NAMES = 256;
 
+const rehomeMethod = choice('Reinvite', 'Update', 'Auto', 'Challenge');
+
 /** Transports of a listener. */
 export const transports = {
   schema: list(choice(...TRANSPORTS), { minItems: 1, maxItems: TRANSPORTS.length }),
@@ -64,7 +66,7 @@ export const endpoints = {
     },
     media: {
       schema: endpointMedia,
-      doc: 'What the endpoints send and receive in calls with a media relay. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do.',
+      doc: 'What the endpoints are offered first in calls with a media relay. A call keeps what it has negotiated. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do.',
       default: 'RTP',
     },
     mediaInterface: {
@@ -139,8 +141,8 @@ export const sharedSettings = {
   rehoming: {
     schema: object({
       method: {
-        schema: choice('Reinvite', 'Update', 'Auto', 'Challenge'),
-        doc: 'The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. Calls with a media relay use Reinvite instead.',
+        schema: rehomeMethod,
+        doc: 'The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. With a media relay, Challenge is the same as Reinvite. FreeSWITCH gets an UPDATE with Reinvite and Auto too, if `body` is Outbound. A target can set its own method.',
         default: 'Reinvite',
       },
       body: {
@@ -299,11 +301,22 @@ export const targetFields = {
   name: { schema: name, doc: 'Name of the target; routes refer to it.' },
   account: targetAccount,
   ...sourceSettings,
+  rehoming: {
+    schema: object({
+      method: {
+        schema: rehomeMethod,
+        doc: 'The request that re-homes the legs of this target, whatever their User-Agent prefers. Set Update for a server that passes re-INVITEs on, such as FreeSWITCH under another name. Default: `rehoming.method`.',
+        optional: true,
+      },
+    }),
+    doc: 'How the endpoints of the target are re-homed.',
+    optional: true,
+  },
   endpoints: {
     schema: object({
       media: {
         schema: endpointMedia,
-        doc: 'What the servers send and receive. Default: `endpoints.media` of the listener.',
+        doc: 'What the servers are offered first. A call keeps what it has negotiated. Default: `endpoints.media` of the listener.',
         optional: true,
       },
       mediaInterface: {
@@ -313,7 +326,7 @@ export const targetFields = {
       },
       mediaFlags: {
         schema: relayFlags,
-        doc: 'Flags of rtpengine for the session descriptions that the servers get, in addition to `mediaRelays.flags`. Flags about the source of media, such as `strict-source`, apply to the media that the servers send.',
+        doc: 'Flags of rtpengine for the session descriptions that the servers get, in addition to `mediaRelays.flags`. Codecs that they remove are also removed from the offers of the servers, unless no codec would remain. Flags about the source of media, such as `strict-source`, apply to the media that the servers send.',
         optional: true,
       },
     }),

@@ -147,13 +147,13 @@ describe('unlike in other implementations,', () => {
     expect(call.record.legs[0]).toMatchObject({ sdpSent, sdpReceived });
   });
 
-  test('a call on hold is offered the description of the hold, not the first one', () => {
+  test('an endpoint that is held is offered the description of the hold, not the first one', () => {
     const before = answeredCall();
     const sent = before.request(0, callersRequest('INVITE', 103, ['Contact: <sip:alice@192.0.2.10>'], HOLD));
     before.response(1, calleesResponse('200 OK', [], { cseq: `${String(sent.cseq)} INVITE`, body: HELD }));
     before.request(0, callersRequest('ACK', 103));
     const call = takenOver(before.record);
-    expect([call.last(0).message.body, call.last(1).message.body]).toEqual([HELD, HOLD]);
+    expect(call.last(1).message.body).toBe(HOLD);
   });
 
   test('a request that could not be sent does not end the call', () => {

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import type { NewOwner } from '../../../src/rehoming/job.ts';
-import type { RehomePolicy } from '../../../src/rehoming/policy.ts';
 import { sdpOf } from '../../../src/sip/index.ts';
 import { sampleRecord } from '../dialog/sample-record.ts';
 import { RehomedCall } from './rehomed-call.ts';
@@ -8,10 +7,10 @@ import { RehomedCall } from './rehomed-call.ts';
 const RELAY_WAIT_MS = 3_000;
 const NEW = 'v=0\r\nm=audio 5000 RTP/AVP 8\r\n';
 
-function begin(owner: Partial<NewOwner> = {}, policy: Partial<RehomePolicy> = {}): RehomedCall {
+function begin(owner: Partial<NewOwner> = {}): RehomedCall {
   const record = sampleRecord();
   record.media = { target: 'relays', relay: { address: '10.0.0.31', port: 2223 } };
-  return new RehomedCall(record, owner, policy).begin();
+  return new RehomedCall(record, owner).begin();
 }
 
 /** What each endpoint was offered so far. */
@@ -58,10 +57,3 @@ test('an endpoint that did not respond gets the description of another media rel
   expect(offers(call)[1]?.at(-1)).toBe(NEW);
   expect(offers(call)[0]).toHaveLength(1);
 });
-
-test.each(['Update', 'Auto'] as const)(
-  'with a media relay, %s sends a re-INVITE: the former owner may have died before the endpoint knew the relay',
-  (method) => {
-    expect(offers(begin({}, { method })).map(({ length }) => length)).toEqual([1, 1]);
-  },
-);

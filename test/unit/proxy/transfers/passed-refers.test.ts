@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { isOfHandledTarget } from '../../../../src/proxy/transfers/referrers.ts';
+import { handlesTransfers } from '../../../../src/proxy/calls/transfers.ts';
+import { KnownTargets } from '../../../../src/proxy/transport/known-targets.ts';
 import { H } from '../../../../src/sip/index.ts';
 import { ONE, sdpAt } from '../replacement/replacing-pod.ts';
 import { CALLER, requestText } from '../test-pod.ts';
@@ -113,11 +114,10 @@ test.each([
 });
 
 test('an endpoint at the address of a server in another site belongs to its target', () => {
-  const parts = {
-    config: { targets: [{ transfers: 'Handle', addresses: [{ address: ONE, site: 'ams' }] }] },
-  };
+  const targets = [{ transfers: 'Handle', addresses: [{ address: ONE, site: 'ams' }] }];
+  const known = new KnownTargets({ reaches: () => false }, { targets });
   const isHandled = (site: string) =>
-    isOfHandledTarget(parts, { record: { legs: [{ peer: { address: ONE }, site, target: '' }] } }, 0);
+    handlesTransfers(known, { record: { legs: [{ peer: { address: ONE }, site, target: '' }] } }, 0);
   expect([isHandled('ams'), isHandled('fra')]).toEqual([true, false]);
 });
 

@@ -222,3 +222,15 @@ test('a pod that only finishes an exchange does not pass a REFER on', () => {
   pod.call[ENTER]({ name: 'finishing' });
   expect([refer(), pod.sentTo(CALLER.address, 'REFER')]).toEqual([500, []]);
 });
+
+test('every Allow that a server gets has REFER, and the caller gets that of the server', () => {
+  const allow: HeaderLine = [H.Allow, 'INVITE, ACK, BYE'];
+  const answer = pod.talk({ headers: [allow] });
+  pod.pod.rehoming.refresh(pod.call, 1, {});
+  pod.run(100);
+  pod.callerSends('INVITE', answer, { headers: [allow], sdp: sdpAt(CALLER.address) });
+  pod.run(100);
+  const allowed = pod.sentTo(ONE, 'INVITE').map((invite) => invite.get(H.Allow));
+  expect(allowed).toEqual(Array(3).fill('INVITE, ACK, BYE, REFER'));
+  expect(pod.sentTo(CALLER.address).flatMap((message) => message.list(H.Allow))).not.toContain('REFER');
+});
