@@ -110,7 +110,8 @@ export class MediaSessions {
       return;
     }
     const offer = (): void => {
-      Object.assign(legs[1], { listener: callee.listener, target: callee.target ?? '' });
+      // The early media of the last callee says nothing about the next one.
+      Object.assign(legs[1], { listener: callee.listener, target: callee.target ?? '', sdpOriginal: '' });
       this.#offer(call, media.target, withDescription(invite, original), (offered) => {
         if (call.phase.name === 'ended') this.end(call.record);
         use(offered);

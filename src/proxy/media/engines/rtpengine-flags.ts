@@ -1,5 +1,7 @@
 import { otherLeg } from '../../../dialog/record.ts';
 import type { Description, RelaySession } from './relay-engine.ts';
+import { withCodecChoice } from './rtpengine-codecs.ts';
+import { profileOf } from './rtpengine-profiles.ts';
 
 /** These flags are about the endpoint that has sent a description. All others change what the other endpoint gets. */
 const ABOUT_SENDER = /^(?:a?symmetric|strict.source|media.handover|trust.address|port.latching)$/;
@@ -11,17 +13,17 @@ const PADDED = 'SDES-pad';
 const UNPADDED = 'SDES-no-pad';
 
 /** The flags of the config for one description, after the defaults for SRTP that they do not override. */
-export function configuredFlags(
-  { flags, sides }: RelaySession,
-  { from, role }: Description,
-): readonly string[] {
+export function configuredFlags({ flags, sides }: RelaySession, description: Description): readonly string[] {
+  const { from, role } = description;
   const [sender, receiver] = [sides[from], sides[otherLeg(from)]];
+  const ofSender = sender.flags ?? [];
+  const ofReceiver = receiver.flags?.filter((flag) => !ABOUT_SENDER.test(flag)) ?? [];
   const given = [
     ...flags,
-    ...(sender.flags?.filter((flag) => ABOUT_SENDER.test(flag)) ?? []),
-    ...(receiver.flags?.filter((flag) => !ABOUT_SENDER.test(flag)) ?? []),
+    ...ofSender.filter((flag) => ABOUT_SENDER.test(flag)),
+    ...withCodecChoice({ ofReceiver, ofRelays: flags, ofSender }, description),
   ];
-  if (receiver.media !== 'SRTP') return given;
+  if (receiver.media !== 'SRTP' && profileOf(receiver).kind !== 'SRTP') return given;
   const unwanted = NULL_SUITES.filter(
     (suite) => role === 'offer' && !given.some((flag) => flag.includes(suite)),
   );

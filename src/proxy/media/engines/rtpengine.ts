@@ -1,5 +1,4 @@
 import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
-import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import { flat } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
@@ -18,6 +17,7 @@ import {
 import { forRelay, withoutAddresses } from './rtpengine-description.ts';
 import { configuredFlags } from './rtpengine-flags.ts';
 import { keptKeys } from './rtpengine-keys.ts';
+import { profileArguments } from './rtpengine-profiles.ts';
 import { RtpengineSounds } from './rtpengine-sounds.ts';
 
 /** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
@@ -34,13 +34,6 @@ const LOAD_LIMIT = 'load limit';
 const DEFAULT_INTERFACE = 'default';
 
 const NEEDED_LINES = [/^v=/m, /^c=/m, /^m=/m];
-
-/** The arguments of an offer, by the kind of endpoint that gets it. */
-const OFFERS: Readonly<Record<EndpointMedia, Record<string, Bencodable>>> = {
-  RTP: { 'transport-protocol': 'RTP/AVP', 'rtcp-mux': ['demux'] },
-  SRTP: { 'transport-protocol': 'RTP/SAVP', 'rtcp-mux': ['demux'], DTLS: 'off' },
-  WebRTC: { 'transport-protocol': 'UDP/TLS/RTP/SAVPF', 'rtcp-mux': ['offer'], SDES: ['off'] },
-};
 
 /** The commands for one description, and the one of them whose reply is for the other endpoint. */
 interface Steps {
@@ -178,7 +171,7 @@ function offerArguments(from: RelaySide, to: RelaySide): Record<string, Bencodab
   const names = [from.interface, to.interface];
   const isNamed = names.some((name) => name !== undefined);
   return {
-    ...OFFERS[to.media],
+    ...profileArguments(to),
     supports: [LOAD_LIMIT],
     // The relay knows only the family of an endpoint that has made an offer.
     'address-family': `IP${to.family}`,

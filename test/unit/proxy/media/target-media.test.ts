@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { sdpOf } from '../../../../src/sip/index.ts';
+import { buildResponse, sdpOf } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, TestPod } from '../test-pod.ts';
 import {
@@ -22,9 +22,9 @@ const SECURE = { media: 'SRTP', mediaInterface: 'public', mediaFlags: ['codec-st
 const LEARNING = 'endpoint-learning-heuristic';
 const FOR_SRTP = ['SDES-pad', 'SDES-no-NULL_HMAC_SHA1_80', 'SDES-no-NULL_HMAC_SHA1_32'];
 
-async function start({ agent = SECURE, carrier = undefined } = {}): Promise<void> {
+async function start({ agent = SECURE, carrier = undefined, route = {} } = {}): Promise<void> {
   const config = proxyConfig({
-    routes: [{ from: 'public', to: 'agent', overflow: ['pbx'], via: 'trunk', media: 'relays' }],
+    routes: [{ from: 'public', to: 'agent', overflow: ['pbx'], via: 'trunk', media: 'relays', ...route }],
     targets: [
       { name: 'agent', addresses: [AGENT], endpoints: agent },
       { name: 'pbx', addresses: [PBX] },
@@ -106,8 +106,12 @@ test('the settings of a target apply to its own calls', async () => {
   offer.settled(ok(3000));
   answer(pod.sentTo(AGENT, 'INVITE')[0], 2000);
   expect([offer.command, onlyCommand().command]).toMatchObject([
-    { 'transport-protocol': 'RTP/AVP', direction: ['public', 'default'], flags: [LEARNING, 'strict-source'] },
-    { flags: [LEARNING, 'SDES-pad', 'codec-strip-G729'] },
+    {
+      'transport-protocol': 'RTP/AVP',
+      direction: ['public', 'default'],
+      flags: [LEARNING, 'strict-source', 'codec-strip-G729'],
+    },
+    { flags: [LEARNING, 'SDES-pad'] },
   ]);
 });
 
@@ -115,4 +119,23 @@ test('flags override the defaults for SRTP', async () => {
   const mediaFlags = ['SDES-no-pad', 'SDES-only-NULL_HMAC_SHA1_80'];
   await start({ agent: { media: 'SRTP', mediaFlags } });
   expect(onlyCommand().command.flags).toEqual([LEARNING, 'SDES-no-NULL_HMAC_SHA1_32', ...mediaFlags]);
+});
+
+test('the early media of one callee does not choose the profile of the next', async () => {
+  await start({ route: { nextOn: ['503'] } });
+  onlyCommand().settled(ok(3000));
+  const [invite] = pod.sentTo(AGENT, 'INVITE');
+  const body = {
+    type: 'application/sdp',
+    text: `${sdp(2000).replace('AVP', 'SAVP')}a=crypto:1 A inline:k\r\n`,
+  };
+  pod.receive(buildResponse(invite, 183, { toTag: 'far', body }), {
+    ...CALLER,
+    listener: 'trunk',
+    address: AGENT,
+  });
+  onlyCommand().settled(ok(4000));
+  pod.answer(invite, 503);
+  onlyCommand().settled(ok(0));
+  expect(onlyCommand().command['transport-protocol']).toBe('RTP/AVP');
 });
