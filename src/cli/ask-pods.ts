@@ -18,6 +18,8 @@ export interface PodSource {
   /** The member that has to answer, if its address is a guess. */
   member?: string;
   url?: URL;
+  /** It was found as a witness, whose HTTP port may be closed or have another token. So its silence fails no command. */
+  isWitness?: boolean;
   readonly read: (path: string) => Promise<string>;
 }
 

@@ -51,7 +51,7 @@ async function verdictOf(
   line: CommandLine,
   context: ConsoleContext,
 ): Promise<{ code: number; problems: ClusterProblem[]; notes: ClusterNote[]; summary: string }> {
-  const source = await clusterSource(line, context);
+  const source = await clusterSource(line, context, 'all');
   const { reports, silent } = await askStatus(await source.pods());
   const problems = await problemsIn(line, { reports, silent }, source);
   const notes = mergedNotes(reports);

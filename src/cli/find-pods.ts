@@ -22,6 +22,9 @@ const KUBERNETES_OPTIONS = ['namespace', 'all-namespaces', 'context', 'kubeconfi
 /** How long the search for further pods waits for the other named ones, once one has answered. */
 const PATIENCE_MS = 300;
 
+/** Which pods a command looks for, besides those that it is given. A witness has no calls, so most commands leave it out. */
+export type PodScope = 'proxies' | 'all';
+
 /** Where a command learns about a cluster. */
 export interface ClusterSource {
   /** Rejects with KubeError and MissingRoleError. */
@@ -34,10 +37,14 @@ export interface ClusterSource {
  * The cluster that a command line asks for: the whole one of its direct pods, else a SipCluster or all of them. Rejects with UsageError
  * and KubeconfigError.
  */
-export async function clusterSource(line: CommandLine, context: ConsoleContext): Promise<ClusterSource> {
+export async function clusterSource(
+  line: CommandLine,
+  context: ConsoleContext,
+  scope: PodScope = 'proxies',
+): Promise<ClusterSource> {
   const [cluster] = line.operands;
-  const pods = await directPods(line, cluster);
-  if (pods.length > 0) return { pods: withPeers(pods), problems: () => Promise.resolve([]) };
+  const pods = await directPods(line, cluster, scope);
+  if (pods.length > 0) return { pods: withPeers(pods, scope), problems: () => Promise.resolve([]) };
   const session = await context.connect(line);
   const namespace =
     line.offers('all-namespaces') && line.has('all-namespaces') ? undefined : session.namespace;
@@ -53,17 +60,25 @@ export async function podFinder(line: CommandLine, context: ConsoleContext): Pro
 }
 
 /** The pods that options, the environment or the config of this machine name; none if the command is for Kubernetes. Rejects with UsageError. */
-export async function directPods(line: CommandLine, sipCluster?: string): Promise<DirectPod[]> {
+export async function directPods(
+  line: CommandLine,
+  sipCluster?: string,
+  scope: PodScope = 'proxies',
+): Promise<DirectPod[]> {
   const { KUBECONFIG, REHOME_TOKEN = '', REHOME_URL = '' } = process.env;
   const token = REHOME_TOKEN || null;
   const ofConfig = async (file: string): Promise<DirectPod[]> =>
-    (await import('./local-pods.ts')).podsOfConfig(file, token);
+    (await import('./local-pods.ts')).podsOfConfig(file, token).filter(isIn(scope));
   if (line.has('url')) return podsAt(line.texts('url').join(), token);
   if (line.has('config')) return ofConfig(line.text('config'));
   if (sipCluster !== undefined || KUBERNETES_OPTIONS.some((name) => line.offers(name) && line.has(name)))
     return [];
   if (REHOME_URL !== '') return podsAt(REHOME_URL, token);
   return isProxyMachine(KUBECONFIG) ? ofConfig(LOCAL_CONFIG) : [];
+}
+
+function isIn(scope: PodScope): (pod: PodSource) => boolean {
+  return ({ isWitness }) => scope === 'all' || isWitness !== true;
 }
 
 function isProxyMachine(kubeconfig = ''): boolean {
@@ -77,8 +92,11 @@ function podsAt(list: string, token: string | null): DirectPod[] {
   return urls.map((url) => podAt(url, token));
 }
 
-/** Finds these pods and the other proxies that they know. It remembers those when the named ones have died. */
-export function withPeers(named: readonly DirectPod[]): () => Promise<DirectPod[]> {
+/** Finds these pods and the others that they know. It remembers those when the named ones have died. */
+export function withPeers(
+  named: readonly DirectPod[],
+  scope: PodScope = 'proxies',
+): () => Promise<DirectPod[]> {
   const known = new Map<DirectPod, PodDetails>();
   const asked = new Set<DirectPod>();
   const learn = async (pod: DirectPod): Promise<void> => {
@@ -93,11 +111,12 @@ export function withPeers(named: readonly DirectPod[]): () => Promise<DirectPod[
       () => undefined,
     );
     if (known.size === 0) await Promise.race([Promise.allSettled(questions), patience]);
-    const peers = peersIn(known);
+    const peers = peersIn(known).filter(isIn(scope));
     const unknown = named.filter((pod) => !known.has(pod));
     const further = peers.filter(({ url }) => !unknown.some((pod) => pod.url.host === url.host));
     // A named pod that has not answered may be one of the peers, at another address.
-    return unknown.length >= peers.length ? [...named] : [...named, ...further];
+    const mayAllBeNamed = unknown.length >= peers.filter(isIn('proxies')).length;
+    return mayAllBeNamed && unknown.length > 0 ? [...named] : [...named, ...further];
   };
 }
 
@@ -105,7 +124,12 @@ function peersIn(known: ReadonlyMap<DirectPod, PodDetails>): DirectPod[] {
   const peers = new Map<string, DirectPod>();
   for (const [via, { cluster, httpAddresses, members }] of known)
     for (const { pod, role } of members)
-      if (role === 'proxy') peers.set(`${cluster} ${pod}`, peerAt(pod, httpAddresses?.[pod], via));
+      // The witness of an operator has no status.
+      if (role === 'proxy' || httpAddresses?.[pod] !== undefined)
+        peers.set(`${cluster} ${pod}`, {
+          ...peerAt(pod, httpAddresses?.[pod], via),
+          isWitness: role === 'witness',
+        });
   for (const { cluster, pod } of known.values()) peers.delete(`${cluster} ${pod}`);
   return [...peers.values()];
 }

@@ -5,7 +5,7 @@ import type { ProxyConfig } from '../schema/config/proxy-config.ts';
 import { peerAt, podAt, type DirectPod } from './ask-pods.ts';
 import { readHttpSection, problemsText, readProxyConfig } from './proxy-config-file.ts';
 
-/** The pod of a config file and the other proxies in its roster, which are found even if that pod is down. Throws UsageError. */
+/** The pod of a config file and the others in its roster, which are found even if that pod is down. Throws UsageError. */
 export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   const read = readProxyConfig(file, process.env);
   if (!read.ok) {
@@ -16,9 +16,15 @@ export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   }
   const { http, pod, roster } = read.value;
   const own = ownPod(http, token);
-  const addresses = { ...httpAddresses(read.value), [pod]: own.name };
-  const others = roster.members.filter((member) => member.role === 'proxy' && member.pod !== pod);
-  return [pod, ...others.map((member) => member.pod)].map((name) => peerAt(name, addresses[name], own));
+  const addresses = httpAddresses(read.value);
+  const others = roster.members.filter((member) => member.pod !== pod);
+  return [
+    peerAt(pod, own.name, own),
+    ...others.map(({ pod: name, role }) => ({
+      ...peerAt(name, addresses[name], own),
+      isWitness: role === 'witness',
+    })),
+  ];
 }
 
 function ownPod({ adminToken, bind, token }: ProxyConfig['http'], given: string | null): DirectPod {

@@ -1,9 +1,10 @@
 import { printable } from '../common/printable.ts';
+import { SECOND_MS } from '../common/time-units.ts';
 import { mergedProblems, type ClusterProblem } from '../schema/reports/listed-problem.ts';
 import { criticalKeys, newProblems, TRIAL_MS } from '../schema/reports/new-problems.ts';
 import { RESTART_CHECK_MS, RESTART_PAGE } from '../schema/reports/orders.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
-import { reasonOf, PageError, askStatus, askPod, type DirectPod } from './ask-pods.ts';
+import { reasonOf, PageError, askStatus, askPod, type Answers, type DirectPod } from './ask-pods.ts';
 import type { ConsoleContext } from './console-context.ts';
 import { OrderError } from './give-order.ts';
 import { FORCE_HINT, harmSince } from './move-harm.ts';
@@ -19,7 +20,7 @@ const SETTLED_WITHIN_MS = 60_000;
 const CLEARED_WITHIN_MS = 12_000;
 
 /**
- * Restarts proxies without an operator, each when it may leave. Stops at the first pod that does not come back as it was, or whose calls do
+ * Restarts pods without an operator, each when it may leave. Stops at the first pod that does not come back as it was, or whose calls do
  * not follow. If it `isForced`, it waits only for the pods that it has restarted, and leaves out those that are down. Rejects with OrderError.
  */
 export async function restartProcesses(
@@ -29,15 +30,21 @@ export async function restartProcesses(
 ): Promise<void> {
   const sinceMs = Date.now();
   const { reports, silent } = await askStatus(named);
-  const pods = named.filter((pod) => !isForced || !silent.has(pod) || reports.length === 0);
-  for (const { name } of named.filter((pod) => !pods.includes(pod)))
-    context.stdout.write(`${printable(name)} does not answer, and is left out\n`);
+  const pods = podsToRestart(named, { reports, silent }, isForced);
+  for (const { isWitness, name } of named.filter((pod) => !pods.includes(pod))) {
+    const hint = isWitness === true ? '; restart this witness on its own machine' : '';
+    context.stdout.write(`${printable(name)} does not answer, and is left out${hint}\n`);
+  }
   const wereOut = reports
     .filter(({ ready, settled = ready, steppedBack }) => steppedBack === true || (isForced && !settled))
     .map(({ pod }) => pod);
   const turnOf = (pod: DirectPod | undefined): Promise<void> =>
-    until(async () => (isForced || !pod ? '' : whyNotNext(pod, pods, wereOut)), SETTLED_WITHIN_MS, context);
-  await until(async () => whyUnableToStart(await problemsOf(pods)), CLEARED_WITHIN_MS, context);
+    untilTold(
+      async () => (isForced || !pod ? '' : whyNotNext(pod, pods, wereOut)),
+      SETTLED_WITHIN_MS,
+      context,
+    );
+  await untilTold(async () => whyUnableToStart(await problemsOf(pods)), CLEARED_WITHIN_MS, context);
   await announceConnections(pods, context);
   await turnOf(pods[0]);
   const known = criticalKeys(await problemsOf(pods));
@@ -55,6 +62,20 @@ export async function restartProcesses(
     await until(() => whyWorse(restarted, old, known), CLEARED_WITHIN_MS, context);
     await turnOf(old[0]);
   }
+}
+
+/** Witnesses go first: they show no problems of calls, so the last proxy could not be compared with them. */
+function podsToRestart(
+  named: readonly DirectPod[],
+  { reports, silent }: Omit<Answers<PodDetails>, 'failures'>,
+  isForced: boolean,
+): DirectPod[] {
+  const isLeftOut = (pod: DirectPod): boolean =>
+    silent.has(pod) && reports.length > 0 && (isForced || pod.isWitness === true);
+  const witnesses = named
+    .filter((pod) => !silent.has(pod))
+    .filter((_, index) => reports[index]?.role === 'witness');
+  return [...witnesses, ...named.filter((pod) => !witnesses.includes(pod) && !isLeftOut(pod))];
 }
 
 async function restartProcess(pod: DirectPod, context: ConsoleContext, isForced: boolean): Promise<void> {
@@ -106,6 +127,19 @@ async function until(
       throw new OrderError(`${printable(missing)}; no further pod is restarted`);
     await pause(WATCH_EVERY_MS);
   }
+}
+
+/** The same, but prints what it waits for. */
+function untilTold(why: () => Promise<string>, limitMs: number, context: ConsoleContext): Promise<void> {
+  let isTold = false;
+  const telling = async (): Promise<string> => {
+    const missing = await why();
+    if (missing !== '' && !isTold)
+      context.stdout.write(`waiting up to ${limitMs / SECOND_MS} s: ${printable(missing)}\n`);
+    isTold = true;
+    return missing;
+  };
+  return until(telling, limitMs, context);
 }
 
 function brakeError(why: string): OrderError {

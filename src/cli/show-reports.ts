@@ -1,7 +1,7 @@
 import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import { EXIT_FAILED, type ConsoleContext } from './console-context.ts';
-import { clusterSource, type ClusterSource } from './find-pods.ts';
+import { clusterSource, type ClusterSource, type PodScope } from './find-pods.ts';
 import { printableJson } from '../common/printable.ts';
 
 /** How often a command that watches looks again. */
@@ -12,7 +12,7 @@ const CLEAR = '\u001b[H\u001b[2J';
 /** A page that pods serve, and how its reports are printed. */
 export interface ReportView<T> {
   page: string;
-
+  scope?: PodScope;
   readonly text: (
     reports: readonly T[],
     silent: Answers<T>['silent'],
@@ -24,10 +24,10 @@ export interface ReportView<T> {
 export async function showReports<T>(
   line: CommandLine,
   context: ConsoleContext,
-  { page, text }: ReportView<T>,
+  { page, scope, text }: ReportView<T>,
 ): Promise<number> {
   const { stdout, stderr, interrupted, pause } = context;
-  const source = await clusterSource(line, context);
+  const source = await clusterSource(line, context, scope);
   let shown = '';
   for (;;) {
     const all = await source.pods();
@@ -40,8 +40,8 @@ export async function showReports<T>(
         : await text(reports, silent, source);
     if (!line.has('watch')) {
       if (pods.length === 0) stderr.write('No proxies found.\n');
-      for (const failure of failures) stderr.write(`${failure}\n`);
       stdout.write(body);
+      for (const failure of failures) stderr.write(`${failure}\n`);
       return exitCodeOf(line, pods, failures);
     }
     const whole = [body, ...failures.map((failure) => `${failure}\n`)].join('');
@@ -66,8 +66,8 @@ export function exitCodeOf(
 }
 
 /** Whether a pod was asked for, and not only found through another one. */
-export function isNamed(line: CommandLine, { member }: PodSource): boolean {
-  return member === undefined || !line.has('url');
+export function isNamed(line: CommandLine, { isWitness, member }: PodSource): boolean {
+  return isWitness !== true && (member === undefined || !line.has('url'));
 }
 
 /** The path of a page with its query, if there is one. */

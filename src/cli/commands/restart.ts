@@ -7,8 +7,8 @@ import { restartSipCluster } from '../restart-sip-cluster.ts';
 /** `rehome restart` */
 export async function runRestart(line: CommandLine, context: ConsoleContext): Promise<number> {
   const [name] = line.operands.map(bareName);
-  const named = await directPods(line, name);
-  if (named.length > 0) await restartProcesses(await withPeers(named)(), context, line.has('force'));
+  const named = await directPods(line, name, 'all');
+  if (named.length > 0) await restartProcesses(await withPeers(named, 'all')(), context, line.has('force'));
   else
     await restartSipCluster(await context.connect(line), name, {
       ...context,

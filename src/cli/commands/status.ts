@@ -34,6 +34,7 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
   if (line.has('check')) return checkStatus(line, context);
   return showReports<PodDetails>(line, context, {
     page: '/debug/status',
+    scope: 'all',
     text: async (pods, silent, source) => {
       // Without any report, standard error names each pod.
       const problems =

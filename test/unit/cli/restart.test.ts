@@ -19,10 +19,11 @@ function newContext() {
 }
 
 /** `statusOf` gets the name of a pod, and the time since its restart; NaN before it. */
-async function restartWith(statusOf, { context = newContext(), isForced = false } = {}) {
+async function restartWith(statusOf, { context = newContext(), isForced = false, witness } = {}) {
   const restarts = new Map();
   const pods = ['a', 'b', 'c'].map((pod) => ({
     name: pod,
+    isWitness: pod === witness,
     put: () => Promise.resolve(restarts.set(pod, Date.now())),
     read: () => {
       const usual = {
@@ -73,6 +74,28 @@ test('no proxy restarts while another one is unready, except by force', async ()
     expect.stringContaining('a may not leave yet (PodsNotReady): c must become ready first (no certificate)'),
   ]);
   expect(await restartWith(statusOf, { isForced: true })).toEqual(['a,b,c', undefined]);
+});
+
+test('a restart says at once why it does not begin', async () => {
+  const written = [];
+  const context = { ...newContext(), stdout: { write: (text) => written.push([Date.now(), text]) } };
+  await restartWith((pod) => pod === 'c' && { ready: false, reason: 'no certificate' }, { context });
+  expect(written).toEqual([
+    [0, expect.stringMatching(/^waiting up to 60 s: a may not leave yet .*no certificate/)],
+  ]);
+});
+
+test('a witness restarts first', async () => {
+  expect(await restartWith((pod) => pod === 'c' && { role: 'witness' })).toEqual(['c,a,b', undefined]);
+});
+
+test('a witness whose HTTP port is closed is named, and holds up no proxy', async () => {
+  const context = { ...newContext(), stdout: { write: jest.fn() } };
+  const statusOf = (pod) => {
+    if (pod === 'c') throw new Error('connect ECONNREFUSED');
+  };
+  expect(await restartWith(statusOf, { context, witness: 'c' })).toEqual(['a,b', undefined]);
+  expect(context.stdout.write.mock.calls[0][0]).toMatch(/^c does not answer, .* restart this witness/);
 });
 
 test('a forced restart still stops at a proxy that does not come back as it was', async () => {

@@ -108,6 +108,22 @@ describe('rehome status', () => {
     expect(without.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}not asked +not asked$/m);
   });
 
+  test('finds the witness, but does not fail if its HTTP port is closed', async () => {
+    const witness = await FakePod.start(
+      200,
+      JSON.stringify(report('edge-w', { role: 'witness', members: [], problems: [] })),
+    );
+    const members = [{ pod: 'edge-w', role: 'witness', alive: true, linked: true, voter: true }];
+    const httpAddresses = { 'edge-w': new URL(witness.url).host };
+    const url = await serve(200, JSON.stringify(report('edge-0', { members, httpAddresses, problems: [] })));
+    const found = await run(['--url', url]).finally(() => witness.stop());
+    expect(found.stdout).toMatch(/^edge-w +witness +yes /m);
+    expect(await run(['--url', url])).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^edge-w +witness +unknown /m),
+    });
+  });
+
   test('prints why a pod is not ready', async () => {
     const url = await serve(200, JSON.stringify(report('edge-0', { ready: false, reason: 'isolated' })));
     expect((await run(['--url', url])).stdout).toMatch(/ no .* isolated$/m);
