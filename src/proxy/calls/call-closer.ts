@@ -234,7 +234,7 @@ export class CallCloser {
     const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
     const heardMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
     const aliveMs = Math.min(heardMs, this.#earliestByeMs.get(call) ?? Infinity);
-    if (mayBeSecondAnswer(call, endMs, (sinceMs) => this.#gaps.wasPodSilent(sinceMs)))
+    if (mayBeSecondAnswer(call, endMs, this.#gaps))
       return { cause, status: 200, reason, isGuess: true, aliveMs: Math.min(aliveMs, endMs - UNWANTED_MS) };
     const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);
     return { cause, status: 200, reason, isGuess, aliveMs };

@@ -1,5 +1,6 @@
 import { lacksFirstAck } from '../../dialog/open-request.ts';
 import type { Call } from './call.ts';
+import type { ServiceGaps } from './service-gaps.ts';
 
 /** By then, a BYE that follows the answer at once has been sent four times, in ms. */
 const AT_ONCE_MS = 4_000;
@@ -27,7 +28,7 @@ export function noteMissingAck(call: Call): void {
 export function mayBeSecondAnswer(
   { ackDelayMs, isResumed, record }: Call,
   endMs: number,
-  wasPodSilent: (sinceMs: number) => boolean,
+  gaps: Pick<ServiceGaps, 'hasOtherPod' | 'wasPodSilent'>,
 ): boolean {
   const { answeredMs, createdMs, hangUp, legs } = record;
   const talkMs = endMs - answeredMs;
@@ -36,5 +37,7 @@ export function mayBeSecondAnswer(
   const isUnwanted = hangUp?.by === 0 ? talkMs - delayMs <= AT_ONCE_MS : isLate && ackDelayMs === Infinity;
   if (!isUnwanted) return false;
   const mayBeRepeat = legs[0].transport === 'UDP' && (isResumed || answeredMs - createdMs >= REPEATED_MS);
-  return (mayBeRepeat && talkMs <= WITH_ACK_MS) || wasPodSilent(isLate ? createdMs - HELD_MS : endMs);
+  if (mayBeRepeat && talkMs <= WITH_ACK_MS && (isResumed || gaps.hasOtherPod())) return true;
+  // A caller that holds back its ACK may also have had the refusal of an isolated pod.
+  return isLate ? gaps.wasPodSilent(createdMs - HELD_MS) : gaps.wasPodSilent(endMs, createdMs);
 }

@@ -4,6 +4,7 @@ import { noteUnattended } from '../../dialog/last-alive.ts';
 import type { EditableLeg } from '../../dialog/record.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Sites } from '../base/sites.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reachability } from '../cluster/reachability.ts';
@@ -15,6 +16,9 @@ const NEXT_COPY_MS = 4_500;
 
 /** A Service or load balancer may lead to a dead pod for this long, in ms. */
 const DEAD_ENDPOINT_MS = 4_000;
+
+/** A pod stops taking calls some seconds after it has lost its quorum, and an INVITE is repeated for 32 s more, in ms. */
+const LONG_GONE_MS = 45_000;
 
 /** Pods get new names, so most that have died never return. */
 const MAX_DEATHS = 256;
@@ -33,12 +37,14 @@ export interface ServiceGapsParts {
   readonly monotonicMs: () => number;
   readonly reachability: Reachability;
   readonly runtime: Runtime;
+  readonly sites: Sites;
   readonly standings: Standings;
 }
 
 /** Knows when a BYE may be older than it seems, although its call has not changed its owner. */
 export class ServiceGaps {
   readonly #parts: ServiceGapsParts;
+  readonly #startedMs: number;
   readonly #deathsMs = new BoundedMap<string, number>({ count: MAX_DEATHS });
   /** The last silence of each pod that is back. */
   readonly #returned = new Map<string, Gap>();
@@ -49,6 +55,7 @@ export class ServiceGaps {
 
   constructor(parts: ServiceGapsParts) {
     this.#parts = parts;
+    this.#startedMs = parts.monotonicMs();
     parts.mesh.onDeath(this.#died.bind(this));
     parts.mesh.onAlive(this.#heard.bind(this));
   }
@@ -69,12 +76,30 @@ export class ServiceGaps {
     if (fromMs < Infinity) noteUnattended(leg, Math.floor(wallMs() - (nowMs - fromMs)));
   }
 
-  /** Whether another pod has been out of reach since this time of the wall clock. One that has just started was, too. */
-  wasPodSilent(sinceMs: number): boolean {
+  /** Whether another pod has been out of reach since this time of the wall clock. One that has just started was, too.
+   * With `invitedMs`, only a pod counts that could have answered an INVITE of that time. */
+  wasPodSilent(sinceMs: number, invitedMs = -Infinity): boolean {
     const { mesh, reachability, standings } = this.#parts;
     // The responses of a pod with a broken path may not have arrived.
     if (standings.isAnyOut) return true;
-    return this.#lastJoinMs > sinceMs || mesh.silentPods().length > 0 || reachability.hasOutage;
+    if (this.#lastJoinMs > sinceMs || reachability.hasOutage) return true;
+    return mesh.silentPods().some((pod) => !this.#wasLongGone(pod, invitedMs));
+  }
+
+  /** Whether the cluster has another proxy, running or not. */
+  hasOtherPod(): boolean {
+    return this.#parts.mesh.report().members.some(({ role }) => role === 'proxy');
+  }
+
+  /** Whether a pod had long been without a quorum at this time of the wall clock, and so took no call. Only a pod of a site goes on alone. */
+  #wasLongGone(pod: string, atMs: number): boolean {
+    const { mesh, monotonicMs, runtime, sites } = this.#parts;
+    const silentFromMs = this.#deathsMs.get(pod) ?? (mesh.wasAlive(pod) ? Infinity : this.#startedMs);
+    const silentForMs = monotonicMs() - silentFromMs - (runtime.wallMs() - atMs);
+    if (sites.exist || mesh.isAlive(pod) || silentForMs < LONG_GONE_MS) return false;
+    // A pod that the others still hear keeps its shards.
+    const { majorityAlive, shards } = mesh.report();
+    return majorityAlive && shards.every(({ owner }) => owner?.pod !== pod);
   }
 
   #died(pod: string): void {

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
+import { LASTING_FAILURES } from './lasting-failures.ts';
 import { PBX } from './sip-network.ts';
 
 const SILENT = '10.0.9.77:5060';
@@ -41,3 +42,38 @@ test('the attempts, headers and maxDuration of a call outlive two pods', async (
     rehome?.message.get('P-Asserted-Identity'),
   ]).toEqual([true, 'call0', '<sip:call0@caller.test>']);
 });
+
+test.each([
+  ['has been lost for ten seconds', 'longCut', 10_000, true],
+  ['has been lost for a minute', 'longCut', 60_000, false],
+  ['is heard only by the third one', 'link', 60_000, true],
+])(
+  'while another pod %s (%s, %i ms), a short call is billed as a guess: %s',
+  async (_, failure, sinceMs, endGuessed) => {
+    const run = new CallWorld(1, 3, { rehoming: { stepBack: false } });
+    await run.run(4_000);
+    LASTING_FAILURES[failure](run, { pod: 'C', peer: 'A', forMs: 600_000 });
+    await run.run(sinceMs);
+    const call = run.call('A', { ringMs: 0 });
+    await run.run(3_000);
+    call.caller.hangUp();
+    await run.run(3_000);
+    expect(run.cdrs).toMatchObject([{ endGuessed }]);
+  },
+);
+
+test.each([
+  [1, false],
+  [3, true],
+])(
+  'with %i pods, a UDP call that rings and then ends with its ACK is a guess: %s',
+  async (pods, endGuessed) => {
+    const run = new CallWorld(1, pods);
+    await run.run(4_000);
+    const call = run.call('A', { ringMs: 1_000 });
+    await run.run(1_400);
+    call.caller.hangUp();
+    await run.run(3_000);
+    expect(run.cdrs).toMatchObject([{ endGuessed }]);
+  },
+);

@@ -10,6 +10,11 @@ test.each([
   'a prompt answer (INVITE resumed: %s) over %s, with a BYE after %i ms, may be the second one: %s',
   (isResumed, transport, talkMs, expected) => {
     const record = { createdMs: 0, answeredMs: 10, hangUp: { by: 0 }, legs: [{ transport }] };
-    expect(mayBeSecondAnswer({ ackDelayMs: 1, isResumed, record }, 10 + talkMs, () => false)).toBe(expected);
+    expect(
+      mayBeSecondAnswer({ ackDelayMs: 1, isResumed, record }, 10 + talkMs, {
+        hasOtherPod: () => true,
+        wasPodSilent: () => false,
+      }),
+    ).toBe(expected);
   },
 );
