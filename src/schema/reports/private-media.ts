@@ -24,7 +24,8 @@ export function mediaDoubtOf({ address, media = '' }: AudioEnd, other: AudioEnd)
   if (far === '') return undefined;
   const asks = `asks for audio at the private address ${wanted}`;
   const isFarPublic = scopeOf(far) === 'public';
-  if (networkOf(wanted) === networkOf(own))
+  // A loopback address may be that of a balancer on the pod's machine, and says nothing about the endpoint.
+  if (networkOf(wanted) === networkOf(own) || scopeOf(own) === 'local')
     return isFarPublic ? { text: `${asks}, which ${far} may not reach`, crossesInternet: true } : undefined;
   const crossesInternet = isFarPublic || scopeOf(own) === 'public';
   return { text: `${asks}, which is not its own (${own})`, crossesInternet };
