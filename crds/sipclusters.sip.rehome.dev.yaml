@@ -4116,7 +4116,7 @@ spec:
                         description: Kind of the problem, such as CdrsWaiting.
                         type: string
                       severity:
-                        description: A critical problem harms calls or bills now, or will with the next failure.
+                        description: With a critical problem, calls or CDRs are being lost, or will be with the next failure. With a warning, calls work.
                         enum:
                           - critical
                           - warning
@@ -4128,7 +4128,7 @@ spec:
                         description: What is wrong.
                         type: string
                       count:
-                        description: Of CallsEnded, the number of calls.
+                        description: Of CallsEnded, the number of calls. Of MemberDown, the calls that other pods have taken over.
                         format: int64
                         minimum: 0
                         type: integer
@@ -4201,7 +4201,7 @@ spec:
                       format: date-time
                       type: string
                     knownProblems:
-                      description: Kind and subject of each critical problem that the pods had before the rollout, or that you have accepted. These do not halt it.
+                      description: Kind and subject of each halting problem that the pods had before the rollout, or that you have accepted. These do not halt it.
                       type: array
                       items:
                         type: string

@@ -1,5 +1,5 @@
 # Values for helm/rehome-cluster: a carrier and two PBXs, all outside the Kubernetes cluster.
-# They send to the addresses of the nodes, which `rehome status` lists, and must accept requests from each of those addresses.
+# They send to the addresses of the nodes, which `rehome status -o wide` lists, and must accept requests from each of those addresses.
 # Because of hostPort, each of the three pods needs a node of its own, and the namespace needs the Pod Security level `privileged`.
 image: { repository: registry.example/rehome }
 spec:

@@ -1,4 +1,4 @@
-import { PROBLEM_KINDS } from '../../src/schema/reports/problem-kinds.ts';
+import { PROBLEM_KINDS, type KindOfProblem } from '../../src/schema/reports/problem-kinds.ts';
 import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
 import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import { MOVE_CAUSES } from '../../src/schema/status/move-causes.ts';
@@ -11,7 +11,14 @@ const INTRO = `# Conditions, Events, annotations
 The operator uses these names in the status, in Events and in its log. A name never changes its meaning.
 `;
 
-const PROBLEM_RULES = `- A cluster of one pod, or with \`replication.factor: 0\`, is not reported for its lack of replicas.
+const ALWAYS_HALTING = Object.entries<KindOfProblem>(PROBLEM_KINDS)
+  .flatMap(([kind, { alwaysHalts }]) => (alwaysHalts ? `\`${kind}\`` : []))
+  .join(', ');
+
+const PROBLEM_RULES = `- A replacement is planned if the pod has announced its stop, as after SIGTERM. It counts as planned for three minutes, unless another pod is down.
+- The operator's \`NodeHasMajority\` is a warning for ten minutes, as during the drain of a node, and then critical unless there is only one node.
+- These kinds [halt a rollout or restart](../operate/operations.md#when-a-change-is-bad) at any level: ${ALWAYS_HALTING}.
+- A cluster of one pod, or with \`replication.factor: 0\`, is not reported for its lack of replicas.
 - \`TargetFailing\`, \`CallsBroken\`, \`CallsFailing\` and \`CallsRefused\` follow from the [diagnoses of calls](diagnoses.md#when-a-fault-is-a-problem). \`CallsBroken\` halts no rollout or restart.
 - What strangers or single users cause is a [note](../operate/operations.md#health) instead of a problem. \`PasswordGuessing\` is always a note. \`LoginFailing\` is a note unless three accounts fail, from at least two addresses, and no device has logged in for two hours.
 - A hook or redirect server is reported if the last request to it failed within the past five minutes.
@@ -31,9 +38,9 @@ export function reasonsPage(): string {
     'A pod looks for these every two seconds, and opens the files of its config every ten. The operator adds some of the reasons below.\n',
     markdownTable(
       ['kind', 'severity', 'impact', 'what to do'],
-      Object.entries(PROBLEM_KINDS).map(([kind, { action, cost, severity }]) => [
+      Object.entries<KindOfProblem>(PROBLEM_KINDS).map(([kind, { action, cost, otherwise, severity }]) => [
         `\`${kind}\``,
-        severity,
+        otherwise === undefined ? severity : `${severity}; ${otherwise}`,
         cost,
         action,
       ]),

@@ -1,7 +1,7 @@
 import { printableJson, printable } from '../common/printable.ts';
 import { failureText } from '../runtime/failure-text.ts';
 import { UsageError } from '../runtime/usage-error.ts';
-import { mergedNotes, type ClusterNote, type ClusterProblem } from '../schema/reports/listed-problem.ts';
+import { mergedNotes, type ClusterProblem } from '../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import { askStatus, type Answers } from './ask-pods.ts';
 import { clusterProblems } from './cluster-problems.ts';
@@ -10,6 +10,7 @@ import type { ConsoleContext } from './console-context.ts';
 import { clusterSource, nameOfSource, type ClusterSource } from './find-pods.ts';
 import { problemListText } from './problems-text.ts';
 import { isNamed } from './show-reports.ts';
+import { explainedProblems, type Explained } from './status/explained-problems.ts';
 
 /** The exit codes that Nagios and the systems like it expect. */
 const CODES = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
@@ -28,21 +29,19 @@ export async function problemsIn(
 /** `rehome status --check` */
 export async function checkStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
   if (line.has('watch')) throw new UsageError('--check cannot be combined with --watch');
-  const { code, notes, problems, summary } = await verdictOf(line, context).catch((error: unknown) => {
+  const { code, listed, problems, summary } = await verdictOf(line, context).catch((error: unknown) => {
     if (error instanceof UsageError) throw error;
     return {
       code: CODES.unknown,
       problems: [],
-      notes: [],
+      listed: [],
       summary: `UNKNOWN: ${printable(failureText(error))}\n`,
     };
   });
   const isJson = line.text('output') === 'json';
   if (isJson && code === CODES.unknown) context.stderr.write(summary);
   context.stdout.write(
-    isJson
-      ? `${printableJson(JSON.stringify(problems, undefined, 2))}\n`
-      : summary + problemListText([...problems, ...notes]),
+    isJson ? `${printableJson(JSON.stringify(problems, undefined, 2))}\n` : summary + problemListText(listed),
   );
   return code;
 }
@@ -50,22 +49,22 @@ export async function checkStatus(line: CommandLine, context: ConsoleContext): P
 async function verdictOf(
   line: CommandLine,
   context: ConsoleContext,
-): Promise<{ code: number; problems: ClusterProblem[]; notes: ClusterNote[]; summary: string }> {
+): Promise<{ code: number; problems: ClusterProblem[]; listed: Explained[]; summary: string }> {
   const source = await clusterSource(line, context, 'all');
   const { reports, silent } = await askStatus(await source.pods());
   const problems = await problemsIn(line, { reports, silent }, source);
-  const notes = mergedNotes(reports);
+  const listed = explainedProblems([...problems, ...mergedNotes(reports)], reports);
   const worst = problems[0]?.severity;
   const unknown = (why: string) =>
-    ({ code: CODES.unknown, problems, notes, summary: `UNKNOWN: ${why}\n` }) as const;
+    ({ code: CODES.unknown, problems, listed, summary: `UNKNOWN: ${why}\n` }) as const;
   if (reports.length === 0 && worst !== 'critical') return unknown('no pod answers');
-  if (worst) return { code: CODES[worst], problems, notes, summary: '' };
+  if (worst) return { code: CODES[worst], problems, listed, summary: '' };
   if (reports.some((pod) => !pod.problems)) return unknown('pods of an earlier release list no problems');
   const ready = reports.filter((pod) => pod.ready).length;
   return {
     code: CODES.ok,
     problems,
-    notes,
+    listed,
     summary: `OK: no problems; ${ready} of ${reports.length} pods are ready\n`,
   };
 }

@@ -1,6 +1,11 @@
 import { KubeError } from '../kube/api.ts';
 import { SIP_CLUSTERS } from '../kube/kinds.ts';
-import { worstFirst, mergedProblems, type ClusterProblem } from '../schema/reports/listed-problem.ts';
+import {
+  worstFirst,
+  mergedNotes,
+  mergedProblems,
+  type ClusterProblem,
+} from '../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import { sipClusterStatusSchema } from '../schema/status/cluster-status-schema.ts';
 import type { Session } from './console-context.ts';
@@ -12,8 +17,9 @@ export function clusterProblems(
   ofOperators: readonly ClusterProblem[],
 ): ClusterProblem[] {
   const reported = mergedProblems(pods);
+  const known = [...reported, ...mergedNotes(pods)];
   const isReported = (pod: string): boolean =>
-    reported.some(({ kind, subject }) => kind === 'MemberDown' && subject === pod);
+    known.some(({ kind, subject }) => kind === 'MemberDown' && subject === pod);
   const unheard = [...silent].filter(([pod]) => !isReported(pod));
   return worstFirst([...reported, ...ofOperators, ...unheard.map(silenceOf)]);
 }

@@ -122,12 +122,16 @@ const SPECS = {
   status: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],
-    summary: 'show problems, calls, trunks, servers, media relays, pods and shards',
+    summary: 'show whether calls work and are protected, the problems, the pods and the targets',
     options: {
       check: {
         help: 'show only problems; exit with 0 for none, 1 for warnings, 2 if one is critical, 3 if no pod answers',
       },
       ...POD_OPTIONS,
+      output: {
+        ...LIST_OUTPUT,
+        help: 'wide: also listeners, media relays, re-homes and shards; json: the reports of the pods as they are',
+      },
     },
     notes: [
       'The pods are asked through the Kubernetes API; without SIPCLUSTER, the pods of all SipClusters are asked.',

@@ -1,7 +1,9 @@
 import { groupBy } from '../common/group-by.ts';
+import { splitHostPort } from '../common/host-port.ts';
 import { sortedBy } from '../common/order.ts';
 import { printable } from '../common/printable.ts';
 import { sumOf } from '../common/sum.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
 import {
   CONTACT_STATES,
   contactFault,
@@ -30,9 +32,24 @@ export function contactsText(pods: readonly PodDetails[], prefix: string): strin
       return `Listener ${prefix}${name}: ${[...givenTexts(own), ...lacking].join('; ')}.`;
     }),
     ...(listeners.some(({ without }) => without.length > 0) ? [WITHOUT_CONTACT] : []),
-    ...boundTrunkNotes(reporting.flatMap(({ boundTrunks = [] }) => boundTrunks)),
   ];
-  return lines.map((line) => `${printable(line)}\n`).join('');
+  return lines.map((line) => `${printable(line)}\n`).join('') + boundTrunksText(reporting);
+}
+
+/** A note for each trunk that depends on its present connection. */
+export function boundTrunksText(pods: readonly PodDetails[]): string {
+  const notes = boundTrunkNotes(pods.flatMap(({ boundTrunks = [] }) => boundTrunks));
+  return notes.map((note) => `${printable(note)}\n`).join('');
+}
+
+/** The floating addresses that the machine of a pod has, without their ports. */
+export function floatingAddressesOf(pod: string, pods: readonly PodDetails[]): string[] {
+  // Its own report is the most recent.
+  const own = pods.filter((each) => podNameOf(each.pod) === pod);
+  const held = (own.length > 0 ? own : pods)
+    .flatMap(({ contacts = [] }) => contacts)
+    .filter(({ holders }) => holders?.includes(pod));
+  return [...new Set(held.map(({ address }) => splitHostPort(address)?.host ?? address))];
 }
 
 /** Each Contact once, with the worst that any pod knows about it. */

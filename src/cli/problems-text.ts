@@ -1,21 +1,37 @@
 import { printable } from '../common/printable.ts';
-import type { ClusterNote, ClusterProblem } from '../schema/reports/listed-problem.ts';
 import { localTimeText } from './list-text.ts';
+import type { Explained } from './status/explained-problems.ts';
+
+/** Notes must not push the problems off the screen. */
+const MAX_BRIEF_NOTES = 3;
 
 /** Problems with their costs and remedies, which stand once under those that share them. */
-export function problemListText(problems: readonly (ClusterProblem | ClusterNote)[]): string {
+export function problemListText(problems: readonly Explained[]): string {
   const lines = problems.flatMap((problem, index) => {
-    const { action, cost, severity, what } = problem;
-    const first = `${severity.toUpperCase()}: ${what}${originOf(problem)}`;
+    const { action, cost, results = [] } = problem;
+    const own = [firstLineOf(problem), ...results.map((result) => `  Result: ${result}`)];
     const next = problems[index + 1];
     return next?.action === action && next.cost === cost
-      ? [first]
-      : [first, `  Impact: ${cost}`, `  To do: ${action}`];
+      ? own
+      : [...own, `  Impact: ${cost}`, `  To do: ${action}`];
   });
   return lines.map((line) => `${printable(line)}\n`).join('');
 }
 
-function originOf({ pods, since }: ClusterProblem | ClusterNote): string {
+/** The same, but with only one line for each of the first notes. */
+export function briefProblemsText(entries: readonly Explained[]): string {
+  const notes = entries.filter(({ severity }) => severity === 'note');
+  const lines = notes.slice(0, MAX_BRIEF_NOTES).map(firstLineOf);
+  if (notes.length > lines.length) lines.push(`Further notes: ${notes.length - lines.length}`);
+  const problems = problemListText(entries.filter(({ severity }) => severity !== 'note'));
+  return problems + lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+function firstLineOf(problem: Explained): string {
+  return `${problem.severity.toUpperCase()}: ${problem.what}${originOf(problem)}`;
+}
+
+function originOf({ pods, since }: Explained): string {
   const facts = [
     pods.length > 0 && `seen by ${pods.join(', ')}`,
     since !== '' && `since ${localTimeText(new Date(since), new Date())}`,

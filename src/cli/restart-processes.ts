@@ -1,7 +1,7 @@
 import { printable } from '../common/printable.ts';
 import { SECOND_MS } from '../common/time-units.ts';
-import { mergedProblems, type ClusterProblem } from '../schema/reports/listed-problem.ts';
-import { criticalKeys, newProblems, TRIAL_MS } from '../schema/reports/new-problems.ts';
+import { mergedNotes, mergedProblems, type ClusterProblem } from '../schema/reports/listed-problem.ts';
+import { haltingKeys, keyOf, listedBy, newProblems, TRIAL_MS } from '../schema/reports/new-problems.ts';
 import { RESTART_CHECK_MS, RESTART_PAGE } from '../schema/reports/orders.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import { reasonOf, PageError, askStatus, askPod, type Answers, type DirectPod } from './ask-pods.ts';
@@ -47,7 +47,7 @@ export async function restartProcesses(
   await untilTold(async () => whyUnableToStart(await problemsOf(pods)), CLEARED_WITHIN_MS, context);
   await announceConnections(pods, context);
   await turnOf(pods[0]);
-  const known = criticalKeys(await problemsOf(pods));
+  const known = knownKeys((await askStatus(pods)).reports);
   for (const [index, pod] of pods.entries()) {
     const [restarted, old] = [pods.slice(0, index + 1), pods.slice(index + 1)];
     const back = (): Promise<void> => until(() => whyNotBack(pod, wereOut), SETTLED_WITHIN_MS, context);
@@ -99,15 +99,27 @@ async function isFirstProxy(restarted: readonly DirectPod[]): Promise<boolean> {
   return reports.findIndex(({ role }) => role === 'proxy') === reports.length - 1;
 }
 
-/** Names a critical problem of the restarted pods that is not `known`, and that no old pod has; '' if there is none. */
+/** What is no fault of a restart. A pod that has just started has yet to find a broken path again, so each path counts that is not known to work. */
+function knownKeys(reports: readonly PodDetails[]): string[] {
+  const unproven = reports
+    .flatMap(({ targets = [] }) => targets)
+    .filter(({ reach = [] }) => reach.some(({ hasConnected, state }) => state !== 'reached' && !hasConnected))
+    .flatMap(({ names, target }) =>
+      names.map((name) => keyOf({ kind: 'PathBroken', subject: `${name} of target ${target}` })),
+    );
+  return [...haltingKeys(reports.flatMap(listedBy)), ...unproven];
+}
+
+/** Names a halting problem of the restarted pods that is not `known`, and that no old pod has; '' if there is none. */
 async function whyWorse(
   restarted: readonly DirectPod[],
   old: readonly DirectPod[],
   known: readonly string[],
 ): Promise<string> {
   if (old.length === 0) return '';
-  const shared = criticalKeys(await problemsOf(old));
-  const [found] = newProblems(await problemsOf(restarted), [...known, ...shared]);
+  const shared = haltingKeys((await askStatus(old)).reports.flatMap(listedBy));
+  const { reports } = await askStatus(restarted);
+  const [found] = newProblems([...mergedProblems(reports), ...mergedNotes(reports)], [...known, ...shared]);
   return found ? `new problem on ${found.pods.join(', ')}: ${found.what}` : '';
 }
 

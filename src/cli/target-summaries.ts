@@ -88,12 +88,8 @@ export function relaySummaries(pods: readonly PodDetails[]): RelaySummary[] {
 }
 
 /** What fails between a pod and its targets. A registration that fails because of TLS is listed once. */
-export function targetProblems({
-  replacementsOff = [],
-  targetRegistrations = [],
-  targets = [],
-  tlsFailures = [],
-}: PodDetails): { target: string; why: string }[] {
+export function targetProblems(pod: PodDetails): { target: string; why: string }[] {
+  const { targetRegistrations = [], tlsFailures = [] } = pod;
   const unregistered = targetRegistrations
     .filter(({ registered }) => !registered)
     .map(({ target, why }) => ({ target, why: `not registered: ${why}` }));
@@ -102,12 +98,20 @@ export function targetProblems({
     .filter(
       ({ target, why }) => !unregistered.some((each) => each.target === target && each.why.endsWith(why)),
     );
+  return [...unregistered, ...unconnected, ...targetLimits(pod)];
+}
+
+/** What the settings of targets ask for, but a pod cannot do. */
+export function targetLimits({
+  replacementsOff = [],
+  targets = [],
+}: PodDetails): { target: string; why: string }[] {
   const unchecked = targets.flatMap(({ restartsUnnoticed: why, target, ...server }) =>
     why === undefined
       ? []
       : { target, why: `a restart of ${shownAddress(server)} cannot be noticed: ${why}` },
   );
-  return [...unregistered, ...unconnected, ...replacementsOff, ...unchecked];
+  return [...replacementsOff, ...unchecked];
 }
 
 /** Two sites may have the same private address. */

@@ -5,7 +5,6 @@ export interface Warnings {
 
 /** The output format that could be named although it is the default. */
 const DEFAULT_OUTPUT: Readonly<Record<string, string>> = {
-  status: 'table',
   calls: 'table',
   get: 'table',
   plan: 'text',
@@ -16,6 +15,7 @@ const POD = /^(?:po|pods?)$/i;
 
 /** The words after the name of a command, with those of earlier releases replaced. */
 export function upgradedArguments(command: string, argv: readonly string[], stderr: Warnings): string[] {
+  if (command === 'status') return withWideForTable(argv);
   const words = withoutDefaultOutput(command, argv);
   if (command === 'cordon') return withJoinedKind(words);
   // `uncordon` took a reason, and ignored it.
@@ -47,6 +47,15 @@ export function withoutDefaultOutput(command: string, argv: readonly string[]): 
     ['-o', '--output'].includes(argv[at] ?? '') && argv[at + 1] === format;
   const single = [`-o${format}`, `--output=${format}`];
   return argv.filter((word, at) => !single.includes(word) && !isPair(at) && !isPair(at - 1));
+}
+
+/** `status -o table` had all tables. */
+function withWideForTable(argv: readonly string[]): string[] {
+  return argv.map((word, at) =>
+    ['-o', '--output'].includes(argv[at - 1] ?? '')
+      ? word.replace(/^table$/, 'wide')
+      : word.replace(/^(-o|--output=)table$/, '$1wide'),
+  );
 }
 
 /** `node NAME` is `node/NAME`. */

@@ -152,6 +152,10 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   admin.readiness.isDraining = true;
   pod.drainWaits.stop();
   feed.touch();
+  const announcingToWitnesses = setInterval(() => {
+    announceToWitnesses(built);
+  }, ANNOUNCE_MS);
+  announceToWitnesses(built);
   await pod.leave(control && (() => control.plannedMoves));
   // Otherwise, pods that stop at the same time would soon rely on this one to keep their CDRs.
   const announcing = setInterval(() => {
@@ -176,10 +180,17 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await hep.stop();
   voterFile.stop();
   clearInterval(announcing);
+  clearInterval(announcingToWitnesses);
   const lastCdrs = pod.lastCdrs.find(node.copies(CDR_PREFIX));
   await node.stop();
   pod.lastCdrs.report(lastCdrs, ({ key, shard }) => node.isSaved(shard, key));
   await admin.server.stop();
+}
+
+/** Broadcasts reach only proxies, and a witness would report the stop of this pod as a failure. */
+function announceToWitnesses({ node, pod }: ProxyProcess): void {
+  for (const { alive, pod: name, role } of node.report().members)
+    if (alive && role === 'witness') pod.peers.send(name, { kind: 'leaving', hasCalls: false });
 }
 
 /** Builds the pod and what surrounds it, without opening a socket. */

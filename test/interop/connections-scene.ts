@@ -64,7 +64,7 @@ const report = {
   hasReconnected: portsOfPhones().some((port) => !portsBefore.includes(port)),
   vanished: await outcomeOf(() => !portsOfPhones().includes(vanishedPort), 'freed', 'open'),
   withoutHandshake: await outcomeOf(() => withoutHandshake.closed, 'freed', 'open'),
-  status: execFileSync(REHOME, ['status', '--url', pods.map(({ url }) => url).join()], {
+  status: execFileSync(REHOME, ['status', '-o', 'wide', '--url', pods.map(({ url }) => url).join()], {
     encoding: 'utf8',
     env: { ...process.env, REHOME_TOKEN: TOKEN },
   }),

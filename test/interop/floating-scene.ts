@@ -124,9 +124,13 @@ const calls = [];
 for (const [index, from] of [carrier, pbx, carrier, pbx, carrier, shielded].entries())
   calls.push(await place(from, `call-${index}`));
 const throughFirewall = await hangUp(calls[5].callee, calls[5].caller);
-const status = execFileSync(REHOME, ['status', '--config', join(folder, 'edge-0/config.yaml')], {
-  encoding: 'utf8',
-});
+const status = execFileSync(
+  REHOME,
+  ['status', '-o', 'wide', '--config', join(folder, 'edge-0/config.yaml')],
+  {
+    encoding: 'utf8',
+  },
+);
 const respondersBefore = [...responders];
 
 const [holder] = holders();

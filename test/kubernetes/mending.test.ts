@@ -51,7 +51,7 @@ describe('a cluster that deployment tools and quotas act on', () => {
       // The new pod does not answer, so the command exits with 1.
       const status = () => runCommand('bin/rehome', ['status', ...inNamespace], { timeoutMs: TIMEOUT_MS });
       const isNamed = async (): Promise<boolean> =>
-        /^WARNING: SipCluster edge: .*image/.test((await status()).stdout);
+        /^WARNING: SipCluster edge: .*image/m.test((await status()).stdout);
       const named = until(isNamed, 100_000, 'the status to name the image');
       await expect(upgrade).rejects.toThrow(/rolled back/);
       await named;

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { runDrill } from '../../src/cli/commands/drill.ts';
 import { runStatus } from '../../src/cli/commands/status.ts';
+import { listedBy } from '../../src/schema/reports/new-problems.ts';
 import { openTcp, openUdp } from '../../workbench/phones/phone-socket.ts';
 import { until } from '../../workbench/until.ts';
 import { commandAt } from './console.ts';
@@ -29,7 +30,7 @@ async function start(transport, shutOut = new Set()) {
 
 const untilBroken = (pod) =>
   until(
-    async () => (await pod.status())?.problems.some(({ kind }) => kind === 'PathBroken'),
+    async () => listedBy(await pod.status()).some(({ kind }) => kind === 'PathBroken'),
     WITHIN_MS,
     'a broken path',
   );

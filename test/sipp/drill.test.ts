@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => fleet.stop());
 
 const newCall = async () => (await fleet.hold(1, fleet.pod(0)))[0];
-const status = async () => (await commandAt(fleet.pod(0).url, ['status', runStatus])).stdout;
+const status = async () => (await commandAt(fleet.pod(0).url, ['status', runStatus, '-o', 'wide'])).stdout;
 const drill = (call, options = [], tester = undefined) =>
   commandAt(
     fleet.pod(0).url,

@@ -74,7 +74,7 @@ test('a sound cluster has no problem', async () => {
     code: 0,
     text: 'OK: no problems; 3 of 3 pods are ready\n',
   });
-  expect((await rehome('status')).text).toMatch(/^Calls: /);
+  expect((await rehome('status')).text).toMatch(/^Calls work, and are protected[^]*Roster number: 1\./);
 }, 120_000);
 
 test('a CDR receiver that is down shows before the first call, and until it works', async () => {
@@ -101,7 +101,7 @@ test('the missing token of a hook shows before the first call, and then the hook
     (config) => (config.routes[0].hook = { url: `http://${at(network, 9, 0).address}:8081/`, tokenFile }),
     async () => {
       await untilListed('FileUnusable');
-      expect((await rehome('status')).text).toMatch(/^CRITICAL: routes\[0\].hook.tokenFile: .*hook-token/);
+      expect((await rehome('status')).text).toMatch(/^CRITICAL: routes\[0\].hook.tokenFile: .*hook-token/m);
       const metrics = await (await fetch(new URL('/metrics', fleet.pod(0).url))).text();
       expect(metrics).toMatch(/^rehome_problems\{kind="FileUnusable",severity="critical"\} 1$/m);
     },
@@ -121,6 +121,9 @@ test('a config with a typo is a problem, and no pod restarts with it', async () 
 test('a pod with a new disk gets its vote back by one command, and then counts in a failover', async () => {
   await fleet.pod(2).kill();
   await untilListed('MemberDown', 'NoFailover');
+  expect((await rehome('status')).text).toMatch(
+    /^Calls work, but are not protected.*\n\nCRITICAL: edge-2 is down\. A second failure/,
+  );
   expect(await rehome('admit', fleet.pod(2).name)).toEqual({
     code: 1,
     text: expect.stringContaining('is down'),
@@ -129,7 +132,10 @@ test('a pod with a new disk gets its vote back by one command, and then counts i
   fleet.pod(2).start();
   await untilListed('NoFailover', 'NoVote');
   const { code, text } = await rehome('status', '--check');
-  expect([code, text]).toEqual([2, expect.stringMatching(/^CRITICAL: no failover now[^]*rehome admit/)]);
+  expect([code, text]).toEqual([
+    2,
+    expect.stringMatching(/^CRITICAL: edge-2 runs, but has no vote.*A second failure[^]*rehome admit/),
+  ]);
   const calls = await fleet.hold(4, fleet.pod(1));
   expect((await rehome('admit', fleet.pod(2).name)).text).toContain('admitted');
   await untilListed();

@@ -54,7 +54,7 @@ function reload(text: string): Promise<void> {
 }
 
 async function status(): Promise<string> {
-  return (await promisify(execFile)(REHOME, ['status', '--url', pod.url])).stdout;
+  return (await promisify(execFile)(REHOME, ['status', '--url', pod.url, '-o', 'wide'])).stdout;
 }
 
 test(

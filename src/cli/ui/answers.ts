@@ -1,6 +1,8 @@
 import type { ClusterNote, ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PeerSummary } from '../peer-summaries.ts';
 import type { SiteSummary } from '../site-summaries.ts';
+import type { Explained } from '../status/explained-problems.ts';
+import type { Verdict } from '../status/verdict.ts';
 import type { RelaySummary, TargetSummary } from '../target-summaries.ts';
 
 /** A pod on the page. */
@@ -44,6 +46,9 @@ export interface ClusterView {
   /** What is wrong with the clusters, worst first. */
   problems: ClusterProblem[];
   notes: ClusterNote[];
+  /** The first line of `rehome status`, and the problems and notes as it shows them. */
+  verdict: Verdict;
+  explained: Explained[];
   sites: SiteSummary[];
   pods: PodView[];
   shards: ShardView[];

@@ -5,6 +5,8 @@ import { clusterProblems } from '../cluster-problems.ts';
 import { newestShards } from '../newest-shards.ts';
 import { peerSummaries } from '../peer-summaries.ts';
 import { siteSummaries } from '../site-summaries.ts';
+import { explainedProblems } from '../status/explained-problems.ts';
+import { verdictOf } from '../status/verdict.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
 import type { ClusterView, PodView, ServerView, ShardView } from './answers.ts';
 
@@ -38,11 +40,15 @@ export function clusterView(
         clusters.length > 1 ? { ...view, [key]: `${name}/${view[key]}` } : view,
       ),
     );
+  const problems = clusterProblems(reports, new Map(silent), ofOperators);
+  const notes = mergedNotes(reports);
   return {
     clusters,
     problem,
-    problems: clusterProblems(reports, new Map(silent), ofOperators),
-    notes: mergedNotes(reports),
+    problems,
+    notes,
+    verdict: verdictOf(reports, [...problems, ...notes]),
+    explained: explainedProblems([...problems, ...notes], reports),
     sites: ofEachCluster(siteSummaries, 'name'),
     pods: pods.map(podView),
     shards: newestShards(reports).map(shardView),

@@ -20,6 +20,8 @@ export interface MemberReport {
   rttMs: number;
   /** Whether its current process has a vote in the roster in force. */
   voter: boolean;
+  /** The number of its roster; 0 if that is not known. */
+  roster: number;
 }
 
 /** A shard in this pod's view. */
@@ -104,6 +106,7 @@ export function reportMesh(core: MeshCore, parts: MeshParts, shard?: string): Me
       stuckStreams: peer.streamWatch.stuckAtPeer,
       rttMs: peer.rttMs,
       voter: roster.isVoter(peer.pod, peer.voterId),
+      roster: peer.roster,
     })),
     shards: states.filter((state) => state !== undefined).map((state) => reportShard(core, state, parts)),
     granted: memory.highest(shard),

@@ -2,6 +2,7 @@ import { defined, unlessEmpty } from '../../common/defined.ts';
 import { sumOf } from '../../common/sum.ts';
 import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import { VERSION } from '../../runtime/version.ts';
+import { newProblems } from '../../schema/reports/new-problems.ts';
 import type {
   ConfigFileStatus,
   MemberStatus,
@@ -32,7 +33,7 @@ export interface ReportedPod extends CallReportsParts {
   readonly assignment: AddressAssignment;
   readonly held: HeldRequests;
   readonly node: { report(): MeshReport };
-  readonly problems: Pick<ProblemList, 'last'>;
+  readonly problems: Pick<ProblemList, 'last' | 'notes'>;
   readonly readiness: Readiness;
   readonly rehoming: Rehoming;
   readonly relays: MediaRelays;
@@ -95,6 +96,7 @@ export class PodReports {
       unsettledReason,
       ...(readiness.hasSteppedBack && { steppedBack: true }),
       problems: this.#pod.problems.last,
+      notes: unlessEmpty(newProblems(this.#pod.problems.notes, [])),
       advertised: this.#pod.assignment.advertised,
       draining: readiness.isDraining,
       roster: { number: roster.number, majority: roster.majority, conflict: roster.conflict },

@@ -171,7 +171,7 @@ function namesOf(shards: MeshReport['shards']): string {
 
 function aliveOf(members: MeshReport['members']): string {
   const alive = members.filter((member) => member.alive).map(({ pod }) => pod);
-  return alive.length === 0 ? 'no other member' : `only ${alive.join(', ')}`;
+  return alive.length === 0 ? 'no other pod' : `only ${alive.join(', ')}`;
 }
 
 /** Why the voters do not know this pod from its site's list; '' if they do. */

@@ -22,6 +22,10 @@ const stepFacts = shape({
   failedMs: [7, uint],
   streak: [8, uint],
   passesMs: [9, list(uint)],
+  /** The failures since a call of this peer last passed the step at this pod, up to the length of a long run. Pods of 0.7 send 0. */
+  run: [10, uint],
+  /** Whether no call has passed in the last minute. Pods of 0.7 send false. */
+  hasPaused: [11, flag],
 });
 export type StepFacts = Decoded<typeof stepFacts>;
 

@@ -88,7 +88,7 @@ export class Diagnoses {
     const key = keyOf('setup', wasSent ? callee : { ...callee, target: record.target, server: undefined });
     const detail = cdr.endedBy === 'callee' ? cdr.calleeStatusLine.slice(0, 3) : '';
     this.#count(record, key, hasPassed ? 'normal' : cdr.diagnosis, detail);
-    if (record.ringMs > 0) this.counts.add(admissionAt(caller.listener), 'normal');
+    if (record.ringMs > 0) this.counts.add(admissionOf(caller), 'normal');
   }
 
   #countAnswered(record: DialogRecord, cdr: Cdr, signs: CallSigns): void {
@@ -103,7 +103,7 @@ export class Diagnoses {
   }
 
   #passSetup({ legs: [caller, callee] }: DialogRecord): void {
-    this.counts.add(admissionAt(caller.listener), 'normal');
+    this.counts.add(admissionOf(caller), 'normal');
     this.counts.add(keyOf('setup', callee), 'normal');
   }
 
@@ -135,8 +135,8 @@ export class Diagnoses {
   }
 
   #countRefusal({ callId, rule }: Cdr, sender: Sender): void {
-    const key = { ...admissionAt(sender.listener), part: rule, isOfStrangers: !this.#callers.has(sender) };
-    this.counts.add(key, 'refused', exampleOf(callId, sender.address));
+    const key = { ...admissionOf(sender), part: rule, isOfStrangers: !this.#callers.has(sender) };
+    this.counts.add(key, 'refused', exampleOf(callId, `${sender.address} on listener ${sender.listener}`));
   }
 }
 
@@ -151,8 +151,8 @@ function keyOf(step: CallStep, leg: Leg, part?: string): CountKey {
   };
 }
 
-function admissionAt(listener: string): CountKey {
-  return { peer: peerOf({ listener, target: '' }), step: 'admission', part: '', isOfStrangers: false };
+function admissionOf({ listener, target = '' }: Pick<Sender, 'listener' | 'target'>): CountKey {
+  return { peer: peerOf({ listener, target }), step: 'admission', part: '', isOfStrangers: false };
 }
 
 function senderOf({ listener, login, peer, target }: Leg): Sender {

@@ -7,6 +7,8 @@ const FEW = { calls: 10, ms: 300_000 };
 const SLOT_MS = 2_000;
 /** For this long after a call has passed a step, the step is known to work, in ms. */
 export const WORKING_MS = 600_000;
+/** So many failures in a row end that knowledge early. */
+export const LONG_RUN = 50;
 /** So many calls in a row that pass a step end its problem. */
 export const PASSES_TO_END = 8;
 
@@ -42,9 +44,15 @@ export class StepCount {
   /** The passes since then, and the times of the first ones. */
   #streak = 0;
   #passesMs: number[] = [];
+  /** The times of the last failures of any class. */
+  readonly #failuresMs: number[] = [];
 
   constructor(key: CountKey) {
     this.key = key;
+  }
+
+  get passedMs(): number {
+    return this.#passedMs;
   }
 
   /** Returns whether this is the first call for a moment. */
@@ -58,11 +66,7 @@ export class StepCount {
     if (PASSES.has(diagnosis)) {
       this.#passedMs = nowMs;
       if (this.#streak++ < PASSES_TO_END) this.#passesMs.push(nowMs);
-    } else if (diagnosis === 'refused' || faultOf(diagnosis)?.namedAt === 'most') {
-      this.#failedMs = nowMs;
-      this.#streak = 0;
-      this.#passesMs = [];
-    }
+    } else if (diagnosis === 'refused' || faultOf(diagnosis)) this.#fail(diagnosis, nowMs);
     return slot !== last;
   }
 
@@ -75,8 +79,8 @@ export class StepCount {
     return sums;
   }
 
-  /** The count as pods compare it. `systemMs` is `nowMs` by the system clock. */
-  facts(nowMs: number, systemMs: number): StepFacts {
+  /** The count as pods compare it. `systemMs` is `nowMs` by the system clock, and `peerPassedMs` the last pass in any count of the peer and step. */
+  facts(nowMs: number, systemMs: number, peerPassedMs: number): StepFacts {
     this.#forget(nowMs);
     const hasFailed = this.#failedMs >= (this.#slots[0]?.startMs ?? Infinity);
     const timeOf = (ms: number): number => Math.round(ms - nowMs + systemMs);
@@ -87,7 +91,17 @@ export class StepCount {
       failedMs: hasFailed ? timeOf(this.#failedMs) : 0,
       streak: hasFailed ? this.#streak : 0,
       passesMs: hasFailed ? this.#passesMs.map(timeOf) : [],
+      run: this.#failuresMs.filter((ms) => ms > peerPassedMs).length,
+      hasPaused: nowMs - this.#passedMs >= WINDOW_MS,
     };
+  }
+
+  #fail(diagnosis: Diagnosis, nowMs: number): void {
+    if (this.#failuresMs.push(nowMs) > LONG_RUN) this.#failuresMs.shift();
+    if (faultOf(diagnosis)?.namedAt === 'all') return;
+    this.#failedMs = nowMs;
+    this.#streak = 0;
+    this.#passesMs = [];
   }
 
   #newSlot(nowMs: number): Slot {

@@ -29,9 +29,15 @@ export class StepCounts {
   /** The count that was used last comes last. */
   get facts(): StepFacts[] {
     const [nowMs, { systemMs }] = [this.#runtime.monotonicMs(), this.#runtime.clock.read()];
-    return [...this.#counts].flatMap(([, count]) =>
-      count.key.step === SENT ? [] : count.facts(nowMs, systemMs),
+    const counts = [...this.#counts].map(([, count]) => count).filter(({ key }) => key.step !== SENT);
+    const groupOf = ({ key }: StepCount): string => `${key.step} ${key.peer}`;
+    const passesMs = new Map(
+      [...groupBy(counts, groupOf)].map(([group, own]) => [
+        group,
+        Math.max(...own.map(({ passedMs }) => passedMs)),
+      ]),
     );
+    return counts.map((count) => count.facts(nowMs, systemMs, passesMs.get(groupOf(count)) ?? -Infinity));
   }
 
   /** The INVITEs that each target has got in the last minute, and those that it has failed. */

@@ -6,7 +6,14 @@ import type { Example } from '../diagnosis/step-count.ts';
 import { targetOf, type StepCounts } from '../diagnosis/step-counts.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { Targets } from '../routes/targets.ts';
-import { callsIn, dominantFault, faultsIn, type DominantFault, type PodCount } from './dominant-faults.ts';
+import {
+  callsIn,
+  dominantFault,
+  faultsIn,
+  hasStopped,
+  type DominantFault,
+  type PodCount,
+} from './dominant-faults.ts';
 import { exampleCommand } from './example-command.ts';
 import type { Finding } from './problem-list.ts';
 
@@ -100,10 +107,15 @@ function findingsOf(dominant: DominantFault, { all, example, isOfStrangers }: Ci
       ...kindOf(dominant, peer, step),
       what: textOf(dominant, { peer, step, pods, detail: example?.detail ?? '' }),
       advice: { cost: COSTS[step], action: action.filter(Boolean).join(' ') },
+      ...(connectsNoCall(dominant, step) && { severity: 'critical' }),
       // A server may send its audio to where the packets come from, and the pod cannot see that.
       isNote: isOfStrangers || step === 'directAudio',
     },
   ];
+}
+
+function connectsNoCall({ counts, part }: DominantFault, step: CallStep): boolean {
+  return step === 'setup' && part === '' && hasStopped(counts);
 }
 
 function kindOf(
@@ -127,7 +139,9 @@ function textOf(
   const places = [part !== '' && partText(step, part), pods !== '' && `only at ${pods}`].filter(Boolean);
   const count = `${faults} of its last ${calls} ${CALL_STEPS[step]}${places.map((place) => `, ${String(place)}`).join('')}`;
   const meaning = meaningOf(diagnosis, targetOf(peer) === '' ? 'the endpoint' : 'the target');
-  return `${peer} has failed ${count}${detail && `, last with ${detail}`}: ${meaning} (${diagnosis})`;
+  // Such calls have connected, and may have had their audio.
+  const verb = step === 'directAudio' ? 'may have had no audio in' : 'has failed';
+  return `${peer} ${verb} ${count}${detail && `, last with ${detail}`}: ${meaning} (${diagnosis})`;
 }
 
 function partText(step: CallStep, part: string): string {

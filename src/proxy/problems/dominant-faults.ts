@@ -3,7 +3,7 @@ import { sortedBy } from '../../common/order.ts';
 import { sumOf } from '../../common/sum.ts';
 import { faultOf, type Fault } from '../../schema/reports/diagnoses.ts';
 import type { StepFacts } from '../cluster/facts-message.ts';
-import { PASSES_TO_END } from '../diagnosis/step-count.ts';
+import { LONG_RUN, PASSES_TO_END } from '../diagnosis/step-count.ts';
 
 /** Fewer faults may be bad luck. */
 const MIN_FAULTS = { most: 3, all: 10 };
@@ -71,12 +71,27 @@ function amongMost(counts: readonly PodCount[], share: number, part = ''): Domin
 
 function amongAll(counts: readonly PodCount[]): DominantFault | undefined {
   const faults = sumOf(counts, (count) => faultsIn(count, 'all'));
-  if (faults < MIN_FAULTS.all || counts.some(({ isWorking }) => isWorking)) return undefined;
+  if (faults < MIN_FAULTS.all || isWorking(counts)) return undefined;
   const calls = sumOf(
     counts.flatMap((count) => count.counts),
     (each) => each.calls,
   );
   return { diagnosis: mostFrequent(counts, 'all'), faults, calls, counts, part: '' };
+}
+
+/** Whether the counts of one peer and step show that it works: a call has lately passed, and it has not stopped since. */
+export function isWorking(counts: readonly StepFacts[]): boolean {
+  return counts.some((count) => count.isWorking) && !hasStopped(counts);
+}
+
+/** Whether a long run of calls has failed. The minute without a pass tells it from a dialler's burst of wrong numbers. */
+export function hasStopped(counts: readonly StepFacts[]): boolean {
+  return sumOf(counts, ({ run }) => run) >= LONG_RUN && hasPaused(counts);
+}
+
+/** Whether no call in these counts has passed in the last minute. */
+export function hasPaused(counts: readonly StepFacts[]): boolean {
+  return counts.every((count) => count.hasPaused || !count.isWorking);
 }
 
 /** The calls in a count whose diagnosis is a fault of this class. */

@@ -1,25 +1,57 @@
-import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
+import type { MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { Absences } from './absences.ts';
 import type { Finding } from './problem-list.ts';
+import { CHANGE_ROSTER } from './setting-problems.ts';
 
 type Settings = Pick<ProxyConfig, 'managed' | 'replication' | 'roster'>;
+type KnownAbsences = Pick<Absences, 'callsTakenFrom' | 'isPlanned'>;
+
+const BEING_REPLACED = {
+  isNote: true,
+  afterMs: 0,
+  advice: { action: 'Nothing, if it is back within three minutes.' },
+} as const;
 
 /** What keeps the cluster from surviving a failure, as this pod sees it. */
 export function meshProblems(
   report: MeshReport,
   config: Settings,
+  absences: KnownAbsences,
   withOtherKey: readonly string[] = [],
 ): Finding[] {
+  const early = config.managed ? undefined : earlyPodProblem(report);
+  if (early) return [...keyProblems(report.pod, withOtherKey), early];
   const members = report.members.filter(({ pod }) => !withOtherKey.includes(pod));
+  const down = report.members.filter(({ alive }) => !alive);
+  const isPlanned =
+    report.majorityAlive && down.length > 0 && down.every((member) => absences.isPlanned(member));
   return [
     ...keyProblems(report.pod, withOtherKey),
     ...rosterProblems(report, config),
-    ...majorityProblems(report),
-    ...memberProblems({ ...report, members }, config),
+    ...majorityProblems(report, isPlanned),
+    ...members
+      .filter(({ alive }) => !alive)
+      .map((member) => downProblem(member, absences, report.majorityAlive)),
+    ...voteProblems({ ...report, members }, config),
     ...streamProblems(report),
-    ...shardProblems(report, config),
+    ...shardProblems(report, config, isPlanned),
   ];
+}
+
+/** A new pod whose roster is not in force yet finds no vote anywhere. The other pods judge the roster that they still use. */
+function earlyPodProblem({ members, pod, roster, voter }: MeshReport): Finding | undefined {
+  const living = members.filter(({ alive }) => alive);
+  const isBehind = (member: MemberReport): boolean => member.roster > 0 && member.roster < roster.number;
+  if (voter || living.length === 0 || !living.every(isBehind)) return undefined;
+  const subject = podNameOf(pod);
+  return {
+    kind: 'NoVote',
+    subject,
+    what: `${subject} has no vote yet, because the other pods do not use roster ${roster.number}`,
+    advice: { action: CHANGE_ROSTER },
+  };
 }
 
 function keyProblems(self: string, peers: readonly string[]): Finding[] {
@@ -50,24 +82,35 @@ function rosterProblems({ members, pod: self, roster }: MeshReport, config: Sett
     : [];
 }
 
-function majorityProblems({ majorityAlive, members, roster, voter }: MeshReport): Finding[] {
+function majorityProblems(
+  { majorityAlive, members, roster, voter }: MeshReport,
+  isPlanned: boolean,
+): Finding[] {
   const voting = members.filter((member) => member.alive && member.voter).length + Number(voter);
-  const counted = `${voting} of ${roster.members} voters are up and have a vote, and a quorum is ${roster.majority}`;
+  const counted = `${voting} of ${roster.members} pods can vote, and ${roster.majority} are needed`;
   if (roster.members === 0) return [];
-  if (!majorityAlive) return [{ kind: 'NoMajority', what: `no quorum: ${counted}` }];
+  if (!majorityAlive) return [{ kind: 'NoMajority', what: `there is no quorum: ${counted}` }];
   // Whoever runs a single pod has chosen to do without failover.
   if (voting > roster.majority || roster.members === 1) return [];
-  return [{ kind: 'NoFailover', what: `no failover now: ${counted}` }];
+  const which = voting < roster.members && !isPlanned ? 'a second failure' : 'the failure of a running pod';
+  return [{ kind: 'NoFailover', what: `${which} would stop the cluster`, ...(isPlanned && BEING_REPLACED) }];
+}
+
+function downProblem(member: MemberReport, absences: KnownAbsences, hasQuorum: boolean): Finding {
+  const subject = podNameOf(member.pod);
+  if (hasQuorum && absences.isPlanned(member))
+    return { kind: 'MemberDown', subject, what: `${subject} has stopped as planned`, ...BEING_REPLACED };
+  const count = absences.callsTakenFrom(member.pod);
+  return { kind: 'MemberDown', subject, what: `${subject} is down`, ...(count > 0 && { count }) };
 }
 
 /** An operator gives a proxy its vote back by itself. */
-function memberProblems(report: MeshReport, { managed }: Settings): Finding[] {
+function voteProblems(report: MeshReport, { managed }: Settings): Finding[] {
   const self = { pod: report.pod, alive: true, voter: report.voter, role: 'proxy' };
   const mayLackVote = (role: string): boolean => (report.lists ? role === 'witness' : !managed);
   return [self, ...report.members].flatMap(({ alive, pod, role, voter }): Finding[] => {
     const subject = podNameOf(pod);
-    if (!alive) return [{ kind: 'MemberDown', subject, what: `${subject} does not answer` }];
-    if (voter || !report.majorityAlive || !mayLackVote(role)) return [];
+    if (!alive || voter || !report.majorityAlive || !mayLackVote(role)) return [];
     return [
       { kind: 'NoVote', subject, what: `${subject} runs, but has no vote in roster ${report.roster.number}` },
     ];
@@ -87,8 +130,10 @@ function streamProblems({ members, pod: self }: MeshReport): Finding[] {
 function shardProblems(
   { members, roster, shards, wantsRemoteCopies }: MeshReport,
   config: Settings,
+  isPlanned: boolean,
 ): Finding[] {
   const owned = shards.filter(({ role }) => role === 'owner');
+  const isLastProxy = !members.some(({ alive, role }) => alive && role === 'proxy');
   const wantsCopies =
     config.replication.factor !== 0 && roster.members > 1 && members.some(({ role }) => role === 'proxy');
   const of = (kind: Finding['kind'], what: string, found: readonly ShardReport[]): Finding[] =>
@@ -103,7 +148,7 @@ function shardProblems(
       'NoCopy',
       'shards without a complete replica',
       owned.filter(({ standbysInSync }) => wantsCopies && standbysInSync.length === 0),
-    ),
+    ).map((finding) => ({ ...finding, ...(isPlanned && isLastProxy && BEING_REPLACED) })),
     ...of(
       'NoRemoteCopy',
       'shards without a replica in another site',

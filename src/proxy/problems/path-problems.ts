@@ -1,10 +1,16 @@
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { Level } from '../../schema/reports/problem-kinds.ts';
 import type { Core } from '../calls/core.ts';
 import type { ReachRow } from '../cluster/reach-table.ts';
 import { inabilityOf } from '../surveys/inability.ts';
-import type { Finding } from './problem-list.ts';
+import type { TakeoverServices } from '../takeover/services.ts';
+import { atLevel, type Finding } from './problem-list.ts';
 
-type Parts = Pick<Core, 'listeners' | 'mesh' | 'reach' | 'standings'>;
+/** A target has no calls if the last one ended this long ago, in ms. The level must not change with each call. */
+const IDLE_MS = 300_000;
+
+type Parts = Pick<Core, 'leaving' | 'listeners' | 'mesh' | 'reach' | 'standings'> &
+  Pick<TakeoverServices, 'scarceTargets'>;
 
 /** What this pod cannot reach, although other pods can. */
 export function pathProblems(parts: Parts): Finding[] {
@@ -18,8 +24,26 @@ export function pathProblems(parts: Parts): Finding[] {
       kind: 'PathBroken',
       subject: dependency.name,
       what: `${fault}, but other pods can; ${reactionTo(row, parts)}${remedy}`,
+      ...atLevel(levelOf(row, parts)),
     };
   });
+}
+
+/** With two other pods that have the path, one of them may fail. A pod that is being replaced counts as one of them. */
+function levelOf(
+  { dependency, key }: ReachRow,
+  { leaving, mesh, reach, scarceTargets, standings }: Parts,
+): Level {
+  const target = dependency.flow?.target;
+  const isIdle = target !== undefined && !scarceTargets.wasUsed(target, IDLE_MS);
+  if (isIdle) return standings.reason === undefined ? 'note' : 'warning';
+  const having = reach.neighbours.filter(
+    (pod) => pod !== dependency.name && reach.entryOf(pod, key)?.isBroken !== true,
+  );
+  const replaced = mesh
+    .report()
+    .members.filter(({ pod, role }) => role === 'proxy' && leaving.hasJustLeft(pod));
+  return having.length + replaced.length >= 2 ? 'warning' : 'critical';
 }
 
 function evidenceOf({ last, verdict }: ReachRow): string {

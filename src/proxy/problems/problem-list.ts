@@ -2,7 +2,13 @@ import { groupBy } from '../../common/group-by.ts';
 import { printable } from '../../common/printable.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { worstFirst, type PodNote, type PodProblem } from '../../schema/reports/listed-problem.ts';
-import { PROBLEM_KINDS, type ProblemKind, type KindOfProblem } from '../../schema/reports/problem-kinds.ts';
+import {
+  PROBLEM_KINDS,
+  type Level,
+  type ProblemKind,
+  type KindOfProblem,
+  type Severity,
+} from '../../schema/reports/problem-kinds.ts';
 import type { Runtime } from '../base/runtime.ts';
 
 const LOOK_MS = 2_000;
@@ -16,12 +22,21 @@ export interface Finding {
   /** Tells problems of one kind apart. */
   readonly subject?: string;
   readonly what: string;
-  /** The number of calls that the operator counts as lost. */
+  /** The number of calls that it is about. */
   readonly count?: number;
   /** What it costs and what to do, where that is known better than for the whole kind. */
   readonly advice?: Partial<Pick<KindOfProblem, 'action' | 'cost'>>;
-  /** A sound cluster may have this, too, for example because of strangers. It fails no check, condition or rollout. */
+  /** Replaces the delay of its kind. */
+  readonly afterMs?: number;
+  /** Replaces the severity of its kind, where the harm is known to be another. */
+  readonly severity?: Severity;
+  /** Nothing needs doing, for example because strangers cause it. It fails no check or condition. */
   readonly isNote?: boolean;
+}
+
+/** The fields that give a finding this level. */
+export function atLevel(level: Level): Pick<Finding, 'isNote' | 'severity'> {
+  return level === 'note' ? { isNote: true } : { severity: level };
 }
 
 /** Returns what is wrong now with a part of the pod. */
@@ -35,19 +50,23 @@ export class ProblemList {
   #firstSeen = new Map<string, { atMs: number; since: string }>();
   #last: readonly PodProblem[] = [];
   #notes: readonly PodNote[] = [];
-  /** The kinds that have had a note. */
-  readonly #noted = new Set<string>();
+  /** The series of the metric: each kind with its usual severity, and with every other level that it has had. */
+  readonly #series = new Map<string, { kind: string; severity: Level }>(
+    Object.entries(PROBLEM_KINDS).map(([kind, { severity }]) => [
+      seriesOf({ kind, severity }),
+      { kind, severity },
+    ]),
+  );
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
     runtime.metrics.onScrape(() => {
-      const byKind = groupBy(this.#last, ({ kind }) => kind);
-      for (const [kind, { severity }] of Object.entries(PROBLEM_KINDS))
-        runtime.metrics.problems.set({ kind, severity }, byKind.get(kind)?.length ?? 0);
-      const notes = groupBy(this.#notes, ({ kind }) => kind);
-      for (const kind of notes.keys()) this.#noted.add(kind);
-      for (const kind of this.#noted)
-        runtime.metrics.problems.set({ kind, severity: 'note' }, notes.get(kind)?.length ?? 0);
+      const entries = [...this.#last, ...this.#notes];
+      for (const { kind, severity } of entries)
+        this.#series.set(seriesOf({ kind, severity }), { kind, severity });
+      const bySeries = groupBy(entries, seriesOf);
+      for (const [name, labels] of this.#series)
+        runtime.metrics.problems.set(labels, bySeries.get(name)?.length ?? 0);
     });
   }
 
@@ -89,7 +108,7 @@ export class ProblemList {
       const first = this.#firstSeen.get(key) ?? now;
       firstSeen.set(key, first);
       const { afterMs = 0 }: KindOfProblem = PROBLEM_KINDS[kind];
-      if (now.atMs - first.atMs < afterMs) continue;
+      if (now.atMs - first.atMs < (finding.afterMs ?? afterMs)) continue;
       const entry = entryOf(finding, first.since);
       if (isNote) notes.push({ ...entry, severity: 'note' });
       else problems.push(entry);
@@ -100,13 +119,17 @@ export class ProblemList {
   }
 }
 
-function entryOf({ advice, count, kind, subject = '', what }: Finding, since: string): PodProblem {
+function seriesOf({ kind, severity }: { kind: string; severity: Level }): string {
+  return `${kind} ${severity}`;
+}
+
+function entryOf({ advice, count, kind, severity, subject = '', what }: Finding, since: string): PodProblem {
   const { action, cost } = { ...PROBLEM_KINDS[kind], ...advice };
   return {
     kind,
     subject,
     what: printable(what.slice(0, MAX_WHAT)),
-    severity: PROBLEM_KINDS[kind].severity,
+    severity: severity ?? PROBLEM_KINDS[kind].severity,
     cost,
     action: printable(action),
     since,

@@ -2,6 +2,7 @@ import { waitText, type Wait } from '../../leaving/may-leave.ts';
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { Severity } from '../../schema/reports/problem-kinds.ts';
 import { WAIT_REASONS } from '../../schema/status/wait-reasons.ts';
 import type { AccountFiles } from '../accounts/account-files.ts';
 import type { AccountServices } from '../accounts/services.ts';
@@ -13,6 +14,7 @@ import type { RehomingServices } from '../rehoming/services.ts';
 import type { RelayMovesServices } from '../relay-moves/services.ts';
 import type { TakeoverServices } from '../takeover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
+import { Absences } from './absences.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { contactProblems } from './contact-problems.ts';
 import { FileProblems } from './file-problems.ts';
@@ -49,7 +51,7 @@ export function buildProblems(
     AdmissionServices &
     RehomingServices &
     RelayMovesServices &
-    Pick<TakeoverServices, 'brake' | 'lastCalls'> & {
+    Pick<TakeoverServices, 'brake' | 'history' | 'lastCalls' | 'scarceTargets'> & {
       readonly departure: { readonly cordonWait: Wait | undefined };
     },
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,
@@ -57,13 +59,14 @@ export function buildProblems(
   const { live, runtime } = given;
   const problems = new ProblemList(runtime);
   const files = new FileProblems(runtime, live);
+  const absences = new Absences(given);
   const ofTargets = { ...given, ...network };
   let ofListeners: Finding[] = [];
   live.follow(['listeners'], ({ listeners }) => {
     ofListeners = listenerProblems(listeners);
   });
   problems.watch(
-    () => meshProblems(node.report(), live.current, node.peersWithOtherKey),
+    () => meshProblems(node.report(), live.current, absences, node.peersWithOtherKey),
     () => endedCalls(given.config.pod, given.lastCalls.ended),
     clusterProblems(given),
     () => files.found,
@@ -72,6 +75,7 @@ export function buildProblems(
         kind: 'FileUnusable',
         subject,
         what: `${subject}: ${why}`,
+        severity: 'warning',
       })),
     () => accountProblems(accountFiles),
     () => ofListeners,
@@ -87,7 +91,9 @@ export function buildProblems(
     () => waitingCordon(given.config.pod, given.departure.cordonWait),
     () => nameProblems(given.hostNames.failing),
     () => targetProblems(ofTargets),
-    () => [...diskProblem('voter file', voterFile.trouble), ...diskProblem('call file', node.saveTrouble)],
+    () => diskProblem('voter file', voterFile.trouble, 'critical'),
+    () =>
+      diskProblem('call file', node.saveTrouble, given.mesh.alivePods().length > 0 ? 'warning' : 'critical'),
   );
   return {
     problems,
@@ -103,6 +109,7 @@ function accountProblems({ refused }: AccountFiles): Finding[] {
     kind: 'FileUnusable',
     subject: file,
     what: `${isOutdated ? 'the former accounts stay in force' : 'no account can log in'}: ${why}`,
+    severity: isOutdated ? 'warning' : 'critical',
   }));
 }
 
@@ -124,8 +131,8 @@ function waitingCordon(pod: string, wait: Wait | undefined): Finding[] {
   ];
 }
 
-function diskProblem(subject: string, trouble: string): Finding[] {
+function diskProblem(subject: string, trouble: string, severity: Severity): Finding[] {
   return trouble === ''
     ? []
-    : [{ kind: 'DiskFailing', subject, what: `the ${subject} is not written: ${trouble}` }];
+    : [{ kind: 'DiskFailing', subject, severity, what: `the ${subject} is not written: ${trouble}` }];
 }

@@ -6,6 +6,10 @@ import type { Finding } from './problem-list.ts';
 
 const MAX_NAMED_DECKS = 16;
 
+/** `rehome restart` needs all pods of the roster, and some of them are still to come or have gone. */
+export const CHANGE_ROSTER =
+  'With the same roster in all configs, run "systemctl restart rehome" on one machine at a time, and wait each time until its pod is ready.';
+
 /** The tables whose newest content is not in force. */
 export function tableProblems(statuses: readonly TableStatus[]): Finding[] {
   return statuses.flatMap(({ digest, problem, source: subject }): Finding[] => {
@@ -41,6 +45,7 @@ export function configProblems(status: ConfigFileStatus | undefined): Finding[] 
     kind: 'RestartNeeded',
     subject: path,
     what: `the change of ${path} needs a restart`,
+    ...(/^roster\b/.test(path) && { advice: { action: CHANGE_ROSTER } }),
   }));
   if (problems.length === 0) return waiting;
   return [{ kind: 'ConfigRefused', what: `config file refused: ${problems.join('; ')}` }, ...waiting];

@@ -107,7 +107,8 @@ export class MeshEvents {
         return;
       case 'member':
         this.#parts.missingTables.noteMember(effect.pod, effect.alive);
-        if (!effect.alive) this.#podDied(effect.pod);
+        if (effect.alive) this.#parts.leaving.returned(effect.pod);
+        else this.#podDied(effect.pod);
         return;
       case 'payload':
         inbox.receive(effect.from, effect.bytes, effect.isExpired);

@@ -53,6 +53,12 @@ export class ScarceTargets {
       .slice(0, MAX_LISTED);
   }
 
+  /** Whether a target has had a call on any pod within this time. */
+  wasUsed(target: string, withinMs: number): boolean {
+    this.#noteUse();
+    return this.#parts.runtime.monotonicMs() - (this.#usedMs.get(target) ?? -Infinity) < withinMs;
+  }
+
   #noteUse(): void {
     const { runtime, servers } = this.#parts;
     const nowMs = runtime.monotonicMs();

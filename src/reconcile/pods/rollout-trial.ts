@@ -1,6 +1,11 @@
 import { memoised } from '../../common/memoised.ts';
-import type { PodProblem } from '../../schema/reports/listed-problem.ts';
-import { criticalKeys, newProblems, TRIAL_MS } from '../../schema/reports/new-problems.ts';
+import {
+  haltingKeys,
+  listedBy,
+  newProblems,
+  TRIAL_MS,
+  type Listed,
+} from '../../schema/reports/new-problems.ts';
 import { PROBLEM_KINDS } from '../../schema/reports/problem-kinds.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
@@ -11,7 +16,7 @@ import { isStandIn } from './outdated-pods.ts';
 import { isOverQuota } from './quota.ts';
 import { restartHash } from './restart-hash.ts';
 
-// A new pod takes the place of a working one only if it has no critical problem that the old pods do not have.
+// A new pod takes the place of a working one only if it has no halting problem that the old pods do not have.
 
 /** A pod may be unready for this long, as in a start or restart of its container, before a rollout takes it for broken. */
 const RECOVERY_MS = 60_000;
@@ -22,7 +27,7 @@ const OF_STARTS = Object.entries(PROBLEM_KINDS).flatMap(([name, kind]) => ('afte
 /** A new pod, and its worst new problem. */
 export interface FaultyPod {
   pod: PodView;
-  problem: PodProblem;
+  problem: Listed;
 }
 
 /** The new pods that halt the rollout. */
@@ -30,7 +35,7 @@ export function faultyPods(world: World): FaultyPod[] {
   const lists = oldPods(world).flatMap(({ report }) => (report ? [report.status.problems] : []));
   // Pods before 0.5 list no problems, so there is nothing to compare with.
   if (lists.every((list) => list === undefined) && (lists.length > 0 || !wasHalted(world))) return [];
-  const known = [...knownProblems(world), ...criticalKeys(lists.flatMap((list) => list ?? []))];
+  const known = [...knownProblems(world), ...haltingKeys(oldPods(world).flatMap(problemsOf))];
   return successors(world).flatMap((pod) => {
     const problem = newProblems(problemsOf(pod), known).find(
       ({ kind }) => pod.ready || !OF_STARTS.includes(kind),
@@ -108,13 +113,13 @@ function brokenAtMs({ object, startedAtMs }: PodView): number {
   return Math.max(object.readySinceMs, startedAtMs) + RECOVERY_MS;
 }
 
-/** Whether a pod has a critical problem that no pod had before the rollout. */
+/** Whether a pod has a halting problem that no pod had before the rollout. */
 export function hasWorsened(pod: PodView, world: World): boolean {
   return world.outdated.size > 0 && newProblems(problemsOf(pod), knownProblems(world)).length > 0;
 }
 
 /**
- * The critical problems of the old pods when the rollout began. The status keeps them, because some go to the new pods with the calls and
+ * The halting problems of the old pods when the rollout began. The status keeps them, because some go to the new pods with the calls and
  * shards, such as a failing registration at a target. The problems that a person has accepted are added.
  */
 export function knownProblems(world: World): readonly string[] {
@@ -122,13 +127,13 @@ export function knownProblems(world: World): readonly string[] {
   if (rollout) return [...new Set([...rollout.knownProblems, ...acceptedProblems(world)])];
   const old = oldPods(world);
   const listed = problems.filter(({ pods }) => old.some(({ name }) => pods.includes(name)));
-  return criticalKeys([...listed, ...old.flatMap(problemsOf)]);
+  return haltingKeys([...listed, ...old.flatMap(problemsOf)]);
 }
 
 function acceptedProblems(world: World): string[] {
   const isAccepted = ({ object }: PodView): boolean =>
     object.metadata.annotations?.[ANNOTATIONS.acceptProblems.key] !== undefined;
-  return criticalKeys(successors(world).filter(isAccepted).flatMap(problemsOf));
+  return haltingKeys(successors(world).filter(isAccepted).flatMap(problemsOf));
 }
 
 /** When a trial ends, or an unready pod counts as broken. */
@@ -158,6 +163,6 @@ export function successors(world: World): PodView[] {
   );
 }
 
-function problemsOf({ report }: PodView): readonly PodProblem[] {
-  return report?.status.problems ?? [];
+function problemsOf({ report }: PodView): Listed[] {
+  return listedBy(report?.status);
 }

@@ -15,6 +15,8 @@ import { failingRollout } from './rollout-condition.ts';
 import { unmet, met, type Finding } from './status.ts';
 
 const MAX_LISTED = 20;
+/** A drained node is usually back within this time, in ms, and the operator then spreads the pods again. */
+const SHARED_NODE_MS = 600_000;
 
 const NOT_IN_FORCE = { severity: 'warning', cost: 'The change is not in force on all pods.' } as const;
 const FEWER_PODS = {
@@ -58,9 +60,18 @@ export function statusProblems(
   // The additional pod of a rollout may have to share a node.
   const lasting = findings.filter((each) => each?.reason !== 'NodeHasMajority' || world.outdated.size === 0);
   const all = [...lasting, failingRollout(world)];
-  const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs);
+  const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs).map((problem) =>
+    isLastingSharedNode(problem, world) ? { ...problem, severity: 'critical' as const } : problem,
+  );
   const found = [...own, ...waitProblems(world), ...outsideTargetProblems(world)];
   return worstFirst([...found, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
+}
+
+/** Whoever has a single node has chosen to do without failover. */
+function isLastingSharedNode({ kind, since }: ClusterProblem, { nowMs, observed }: PlacementView): boolean {
+  return (
+    kind === 'NodeHasMajority' && observed.nodes.length > 1 && nowMs - Date.parse(since) >= SHARED_NODE_MS
+  );
 }
 
 /** The problems in these conditions. Each keeps the time that it has in the former list. */

@@ -9,14 +9,14 @@ const fields = {
   kind: { schema: anyText, doc: 'Kind of the problem, such as CdrsWaiting.' },
   severity: {
     schema: choice('critical', 'warning'),
-    doc: 'A critical problem harms calls or bills now, or will with the next failure.',
+    doc: 'With a critical problem, calls or CDRs are being lost, or will be with the next failure. With a warning, calls work.',
     default: 'warning',
   },
   subject: { schema: anyText, doc: 'The pod, target or file that it is about, if any.', default: '' },
   what: { schema: anyText, doc: 'What is wrong.', default: '' },
   count: {
     schema: count,
-    doc: 'Of CallsEnded, the number of calls.',
+    doc: 'Of CallsEnded, the number of calls. Of MemberDown, the calls that other pods have taken over.',
     optional: true,
   },
   cost: { schema: anyText, doc: 'What it costs.', default: '' },
@@ -26,6 +26,12 @@ const fields = {
 
 /** An entry in the list of a pod. It has all its texts, so that readers of any release can show it. */
 export const podProblemSchema = object(fields);
+
+/** The same for something that needs no action. */
+export const podNoteSchema = object({
+  ...fields,
+  severity: { schema: choice('note'), doc: 'Always `note`.', default: 'note' },
+});
 
 /** An entry in the list of a cluster. */
 export const clusterProblemSchema = object({
@@ -37,7 +43,7 @@ export type PodProblem = ValueOf<typeof podProblemSchema>;
 export type ClusterProblem = ValueOf<typeof clusterProblemSchema>;
 
 /** Something that a sound cluster may have, too. Notes have a list of their own, because earlier releases take every problem for a fault. */
-export type PodNote = Omit<PodProblem, 'severity'> & { severity: 'note' };
+export type PodNote = ValueOf<typeof podNoteSchema>;
 export type ClusterNote = PodNote & Pick<ClusterProblem, 'pods'>;
 
 const RANKS: readonly string[] = Object.keys(PROBLEM_KINDS);
@@ -63,7 +69,7 @@ export function worstFirst<Entry extends PodProblem | PodNote>(problems: readonl
   ]);
 }
 
-/** The lists of several pods as one. What they say in the same words stands once, with its earliest time. */
+/** The lists of several pods as one. What they say in the same words stands once, with its earliest time and its worst level. */
 export function mergedProblems<Entry extends PodProblem | PodNote = PodProblem>(
   statuses: readonly { readonly pod: string; readonly problems?: readonly Entry[] }[],
 ): (Entry & { pods: string[] })[] {
@@ -71,11 +77,19 @@ export function mergedProblems<Entry extends PodProblem | PodNote = PodProblem>(
   for (const { pod, problems = [] } of statuses)
     for (const problem of problems) {
       const key = JSON.stringify([problem.kind, problem.subject, wordsOf(problem)]);
-      const { pods = [], since = problem.since } = merged.get(key) ?? {};
+      const { pods = [], problem: former, since = problem.since } = merged.get(key) ?? {};
       const earliest = since < problem.since ? since : problem.since;
-      merged.set(key, { problem, since: earliest, pods: [...pods, podNameOf(pod)] });
+      merged.set(key, { problem: joined(former, problem), since: earliest, pods: [...pods, podNameOf(pod)] });
     }
   return worstFirst([...merged.values()].map(({ pods, problem, since }) => ({ ...problem, since, pods })));
+}
+
+/** Each pod counts its own calls. */
+function joined<Entry extends PodProblem | PodNote>(former: Entry | undefined, next: Entry): Entry {
+  const worse = former?.severity === 'critical' && next.severity !== 'critical' ? former : next;
+  return former?.count === undefined && next.count === undefined
+    ? worse
+    : { ...worse, count: (former?.count ?? 0) + (next.count ?? 0) };
 }
 
 /** The same for their notes, without those that another pod lists as a problem. */

@@ -4,7 +4,7 @@ import type { CallMoveReport } from './call-move.ts';
 import type { BoundTrunk, ContactReport } from './contact-report.ts';
 import type { Cdr } from './cdr.ts';
 import { tableStatusSchema } from '../routing/number-settings.ts';
-import { podProblemSchema, type PodNote } from './listed-problem.ts';
+import { podNoteSchema, podProblemSchema } from './listed-problem.ts';
 import type { Order } from './orders.ts';
 import { list, object } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
@@ -162,6 +162,11 @@ export const podStatusSchema = object({
   problems: {
     schema: list(podProblemSchema),
     doc: 'What is wrong now, worst first; absent before 0.5.',
+    optional: true,
+  },
+  notes: {
+    schema: list(podNoteSchema),
+    doc: 'What needs no action; absent before 0.7. An operator gets only the notes that halt a rollout.',
     optional: true,
   },
   draining: { schema: flag, doc: 'Whether the pod is shutting down.', default: false },
@@ -325,8 +330,6 @@ export interface RelayReport {
 
 /** Body of GET /debug/status. Pods of earlier releases report only their `PodStatus`. */
 export interface PodDetails extends PodStatus {
-  /** What is worth knowing, but is no fault of the cluster; absent before 0.7. */
-  notes?: readonly PodNote[];
   targets?: TargetReport[];
   mediaRelays?: RelayReport[];
   traffic?: TargetTraffic[];

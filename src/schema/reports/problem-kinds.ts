@@ -1,9 +1,22 @@
-/** A critical problem harms calls or bills now, or will with the next failure. */
-export type Severity = 'critical' | 'warning';
+/**
+ * The one rule for all kinds, worst first:
+ * - `critical`: calls or CDRs are being lost now, or the next failure of one pod or machine will lose them.
+ * - `warning`: calls work, and somebody should act this week.
+ * - `note`: nothing needs doing.
+ */
+export const LEVELS = ['critical', 'warning', 'note'] as const;
+export type Level = (typeof LEVELS)[number];
+
+/** The level of a problem. Notes are no problems. */
+export type Severity = Exclude<Level, 'note'>;
 
 /** What all problems of a kind share. */
 export interface KindOfProblem {
   readonly severity: Severity;
+  /** When it has another level, for the reference. */
+  readonly otherwise?: string;
+  /** It halts a rollout at any level: what makes it harmless for now would go with the old pods, or with the next restart. */
+  readonly alwaysHalts?: true;
   readonly cost: string;
   readonly action: string;
   /** It is listed only when it has lasted this long, since starts and moves cause it for a moment. */
@@ -13,6 +26,7 @@ export interface KindOfProblem {
 const SETTLING_MS = 5_000;
 /** keepalived needs two seconds to move an address, and the pods as long again to tell each other. */
 const FLOATING_MS = 10_000;
+const PLANNED = 'a note during a planned replacement';
 
 /** What a pod can find wrong, worst first. */
 export const PROBLEM_KINDS = {
@@ -24,8 +38,8 @@ export const PROBLEM_KINDS = {
   },
   NoMajority: {
     severity: 'critical',
-    cost: 'No shard can fail over, and pods without a quorum take no new calls.',
-    action: 'Start the missing members, or restore the network to them (TCP and UDP).',
+    cost: 'Nobody takes over the calls of a dead pod, and pods without a quorum take no new calls.',
+    action: 'Start the missing pods, or restore the network to them (TCP and UDP).',
     afterMs: SETTLING_MS,
   },
   RosterDiffers: {
@@ -36,7 +50,7 @@ export const PROBLEM_KINDS = {
   ShardsOutOfService: {
     severity: 'critical',
     cost: 'In-dialog requests of their calls are held, and get 503 after 20 s.',
-    action: 'Check that a quorum of the voters runs, and the network between the pods.',
+    action: 'Check that more than half of the pods run, and the network between the pods.',
     afterMs: SETTLING_MS,
   },
   FloatingAddressMissing: {
@@ -66,8 +80,9 @@ export const PROBLEM_KINDS = {
   },
   NoFailover: {
     severity: 'critical',
+    otherwise: PLANNED,
     cost: 'After the next failure, no pod takes calls over or accepts new calls.',
-    action: 'Stop no pod now. Restore the members without a vote, or add a third member.',
+    action: 'Stop no other pod now. A cluster needs three pods with a vote, of which one may be a witness.',
     afterMs: SETTLING_MS,
   },
   Overloaded: {
@@ -83,19 +98,23 @@ export const PROBLEM_KINDS = {
   },
   NoCopy: {
     severity: 'critical',
+    otherwise: PLANNED,
     cost: 'Their calls end if this pod fails.',
     action: 'Stop no pod now. Start the missing pods, and check TCP between the pods.',
     afterMs: SETTLING_MS,
   },
   NoVote: {
-    severity: 'critical',
-    cost: 'The member does not count towards the quorum, and takes no calls.',
+    severity: 'warning',
+    alwaysHalts: true,
+    cost: 'The pod does not count towards the quorum, and takes no calls.',
     action:
       'If it has a new disk, run "rehome admit POD". With spec.sites, raise sites.rosterNumber instead.',
     afterMs: SETTLING_MS,
   },
   FileUnusable: {
     severity: 'critical',
+    otherwise: 'a warning while the former accounts or keys stay in force',
+    alwaysHalts: true,
     cost: 'Connections, logins or other features that need the file may fail. If the pod has loaded a valid version before, it uses that version until it restarts.',
     action: 'Create or correct the file, or the Secret that its folder is named after.',
   },
@@ -112,6 +131,9 @@ export const PROBLEM_KINDS = {
   },
   PathBroken: {
     severity: 'critical',
+    otherwise:
+      'a warning while two other pods have the path, and a note while its target has had no call for five minutes',
+    alwaysHalts: true,
     cost: 'Calls over this path depend on the pods that still have it, and fail without them. A pod that has stepped back carries no calls.',
     action:
       "Check the routes, firewall and DNS of the pod's machine, and that the target admits its address. The pod finds the repair within five minutes, or at once in a drill.",
@@ -151,11 +173,15 @@ export const PROBLEM_KINDS = {
   },
   TlsFailing: {
     severity: 'critical',
+    otherwise: 'a warning while another server of the target works',
+    alwaysHalts: true,
     cost: 'This server gets no calls.',
     action: 'Correct the port or the tls settings of the target.',
   },
   RelayDown: {
     severity: 'critical',
+    otherwise: 'a warning while two other relays of its target answer',
+    alwaysHalts: true,
     cost: 'Its calls have moved to other relays. If no relay is left, calls have no audio, and new calls fail.',
     action: 'Start the media relay, or open its control port for the pods.',
   },
@@ -167,6 +193,8 @@ export const PROBLEM_KINDS = {
   },
   DiskFailing: {
     severity: 'critical',
+    otherwise: 'a warning for the call file, unless there is no other pod',
+    alwaysHalts: true,
     cost: 'Without its voter file a pod cannot vote. Without its call file, calls end if all pods restart.',
     action: 'Repair the full, slow or read-only disk of dataDir, or replace the pod.',
   },
@@ -229,6 +257,7 @@ export const PROBLEM_KINDS = {
   },
   MemberDown: {
     severity: 'warning',
+    otherwise: PLANNED,
     cost: 'The cluster has less room for calls, and survives fewer failures.',
     action: 'Start it again, or check its machine and the network to it.',
     afterMs: SETTLING_MS,
@@ -246,11 +275,13 @@ export const PROBLEM_KINDS = {
   },
   CallsFailing: {
     severity: 'warning',
+    otherwise: 'critical once the peer has stopped connecting calls',
     cost: 'Most calls of a peer, or of one of its servers, have another fault.',
     action: 'As for TargetFailing.',
   },
   LoginFailing: {
     severity: 'warning',
+    otherwise: 'a note while others can log in',
     cost: 'This device can neither register nor call. Other devices at its address can.',
     action: 'Correct the password in the device. If the address is unknown to you, someone is guessing.',
   },
@@ -292,6 +323,7 @@ export const PROBLEM_KINDS = {
   },
   CallsRefused: {
     severity: 'warning',
+    otherwise: 'critical once no call of a known peer gets through',
     cost: 'These calls fail.',
     action: 'Correct the sources, routes or limits.',
   },

@@ -188,7 +188,7 @@ const rollout = object({
   },
   knownProblems: {
     schema: list(anyText),
-    doc: 'Kind and subject of each critical problem that the pods had before the rollout, or that you have accepted. These do not halt it.',
+    doc: 'Kind and subject of each halting problem that the pods had before the rollout, or that you have accepted. These do not halt it.',
     default: [],
   },
   halted: {

@@ -179,8 +179,7 @@ export const EVENT_REASONS = {
   },
   RolloutHalted: {
     type: 'Warning',
-    meaning:
-      'A new pod has a critical problem that the old pods do not have. The remaining pods are not touched.',
+    meaning: 'A new pod has a problem that the old pods do not have. The remaining pods are not touched.',
     action: 'Fix what the note says, or restore the previous spec.',
   },
   RolloutStuck: {

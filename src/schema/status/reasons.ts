@@ -226,8 +226,7 @@ export const CONDITION_REASONS = {
       'Repair the peer and run `rehome drill`, wait until the calls have ended, or give the pod the annotation `sip.rehome.dev/force-moves`.',
   },
   RolloutHalted: {
-    meaning:
-      'A new pod has a critical problem that the old pods do not have. The remaining pods are not touched.',
+    meaning: 'A new pod has a problem that the old pods do not have. The remaining pods are not touched.',
     action: 'Fix the problem, or restore the previous spec. The rollout then goes on by itself.',
   },
   RolloutStuck: {

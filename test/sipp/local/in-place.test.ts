@@ -1,4 +1,5 @@
 import { describe, expect } from '@jest/globals';
+import { EVENT_REASONS } from '../../../src/schema/status/event-reasons.ts';
 import { until } from '../../../workbench/until.ts';
 import { nightlyTest } from '../../nightly.ts';
 import { openScene } from './local-scene.ts';
@@ -11,10 +12,11 @@ describe('with a host port and no spare node,', () => {
   const scene = openScene(CALLS, FULL);
 
   nightlyTest(
-    'a change of the image replaces the pods in place without a setting, and no call is affected',
+    'a change of the image replaces the pods in place without a setting, and no call is affected and no Warning Event written',
     async () => {
       const { fleet, calls } = scene;
       const old = new Set((await fleet.pods()).map(({ metadata }) => metadata.uid));
+      const before = (await fleet.events()).length;
       const faults = await fleet.faultsWhile(calls, async () => {
         await fleet.apply({ ...FULL, spec: '  image: rehome:next' });
         await until(
@@ -29,6 +31,7 @@ describe('with a host port and no spare node,', () => {
       const events = await fleet.events();
       expect(events).toContain('FailedScheduling');
       for (const reason of ['RolloutStuck', 'RosterReset', 'CallsLost']) expect(events).not.toContain(reason);
+      expect(events.slice(before).filter((reason) => EVENT_REASONS[reason]?.type === 'Warning')).toEqual([]);
     },
     TIMEOUT_MS,
   );

@@ -9,7 +9,10 @@ async function words(...given: string[]): Promise<string[]> {
 test.each([
   [['co'], ['cordon', 'completion']],
   [['status', '--w'], ['--watch']],
-  [['status', '-o', ''], ['json']],
+  [
+    ['status', '-o', ''],
+    ['json', 'wide'],
+  ],
   [['status', '--namespace', ''], []],
   [
     ['status', '-w', ''],

@@ -6,6 +6,16 @@ import { restartSipCluster } from '../../../src/cli/restart-sip-cluster.ts';
 const since = '2027-01-01T00:00:00Z';
 const DOWN = { kind: 'TargetDown', severity: 'critical', subject: 'pbx', what: 'pbx is down', since };
 const BAD_FILE = { ...DOWN, kind: 'FileUnusable', what: 'accounts.csv is bad' };
+const PATH = {
+  kind: 'PathBroken',
+  severity: 'note',
+  subject: '192.0.2.1:5060 of target pbx',
+  what: 'no path',
+  since,
+};
+const serverIn = (state) => ({
+  targets: [{ target: 'pbx', names: ['192.0.2.1:5060'], reach: [{ state, hasConnected: false }] }],
+});
 const STEPPED_BACK = { ready: false, reason: 'stepped back', steppedBack: true };
 
 afterEach(() => jest.restoreAllMocks());
@@ -50,6 +60,7 @@ test('no proxy restarts while the last one has an unusable file', async () => {
 
 test.each([
   ['pbx is down', (_, ageMs) => ageMs >= 7000 && { problems: [DOWN] }],
+  ['no path', (_, ageMs) => (ageMs >= 7000 ? { notes: [PATH] } : serverIn('reached'))],
   ['mesh stuck', (_, ageMs) => ageMs >= 0 && { settled: false, unsettledReason: 'mesh stuck' }],
   ['stepped back', (_, ageMs) => ageMs >= 0 && STEPPED_BACK],
   ['no accounts', (_, ageMs) => ageMs >= 0 && { ready: false, reason: 'no accounts' }],
@@ -61,6 +72,10 @@ test.each([
   ['a problem from before', (pod) => pod === 'a' && { problems: [DOWN] }],
   ['a problem that all proxies get', () => Date.now() > 3000 && { problems: [DOWN] }],
   ['a pod that had stepped back before', (pod) => pod === 'b' && STEPPED_BACK],
+  [
+    'a broken path that its pod had yet to find again',
+    (pod, ageMs) => pod === 'a' && (ageMs >= 7000 ? { notes: [PATH] } : serverIn('silent')),
+  ],
   ['a warning', (_, ageMs) => ageMs >= 0 && { problems: [{ ...DOWN, severity: 'warning' }] }],
   ['a file that was just corrected', () => Date.now() < 10_000 && { problems: [BAD_FILE] }],
 ])('a restart is not stopped by %s', async (_, statusOf) => {

@@ -53,12 +53,12 @@ afterEach(async () => {
 async function status(...reports): Promise<string> {
   for (const each of reports) served.push(await FakePod.start(200, JSON.stringify(each)));
   const urls = served.map(({ url }) => url).join(',');
-  return (await new TestCluster().run('status', runStatus, ['--url', urls])).stdout;
+  return (await new TestCluster().run('status', runStatus, ['--url', urls, '-o', 'wide'])).stdout;
 }
 
 test('rehome status shows all sites, although only one pod is asked', async () => {
-  expect((await status(report('fra-0'))).split('\n').slice(2, 9)).toEqual([
-    'SITE  STATE  PODS UP  VOTERS UP  SHARDS  REMOTE COPY IN SYNC',
+  expect((await status(report('fra-0'))).split('\n').slice(4, 11)).toEqual([
+    'SITE  STATE  PODS UP  VOTERS UP  SHARDS  REMOTE REPLICA IN SYNC',
     'ams   up     2 of 2   2 of 2     1       not asked',
     'fra   up     2 of 2   2 of 2     2       1 of 1, 1 not asked',
     'par   up              1 of 1     0',

@@ -66,20 +66,22 @@ function cellsBesidePods(rows: string[]): string[][] {
 }
 
 describe('rehome status', () => {
-  test('prints pods and shards', async () => {
+  test('prints pods and shards with -o wide', async () => {
     const url = await serve(200, JSON.stringify(report('edge-0', { shards: [shard({})] })));
-    const ran = await run(['--url', url]);
+    const ran = await run(['--url', url, '-o', 'wide']);
     expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('edge-1: was not asked') });
     expect(ran.stdout.split('\n')).toEqual([
+      'Pods of an earlier release do not say whether calls work.',
+      '',
       'Calls: 41 answered, 2 ringing, not counting edge-1, edge-2. Pods: 1 of 3 ready, 1 unknown.',
       expect.stringContaining('may still send to their former pod: 6'),
       '',
-      'POD     ROLE   READY    ANSWERED  RINGING  TO RE-INVITE  SHARDS  PEERS UP  VERSION  REASON',
-      'edge-0  proxy  yes      41        2        6             1       1 of 2    0.4.1',
+      'POD     ROLE   READY    ANSWERED  RINGING  TO RE-INVITE  SHARDS  OTHER PODS UP  VERSION  REASON',
+      'edge-0  proxy  yes      41        2        6             1       1 of 2         0.4.1',
       expect.stringMatching(/^edge-1 +proxy +unknown +was not asked/),
-      expect.stringMatching(/^edge-2 +proxy +dead /),
+      expect.stringMatching(/^edge-2 +proxy +down /),
       '',
-      'SHARD    POD     EPOCH  IN SERVICE  COPIES ON',
+      'SHARD    POD     EPOCH  IN SERVICE  REPLICAS ON',
       'edge-00  edge-0  3      yes         edge-1, (edge-2)',
       expect.stringContaining('A shard is'),
       '',
@@ -102,9 +104,9 @@ describe('rehome status', () => {
         }),
       ),
     );
-    const all = await run(['--url', `${stale},${bystander}`, '--url', owner]);
+    const all = await run(['--url', `${stale},${bystander}`, '--url', owner, '-o', 'wide']);
     expect(all.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}yes$/m);
-    const without = await run(['--url', `${stale},${bystander}`]);
+    const without = await run(['--url', `${stale},${bystander}`, '-o', 'wide']);
     expect(without.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}not asked +not asked$/m);
   });
 
@@ -207,7 +209,7 @@ describe('rehome status', () => {
       };
       const { code, stdout } = await cluster.run('status', runStatus, ['core', '--watch']);
       expect(code).toBe(0);
-      expect(stdout).toMatch(/^Calls: [^]*\n\ncore-0: error trying to reach the pod\n$/);
+      expect(stdout).toMatch(/\nCalls: [^]*\n\ncore-0: error trying to reach the pod\n$/);
       expect(stdout.match(/^core-0/gm)).toHaveLength(2);
     });
   });
@@ -225,7 +227,7 @@ test('rehome status lists failed registrations and TLS handshakes, each cause on
       { target: 'pbx', address: '192.0.2.2:5061', why },
     ],
   });
-  const { stdout } = await run(['--url', await serve(200, JSON.stringify(status))]);
+  const { stdout } = await run(['--url', await serve(200, JSON.stringify(status)), '-o', 'wide']);
   const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split('\n');
   expect(cellsBesidePods(rows)).toEqual([
     ['TARGET', 'POD', 'PROBLEM'],
@@ -260,7 +262,7 @@ test('rehome status shows targets, registrations and relays, and names the pods 
     { ...report('edge-2'), targets: undefined },
   ];
   const urls = await Promise.all(reports.map((each) => serve(200, JSON.stringify(each))));
-  const { code, stdout } = await run(['--url', urls.join(',')]);
+  const { code, stdout } = await run(['--url', urls.join(','), '-o', 'wide']);
   expect(code).toBe(0);
   const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split(/\n+/);
   expect(cellsBesidePods(rows)).toEqual([
@@ -289,5 +291,5 @@ test('a note is shown after the verdict, and leaves the exit code of --check at 
     stdout: expect.stringMatching(/^OK: no problems.*\nNOTE: a scanner calls/),
   });
   expect(JSON.parse((await run(['--url', url, '--check', '-o', 'json'])).stdout)).toEqual([]);
-  expect((await run(['--url', url])).stdout).toMatch(/^NOTE: a scanner calls/);
+  expect((await run(['--url', url])).stdout).toMatch(/^Calls work.*\n\nNOTE: a scanner calls.*\n\n/);
 });

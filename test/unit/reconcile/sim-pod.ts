@@ -124,7 +124,11 @@ export function reportOf(
       boot: pod.boot ?? `boot-${member}`,
       ready: pod.ready,
       reason: pod.ready ? '' : (pod.sickness ?? 'not yet'),
-      ...(pod.isOfEarlierRelease !== true && { advertised: advertisedBy(pod), problems: pod.problems }),
+      ...(pod.isOfEarlierRelease !== true && {
+        advertised: advertisedBy(pod),
+        problems: pod.problems.filter((each) => !isNote(each)),
+        notes: pod.problems.filter(isNote),
+      }),
       draining: false,
       members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
       roster: { number: pod.rosterNumber, majority: 1, conflict: false },
@@ -178,4 +182,8 @@ function shardStatus(shard: string, { owner, epoch, standbys, inSync }: SimShard
 
 function refusalsOf({ brake, state }: SimPod): ControlReport['refusedHandOvers'] {
   return brake === undefined ? [] : (state?.handOver ?? []).map(({ shard, to }) => ({ shard, to, ...brake }));
+}
+
+function isNote({ severity }): boolean {
+  return severity === 'note';
 }

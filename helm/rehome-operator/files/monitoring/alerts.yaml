@@ -76,7 +76,7 @@ groups:
           < sum by (namespace, job) (rehome_shards{role="owner"})
           unless min by (namespace, job) (rehome_shard_remote_copies) > 0
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: 'calls of {{ $labels.job }} have no replica on another pod'
           description: If their pod dies now, they are lost.
@@ -121,7 +121,7 @@ groups:
           sum by (namespace, job) (increase(rehome_output_lost_lines_total{kind="cdr"}[10m]) > 0
           or (rehome_output_lost_lines_total{kind="cdr"} > 0
           and ignoring (kind) (time() - process_start_time_seconds < 600)))
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} lost call detail records'
           description: The standard output of a pod was blocked, full or closed.
@@ -157,7 +157,7 @@ groups:
           sum by (namespace, job, kind) (rate(rehome_service_questions_total{result!~"routed|rejected|cancelled"}[5m]))
           / sum by (namespace, job, kind) (rate(rehome_service_questions_total[5m])) > 0.05
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: 'More than 5% of the requests to routes[].{{ $labels.kind }} in {{ $labels.job }} fail'
           description: These calls take the route's own target, or get 503, as onFailure says.
@@ -165,7 +165,7 @@ groups:
       - alert: RehomeCriticalProblem
         expr: max by (namespace, job, kind) (rehome_problems{severity="critical"}) > 0
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} has a problem of the kind {{ $labels.kind }}'
           description: '"rehome status" describes the impact, and says what to do.'

@@ -32,7 +32,7 @@ describe('PodReports', () => {
       assignment: { advertised: [] },
       node: { report: () => report },
       readiness,
-      problems: { last: [] },
+      problems: { last: [], notes: [] },
       tables: { statuses: [] },
       targetStatus: () => ({}),
     });

@@ -79,7 +79,7 @@ describe('the readiness of a pod with a site', () => {
 
   test('ends without a majority if the pod hears too few of its site, or no owner there', () => {
     const isolated = { majorityAlive: false, shards: [WITHOUT_LEASE] };
-    expect(reason({ ...isolated, members: hearing() })).toMatch(/^isolated: hears no other member/);
+    expect(reason({ ...isolated, members: hearing() })).toMatch(/^isolated: hears no other pod/);
     const shards = [copyOf('fra-00', 'fra-1')];
     expect(reason({ ...isolated, members: hearing('voter-fra'), shards })).toMatch(/^isolated/);
   });

@@ -70,7 +70,7 @@ test('a rule that refuses many calls of a target is named with their source', as
   );
   for (const pod of 'ABC'.repeat(4)) world.call(pod);
   expect(await after(6_000)).toEqual([
-    expect.stringMatching(/12 calls .* from \S+ on listener public.*forbidden_source/),
+    expect.stringMatching(/12 calls .* from target carrier at \S+ on listener public.*forbidden_source/),
   ]);
   expect(await after(125_000)).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { clusterProblems } from '../../../../src/proxy/problems/cluster-problems.ts';
 import { ProblemList } from '../../../../src/proxy/problems/problem-list.ts';
 import { targetProblems } from '../../../../src/proxy/problems/target-problems.ts';
+import { handshakeErrorText } from '../../../../src/proxy/transport/handshake-errors.ts';
 import { CallWorld } from '../../../sim/calls/call-world.ts';
 
 async function watched() {
@@ -50,4 +51,42 @@ test('a list has a limit for each kind, waits for what may pass, and puts the wo
   expect(problems.last[0].what).not.toContain('\n');
   await world.run(6_000);
   expect(problems.last[0].kind).toBe('NoCopy');
+});
+
+function problemsWith({ failures = [], relays = [], servers = [] }) {
+  return targetProblems({
+    chooser: { failing: [] },
+    relays: { reports: relays, unavailable: relays.filter(({ up }) => !up).map(({ address }) => address) },
+    targetRegistrations: { reports: [] },
+    targets: {
+      reports: servers.map((address) => ({
+        target: 't',
+        address,
+        names: [address],
+        state: 'up',
+        health: 'up',
+      })),
+    },
+    targetTls: { failures: { reports: failures } },
+  });
+}
+
+test.each([
+  [['a'], 'critical'],
+  [['a', 'b'], 'warning'],
+])('an expired certificate at one of the servers %j is %s, and needs a renewal', (servers, severity) => {
+  const failures = [
+    { target: 't', address: 'a', why: handshakeErrorText({ code: 'CERT_HAS_EXPIRED', message: '' }) },
+  ];
+  expect(problemsWith({ failures, servers })).toMatchObject([
+    { kind: 'TlsFailing', severity, advice: { action: expect.stringContaining('renew its certificate') } },
+  ]);
+});
+
+test.each([
+  [2, 'critical'],
+  [3, 'warning'],
+])('one dead media relay of %i is %s', (length, severity) => {
+  const relays = Array.from({ length }, (_, at) => ({ target: 'relays', address: `r${at}`, up: at > 0 }));
+  expect(problemsWith({ relays })).toMatchObject([{ kind: 'RelayDown', severity }]);
 });

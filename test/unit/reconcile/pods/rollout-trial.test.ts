@@ -125,7 +125,24 @@ describe.each([1, 0])('a rollout with maxSurge %i', (maxSurge) => {
 
   test('is not halted by a warning', () => {
     begin();
-    runWith({ ...PROBLEM, severity: 'warning' }, 100);
+    runWith({ ...PROBLEM, kind: 'ServerDown', severity: 'warning' }, 100);
+    expect(condition('UpToDate').status).toBe('True');
+  });
+
+  test.each(['warning', 'note'])(
+    'is halted by a new broken path, even if the old pods make it a %s',
+    (severity) => {
+      begin();
+      runWith({ ...PROBLEM, kind: 'PathBroken', severity }, 50);
+      expect([newPods().length, condition('UpToDate').reason]).toEqual([1, 'RolloutHalted']);
+    },
+  );
+
+  test('is not halted by a broken path that an old pod has had as a note', () => {
+    const note = { ...PROBLEM, kind: 'PathBroken', severity: 'note' };
+    begin();
+    old[0].problems = [note];
+    runWith(note, 100);
     expect(condition('UpToDate').status).toBe('True');
   });
 

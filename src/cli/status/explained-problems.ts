@@ -1,0 +1,120 @@
+import { groupBy } from '../../common/group-by.ts';
+import { sortedBy } from '../../common/order.ts';
+import { sumOf } from '../../common/sum.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { ClusterNote, ClusterProblem } from '../../schema/reports/listed-problem.ts';
+import type { PodStatus } from '../../schema/reports/pod-report.ts';
+import { LEVELS, type ProblemKind } from '../../schema/reports/problem-kinds.ts';
+
+/** A problem or a note of a cluster. */
+export type Entry = ClusterProblem | ClusterNote;
+
+/** A cause with the worst level of its consequences. `pods` is empty if all pods see it. */
+export type Explained = Entry & { readonly results?: readonly string[] };
+
+type Pods = readonly Pick<PodStatus, 'pod' | 'role'>[];
+
+/** What follows from pods that are down or have no vote, in this order. Without a sentence here, the problem's own is used. */
+const OF_MISSING_PODS: ReadonlyMap<string, string | undefined> = new Map<ProblemKind, string | undefined>([
+  ['NoMajority', undefined],
+  ['ShardsOutOfService', 'No pod acts for some calls.'],
+  ['NoCopy', 'Some calls have no replica.'],
+  ['NoFailover', undefined],
+]);
+
+/** What follows from a target that cannot be reached. */
+const OF_LOST_TARGET: readonly string[] = [
+  'TargetDown',
+  'TargetFailing',
+  'TargetUnregistered',
+] satisfies ProblemKind[];
+
+/** The entries, worst first, with each consequence behind its cause. `pods` are those that have answered. */
+export function explainedProblems(entries: readonly Entry[], pods: Pods): Explained[] {
+  const causes = entries.filter(({ kind }) => kind === 'MemberDown' || kind === 'NoVote');
+  const consequences = causes.length === 0 ? [] : entries.filter(({ kind }) => OF_MISSING_PODS.has(kind));
+  const others = entries.filter((entry) => !causes.includes(entry) && !consequences.includes(entry));
+  const all = [...missingPodsStory(causes, consequences, pods), ...withLostTargets(others)];
+  const proxies = pods.filter(({ role }) => role === 'proxy').map(({ pod }) => podNameOf(pod));
+  return sortedBy(all, ({ severity }) => [LEVELS.indexOf(severity)]).map((entry) =>
+    proxies.every((pod) => entry.pods.includes(pod)) && proxies.length > 1 ? { ...entry, pods: [] } : entry,
+  );
+}
+
+function missingPodsStory(causes: readonly Entry[], consequences: readonly Entry[], pods: Pods): Explained[] {
+  const [worst] = sortedBy([...consequences, ...causes], ({ severity }) => [LEVELS.indexOf(severity)]);
+  if (!worst) return [];
+  const sorted = sortedBy(causes, ({ subject }) => [subject]);
+  const isUnheard = ({ kind, severity }: Entry): boolean => kind === 'MemberDown' && severity !== 'note';
+  const down = sorted.filter(
+    (each) => isUnheard(each) && !pods.some(({ pod }) => podNameOf(pod) === each.subject),
+  );
+  const haveAllMoved = !consequences.some(
+    ({ kind }) => kind === 'ShardsOutOfService' || kind === 'NoMajority',
+  );
+  const sentences = [
+    ...downTexts(down, haveAllMoved),
+    ...sorted
+      .filter((each) => !down.includes(each))
+      .map((each) =>
+        isUnheard(each)
+          ? `${each.subject} runs, but is not heard by ${each.pods.join(', ')}.`
+          : `${each.what}.`,
+      ),
+    ...[...OF_MISSING_PODS.keys()].flatMap((kind) => consequenceText(kind, consequences, pods)),
+  ];
+  const since = causes.map((each) => each.since).sort()[0] ?? '';
+  return [
+    { ...worst, what: [...new Set(sentences)].join(' '), action: remedyOf(worst, causes), since, pods: [] },
+  ];
+}
+
+function downTexts(down: readonly Entry[], haveAllMoved: boolean): string[] {
+  const names = [...new Set(down.map(({ subject }) => subject))];
+  if (names.length === 0) return [];
+  const [state, their] = names.length === 1 ? ['is down', 'Its'] : ['are down', 'Their'];
+  const count = haveAllMoved ? sumOf(down, (each) => each.count ?? 0) : 0;
+  const moved = count === 1 ? `${their} call has moved.` : `${their} ${count} calls have moved.`;
+  return [`${new Intl.ListFormat('en-GB').format(names)} ${state}.`, ...(count > 0 ? [moved] : [])];
+}
+
+/** The remedies of the causes also end their consequences. */
+function remedyOf(worst: Entry, causes: readonly Entry[]): string {
+  const faults = causes.filter(({ severity }) => severity !== 'note');
+  if (faults.length === 0 || worst.kind === 'NoMajority') return worst.action;
+  const remedies = new Set(faults.map(({ action }) => action));
+  return [...remedies, ...(worst.severity === 'critical' ? ['Stop no other pod now.'] : [])].join(' ');
+}
+
+function consequenceText(kind: string, consequences: readonly Entry[], pods: Pods): string[] {
+  const own = consequences.filter((entry) => entry.kind === kind);
+  const [first] = own;
+  if (!first) return [];
+  const seenBy = [...new Set(own.flatMap((entry) => entry.pods))];
+  if (kind === 'NoMajority' && seenBy.length < pods.length)
+    return [`There is no quorum at ${seenBy.join(', ')}.`];
+  return [OF_MISSING_PODS.get(kind) ?? `${first.what.charAt(0).toUpperCase()}${first.what.slice(1)}.`];
+}
+
+function withLostTargets(entries: readonly Entry[]): Explained[] {
+  const causeOf = (entry: Entry): Entry => {
+    if (!OF_LOST_TARGET.includes(entry.kind)) return entry;
+    const critical = entries.filter(({ severity }) => severity === 'critical');
+    return (
+      critical.find(
+        ({ kind, subject }) => kind === 'TlsFailing' && subject.startsWith(`${entry.subject} `),
+      ) ??
+      critical.find(({ kind, subject }) => kind === 'TargetDown' && subject === entry.subject) ??
+      entry
+    );
+  };
+  return [...groupBy(entries, causeOf)].map(([cause, group]) => {
+    const results = group.filter(({ kind }) => kind !== cause.kind);
+    const distinct = new Map(results.map(({ kind, what }) => [kind, what]));
+    return {
+      ...cause,
+      pods: [...new Set(group.filter(({ kind }) => kind === cause.kind).flatMap(({ pods }) => pods))],
+      results: [...distinct.values()],
+    };
+  });
+}

@@ -1,0 +1,114 @@
+import { groupBy } from '../../common/group-by.ts';
+import type { PodDetails } from '../../schema/reports/pod-report.ts';
+import type { ProblemKind } from '../../schema/reports/problem-kinds.ts';
+import type { ConditionReason } from '../../schema/status/reasons.ts';
+import type { Entry } from './explained-problems.ts';
+
+/** Whether calls work and are protected, in plain words. */
+export interface Verdict {
+  readonly text: string;
+  readonly tone: 'good' | 'warn' | 'bad';
+}
+
+type Kinds = readonly (ProblemKind | ConditionReason)[];
+
+/** With these, the whole target that is their subject does not work. */
+const OF_TARGET: Kinds = ['TargetDown', 'TargetFailing', 'TargetUnregistered'];
+/** With these, calls fail, even if they are only a warning. */
+const FAILING: Kinds = [
+  ...OF_TARGET,
+  'CallsBroken',
+  'CallsEnded',
+  'CallsFailing',
+  'CallsMute',
+  'CallsRefused',
+  'FloatingAddressMissing',
+  'Overloaded',
+  'ShardsOutOfService',
+];
+/** If these are critical, calls work until the next failure. With any other critical problem, some may fail already. */
+const EXPOSING: Kinds = [
+  'DiskFailing',
+  'FloatingAddressShared',
+  'MeshKeyWrong',
+  'MeshStuck',
+  'NoCopy',
+  'NodeHasMajority',
+  'NoFailover',
+  'PathBroken',
+  'PeerNotFollowing',
+  'RosterDiffers',
+];
+/** The first line names at most so many targets. */
+const MAX_NAMED = 2;
+
+/** The first line of the status. `pods` are those that have answered. */
+export function verdictOf(pods: readonly PodDetails[], entries: readonly Entry[]): Verdict {
+  if (pods.length === 0) return { text: 'No pod answers.', tone: 'bad' };
+  if (!mayServe(pods))
+    return { text: 'No pod is ready for new calls, and live calls are not protected.', tone: 'bad' };
+  if (pods.every(({ problems }) => problems === undefined))
+    return { text: 'Pods of an earlier release do not say whether calls work.', tone: 'warn' };
+  const problems = entries.filter(({ severity }) => severity !== 'note');
+  const harm = harmIn(problems);
+  const gap = gapIn(pods, entries);
+  const protection = gap ?? 'are protected against the failure of a pod';
+  if (harm !== undefined)
+    return { text: `${harm} Other calls work, ${gap ? 'but' : 'and'} ${protection}.`, tone: 'bad' };
+  const text = `Calls work, ${gap ? 'but' : 'and'} ${protection}.`;
+  if (problems.some(({ kind }) => kind === 'CdrsDropped'))
+    return { text: `CDRs are being lost. ${text}`, tone: 'bad' };
+  return { text, tone: gap ? 'warn' : 'good' };
+}
+
+/** A proxy that was not asked may be ready. */
+function mayServe(pods: readonly PodDetails[]): boolean {
+  const isUnasked = (name: string): boolean => !pods.some(({ pod }) => pod === name);
+  return pods.some(
+    ({ members, ready, role }) =>
+      (ready && role === 'proxy') ||
+      members.some((each) => each.alive && each.role === 'proxy' && isUnasked(each.pod)),
+  );
+}
+
+function harmIn(problems: readonly Entry[]): string | undefined {
+  const failing = problems.filter(isOf(FAILING));
+  const targets = [...new Set(failing.map(({ subject }) => subject))];
+  if (failing.length > 0 && failing.every(isOf(OF_TARGET)) && targets.length <= MAX_NAMED)
+    return targets.length === 1
+      ? `Target ${targets.join()} does not work.`
+      : `Targets ${targets.join(' and ')} do not work.`;
+  if (failing.length > 0) return 'Some calls fail.';
+  const isHarmless = isOf([...EXPOSING, 'CdrsDropped']);
+  return problems.some((each) => each.severity === 'critical' && !isHarmless(each))
+    ? 'Some calls may fail.'
+    : undefined;
+}
+
+/** Ends the sentence "Calls work, but"; undefined if they are protected. The reports show a gap at once, and the problems after some seconds. */
+function gapIn(pods: readonly PodDetails[], entries: readonly Entry[]): string | undefined {
+  const exposing = entries.filter(isOf(EXPOSING)).filter(({ severity }) => severity === 'critical');
+  const lacksVotes = [...groupBy(pods, ({ cluster }) => cluster).values()].some(
+    (own) => !own.some(hasSpareVote),
+  );
+  if (!lacksVotes && !pods.some(lacksReplica))
+    return exposing.length === 0 ? undefined : 'not all are protected against the failure of a pod';
+  const isPlanned = entries.some(({ kind, severity }) => kind === 'MemberDown' && severity === 'note');
+  if (isPlanned && exposing.length === 0) return 'are not protected while a pod is being replaced';
+  const isDown = pods.some(({ members }) => members.some(({ alive }) => !alive));
+  return `are not protected against ${isDown ? 'a further failure' : 'the failure of a pod'}`;
+}
+
+/** Where operators list the pods of their sites, only witnesses vote. */
+function hasSpareVote({ lists, members, ready, role, roster }: PodDetails): boolean {
+  const votes = ready && (lists === undefined || role === 'witness');
+  return members.filter(({ alive, voter }) => alive && voter).length + Number(votes) > roster.majority;
+}
+
+function lacksReplica({ shards }: PodDetails): boolean {
+  return shards.some(({ role, standbysInSync }) => role === 'owner' && standbysInSync.length === 0);
+}
+
+function isOf(kinds: readonly string[]): (entry: Entry) => boolean {
+  return ({ kind }) => kinds.includes(kind);
+}
