@@ -16,6 +16,10 @@ export function composeFile(image: string): string {
       # The whole folder, so that the proxy notices a file that an editor has replaced.
       - .:${dirname(LOCAL_CONFIG)}:ro
       - ./${DATA_FOLDER}:/var/lib/rehome
+    # The journal limits its size, and outlives the container, which an upgrade replaces. The log has the CDRs.
+    logging:
+      driver: journald
+      options: { tag: rehome }
     restart: unless-stopped
     # Time for a drain with the default settings.
     stop_grace_period: 143s
