@@ -8,7 +8,7 @@ import { setupIn, type Setup } from '../src/cli/init/setup.ts';
 const USUAL = { machines: '10.0.0.11,10.0.0.12,10.0.0.13', trunk: '198.51.100.9', servers: '10.0.0.21' };
 
 /** What `rehome init` makes of these options. */
-export function setupOf(options: Record<string, string> = {}): Setup {
+function setupOf(options: Record<string, string>): Setup {
   const words = Object.entries({ ...USUAL, ...options }).map(([name, value]) => `--${name}=${value}`);
   return setupIn(new CommandLine(COMMANDS.init, words));
 }
@@ -20,11 +20,11 @@ export function configsOfInit(options: Record<string, string> = {}) {
 
 /** Follows "Using a recipe" in docs/start/static-mode.md. */
 export function withRecipe(config, { listeners = [], routes = [], targets = [], ...sections }) {
-  const { advertise, bind } = config.listeners.find(({ name }) => name === 'outside');
+  const { advertise, bind, proxyProtocol } = config.listeners.find(({ name }) => name === 'outside');
   return {
     ...config,
     ...sections,
-    listeners: merged(config.listeners, listeners, { bind, advertise }).map((each) =>
+    listeners: merged(config.listeners, listeners, { bind, advertise, proxyProtocol }).map((each) =>
       withContact(each, config.listeners),
     ),
     routes: [...routes, ...config.routes.filter(({ from }) => !routes.some((each) => each.from === from))],

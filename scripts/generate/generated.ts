@@ -2,6 +2,7 @@ import { hookAnswerSchema, hookRequestSchema } from '../../src/schema/routing/ho
 import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
 import { DEPRECATED_SETTINGS } from '../../src/compat/stored/deprecated-fields.ts';
 import { withDeprecated } from '../../src/compat/stored/field-upgrade.ts';
+import { BALANCER_FILES } from './balancer-files.ts';
 import { CHART_FILES } from './chart-files.ts';
 import { cdrPage } from './cdr-page.ts';
 import { CRD_FILES } from './crd-files.ts';
@@ -38,6 +39,7 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
   'docs/reference/limits.md': limitsPage,
   'docs/reference/promise-limits.md': promiseLimitsPage,
   ...RECIPE_PAGES,
+  ...BALANCER_FILES,
   ...CHART_FILES,
   'ARCHITECTURE.md': () =>
     readFile('ARCHITECTURE.md').replace(

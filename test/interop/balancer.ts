@@ -9,7 +9,7 @@ import { Program } from './program.ts';
 const RECIPE = 'examples/recipes/one-address';
 const WITHIN_MS = 60_000;
 
-/** HAProxy and the NAT of the recipe. The certificate of their authority is `ca.crt` in the folder. */
+/** HAProxy and the NAT of `rehome init --balancer`, whose files the recipe shows. The certificate of their authority is `ca.crt` in the folder. */
 export class Balancer {
   readonly #haproxy: Program;
   readonly #nat: Program;
@@ -59,7 +59,7 @@ export class Balancer {
 
 /** Translates the node port as kube-proxy would, and returns the config with the recipe's section for a Service. */
 function useNodePorts(config: string): string {
-  const section = /^listen public\n(?: .*\n)+/m;
+  const section = /^listen outside\n(?: .*\n)+/m;
   nft('pods', 'add chain pods node_ports { type nat hook prerouting priority -100; }');
   for (const pod of PODS)
     nft('pods', `add rule pods node_ports ip daddr ${pod} tcp dport 30060 dnat to ${pod}:5060`);

@@ -75,7 +75,7 @@ export function nft(host: Host, rules: string): void {
   execFileSync('ip', ['netns', 'exec', host, 'nft', rules]);
 }
 
-function replaceFile(folder: string, name: string, text: string): void {
+export function replaceFile(folder: string, name: string, text: string): void {
   writeFileSync(join(folder, name), text);
   execFileSync('mount', ['--bind', join(folder, name), join('/etc', name)]);
 }

@@ -5,13 +5,14 @@ import { readFile } from '../../scripts/repository.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import type { PodPlace } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
+import { configsOfInit, withRecipe } from '../init-files.ts';
 import type { Endpoint } from './endpoint.ts';
-import { PODS } from './hosts.ts';
+import { DOMAIN, ONE_ADDRESS, PBX, PODS, PODS_GATEWAY } from './hosts.ts';
 
 /** Requests of this host leave from the PBX's address, so the pods do not take them for local. */
 export const TOKEN = 'the-token-of-the-pods-in-a-scene';
 
-/** Starts the pods of the recipe, with these endpoints as their accounts and trunks. */
+/** Starts the pods of `rehome init --balancer` and the recipe for its phones, with these endpoints as their accounts and trunks. */
 export async function startPods(
   endpoints: readonly Endpoint[],
   folder: string,
@@ -23,14 +24,24 @@ export async function startPods(
     .map(({ account }) => `${account.user},${account.password}\n`);
   writeFileSync(table, `username,password\n${rows.join('')}`, { mode: 0o600 });
   const recipe = readFile('examples/recipes/one-address.yaml').replaceAll('accounts.csv', table);
+  const configs = configsOfInit({
+    machines: PODS.join(),
+    servers: PBX,
+    balancer: `${ONE_ADDRESS},${PODS_GATEWAY}`,
+    'balancer-tls': DOMAIN,
+  });
   const { pods } = await StaticCluster.start({
     callees: [],
     network: 0,
     places: PODS.map(placeAt),
     configure: (config, place) => {
-      const { listeners, routes, targets } = parse(recipe.replaceAll('$(POD_IP)', place.public.address));
+      const { listeners, routes, targets } = withRecipe(
+        configs.find(({ pod }) => pod === place.pod),
+        parse(recipe),
+      );
       for (const { host, port, transport, user } of trunks) {
-        routes.unshift({ from: 'internal', match: { requestUri: user }, to: user, via: 'public' });
+        routes.unshift({ from: 'inside', match: { requestUri: user }, to: user, via: 'outside' });
+        listeners[0].sources.push(host);
         targets.push({ name: user, addresses: [`${host}:${port};transport=${transport}`] });
       }
       // The pods share the cores with all stacks.

@@ -30,8 +30,10 @@ const runs = hasPrograms && nodesCan('kill', 'start') ? describe : describe.skip
 /** The recipe's config for a Service, with these addresses. */
 function haproxyConfig(entrance, nodes) {
   const [defaults] = readFile('examples/recipes/one-address/haproxy.cfg').split('backend pods');
-  const [section] = /^listen public\n(?: .*\n)+/m.exec(readFile('docs/configure/recipes/one-address.md'));
+  const [section] = /^listen outside\n(?: .*\n)+/m.exec(readFile('docs/configure/recipes/one-address.md'));
+  // Only root can change its user.
   return (defaults + section)
+    .replace(/^ +(?:user|group) haproxy\n/gm, '')
     .replace('198.51.100.1:5060', entrance)
     .replace(/10\.0\.0\.1(\d)/g, (_, number) => nodes[number - 1]);
 }

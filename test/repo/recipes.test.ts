@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { previewInvite } from '../../src/proxy/routes/preview.ts';
 import { readFile } from '../../scripts/repository.ts';
+import { configsOfInit } from '../init-files.ts';
 
 test('docs/configure/recipes/rolling-servers.md shows the SipCluster of its manifests', () => {
   const [, yaml] =
@@ -36,6 +37,7 @@ test.each(['common.yaml', 'par.yaml'])('docs/configure/recipes/two-sites.md show
 
 describe('examples/recipes/one-address/haproxy.cfg', () => {
   const config = readFile('examples/recipes/one-address/haproxy.cfg');
+  const BALANCER = { balancer: '198.51.100.1,10.0.0.1', 'balancer-tls': 'sip.example' };
   const sectionsOf = (kind) => config.match(new RegExp(`^(?:${kind})\\b.*\\n(?: .*\\n)+`, 'gm'));
   const limitOf = (section) => Number(/^ +maxconn (\d+)$/m.exec(section)?.[1]);
 
@@ -46,7 +48,7 @@ describe('examples/recipes/one-address/haproxy.cfg', () => {
 
   test('leads the contact of each listener to the pods, and limits how long either side may be dead', () => {
     const sections = sectionsOf('listen').join('');
-    for (const { contact } of parse(readFile('examples/recipes/one-address.yaml')).listeners)
+    for (const { contact } of configsOfInit(BALANCER)[0].listeners)
       expect(sections).toContain(`bind ${contact.replace('sip.example', '198.51.100.1')}`);
     expect(sections.match(/^ +(?:bind|server) .*/gm).filter((line) => !line.includes(' tcp-ut '))).toEqual(
       [],

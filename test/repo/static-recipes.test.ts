@@ -31,7 +31,7 @@ const PLACES = [
 ];
 
 /** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
-const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'gitops.md', 'one-address.md', 'two-sites.md'];
+const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'gitops.md', 'two-sites.md'];
 
 /** This has no SipCluster. test/sipp/cdr-postgres.test.ts runs its queries. */
 const ABOUT_SQL = 'billing.md';
@@ -55,15 +55,16 @@ function valueOf<T>(parsed: Parsed<T>): T {
   return parsed.value;
 }
 
-const SETUPS = [{}, { floating: '10.0.0.10' }];
+const BALANCER = { balancer: '198.51.100.1,10.0.0.1', 'balancer-tls': 'sip.example' };
+const SETUPS = [{}, { floating: '10.0.0.10' }, { balancer: BALANCER.balancer }];
 
 function configOf(file: string, options = {}): ProxyConfig {
   return valueOf(parseProxyConfig(withRecipe(configsOfInit(options)[0], parse(readFile(file)))));
 }
 
 /** What decides how calls are handled, once these settings are added to a file of `rehome init`. */
-function behaviourOf(settings): object {
-  const { listeners, routes, targets, registrations } = withRecipe(configsOfInit()[0], settings);
+function behaviourOf(settings, options): object {
+  const { listeners, routes, targets, registrations } = withRecipe(configsOfInit(options)[0], settings);
   const byListener = routes.toSorted((one, other) => one.from.localeCompare(other.from));
   const text = JSON.stringify({ listeners, routes: byListener, targets, registrations }, (field, value) =>
     PLACES.includes(field) ? undefined : value,
@@ -71,11 +72,15 @@ function behaviourOf(settings): object {
   return JSON.parse(text);
 }
 
-describe.each(pages)('docs/configure/recipes/$page', ({ files, specs }) => {
+describe.each(pages)('docs/configure/recipes/$page', ({ files, page, specs }) => {
+  const setups = page === 'one-address.md' ? [BALANCER] : SETUPS;
+
   test('links to a file for each of its SipClusters, which handles calls in the same way', () => {
     expect(files).not.toEqual([]);
     for (const spec of specs) valueOf(parseSipClusterSpec(spec));
-    expect(files.map((file) => behaviourOf(parse(readFile(file))))).toEqual(specs.map(behaviourOf));
+    expect(files.map((file) => behaviourOf(parse(readFile(file)), setups[0]))).toEqual(
+      specs.map((spec) => behaviourOf(spec, setups[0])),
+    );
   });
 
   describe.each(files)('%s', (file) => {
@@ -83,14 +88,14 @@ describe.each(pages)('docs/configure/recipes/$page', ({ files, specs }) => {
       expect(readFile(file)).not.toMatch(/\b(?:roster|mesh|http|dataDir|bind|advertise):/);
     });
 
-    test.each(SETUPS)('fits the files of "rehome init" with %j, without a warning', (options) => {
+    test.each(setups)('fits the files of "rehome init" with %j, without a warning', (options) => {
       const config = configOf(file, options);
       const ports = config.listeners.map(({ port }) => port);
       expect([warningsAbout(config), [...new Set(ports)]]).toEqual([[], ports]);
     });
 
     test('lets each of its targets call the listener that faces it', () => {
-      const config = configOf(file);
+      const config = configOf(file, setups[0]);
       const facing = facingListeners(config);
       const refused = config.targets.flatMap(({ addresses, name, sources }) => {
         const callers = sources ?? addresses.map(({ address }) => address);
@@ -103,9 +108,7 @@ describe.each(pages)('docs/configure/recipes/$page', ({ files, specs }) => {
 });
 
 test('each file in examples/recipes belongs to a recipe', () => {
-  const files = readdirSync(`${ROOT}examples/recipes`).filter(
-    (file) => file.endsWith('.yaml') && file !== 'one-address.yaml',
-  );
+  const files = readdirSync(`${ROOT}examples/recipes`).filter((file) => file.endsWith('.yaml'));
   expect(files.map((file) => `examples/recipes/${file}`).sort()).toEqual(
     pages.flatMap((page) => page.files).sort(),
   );

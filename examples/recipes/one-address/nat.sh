@@ -1,51 +1,62 @@
 #!/usr/bin/env bash
-# UDP at one address, and the same address for all that pods send: docs/configure/recipes/one-address.md.
-# Run it as root beside HAProxy, on the machine that is the pods' gateway. It needs nftables and curl.
+# Leads UDP to the pods that HAProxy finds ready, and gives all that they send the balancer's address. Written by "rehome init".
+# It runs as root beside HAProxy, on the machine that is the pods' gateway, and must keep running. It needs nftables and curl.
 set -euo pipefail
 
-pods=10.0.0.11-10.0.0.13
-# The contact of the listener public, and that of the listener internal.
-address=198.51.100.1
-port=5060
-internal_address=10.0.0.1
-internal_port=5070
+# Separate several pods or ports by commas.
+pods=10.0.0.11,10.0.0.12,10.0.0.13
+outside=198.51.100.1
+outside_ports=5060
+inside=10.0.0.1
+inside_ports=5070
+
+# Prints the addresses on its input as the end of a rule, such as "2 map { 0: 10.0.0.11, 1: 10.0.0.13, }".
+as_map() {
+  awk '{ map = map sprintf(" %d: %s,", count++, $1) } END { if (count) print count " map {" map " }" }'
+}
+
+# In the statistics of HAProxy, column 18 is the status and column 74 the address.
+ready_pods() {
+  curl --silent --noproxy '*' --max-time 1 'http://127.0.0.1:8404/;csv' |
+    awk -F, '$1 == "pods" && $18 ~ /^UP/ && sub(/:.*/, "", $74) { print $74 }' | as_map
+}
 
 # SIP over UDP is translated without connection tracking. So every pod can send from the one port, and no entry outlives a pod.
-nft -f - <<RULES
+load_rules() {
+  nft -f - <<RULES
 table ip rehome
 delete table ip rehome
 table ip rehome {
   chain to_pods {
+    ip daddr set jhash ip saddr . udp sport mod $1
   }
   chain arriving {
     type filter hook prerouting priority raw
-    ip daddr $address udp dport $port notrack jump to_pods
-    ip daddr $internal_address udp dport $internal_port notrack jump to_pods
-    ip saddr $pods udp sport { $port, $internal_port } notrack
+    ip daddr $outside udp dport { $outside_ports } notrack jump to_pods
+    ip daddr $inside udp dport { $inside_ports } notrack jump to_pods
+    ip saddr { $pods } udp sport { $outside_ports, $inside_ports } notrack
   }
   chain datagrams {
     type filter hook postrouting priority mangle
-    ip saddr $pods udp sport $port ip saddr set $address
-    ip saddr $pods udp sport $internal_port ip saddr set $internal_address
+    ip saddr { $pods } udp sport { $outside_ports } ip saddr set $outside
+    ip saddr { $pods } udp sport { $inside_ports } ip saddr set $inside
   }
   chain connections {
     type nat hook postrouting priority srcnat
-    ip saddr $pods snat to $address
+    ip saddr { $pods } snat to $outside
   }
 }
 RULES
-echo 1 >/proc/sys/net/ipv4/ip_forward
-
-# Prints the pods that are up as the end of a rule, such as "2 map { 0: 10.0.0.11, 1: 10.0.0.13, }".
-# In the statistics of HAProxy, column 18 is the status and column 74 the address.
-ready_pods() {
-  curl --silent --noproxy '*' --max-time 1 'http://127.0.0.1:8404/;csv' | awk -F, '
-    $1 == "pods" && $18 ~ /^UP/ && sub(/:.*/, "", $74) { map = map sprintf(" %d: %s,", count++, $74) }
-    END { if (count) print count " map {" map " }" }'
+  echo 1 >/proc/sys/net/ipv4/ip_forward
+  echo "UDP goes to $1"
 }
 
-applied=
+applied=$(ready_pods) || true
+[[ -n $applied ]] || applied=$(tr , '\n' <<<"$pods" | as_map)
+load_rules "$applied"
 while sleep 0.5; do
+  # A reload of the firewall may have removed all rules.
+  nft list chain ip rehome to_pods >/dev/null 2>&1 || load_rules "$applied"
   ready=$(ready_pods) || continue
   if [[ -z $ready || $ready == "$applied" ]]; then continue; fi
   nft "flush chain ip rehome to_pods; add rule ip rehome to_pods ip daddr set jhash ip saddr . udp sport mod $ready"

@@ -7,9 +7,11 @@ import type { CommandLine } from '../command-line.ts';
 import type { ConsoleOutput } from '../console-context.ts';
 import { composeFile, DATA_FOLDER } from '../init/compose-file.ts';
 import { configsOf, LOGIN_FOLDER } from '../init/config-files.ts';
+import { haproxyFile } from '../init/haproxy-file.ts';
 import { keepalivedFile } from '../init/keepalived-file.ts';
+import { NAT_UNIT, natScript } from '../init/nat-script.ts';
 import { nextSteps } from '../init/next-steps.ts';
-import { setupIn, type Machine, type Setup } from '../init/setup.ts';
+import { proxiesOf, setupIn, type Machine, type Setup } from '../init/setup.ts';
 import { UNIT } from '../init/systemd-unit.ts';
 
 /** A file in the folder of a machine. */
@@ -19,31 +21,55 @@ interface WrittenFile {
   readonly isSecret?: true;
 }
 
+/** What is copied to one machine. */
+interface Folder {
+  readonly name: string;
+  readonly host: string;
+  readonly files: readonly WrittenFile[];
+}
+
 /** `rehome init` */
 export function runInit(line: CommandLine, { stdout }: ConsoleOutput): number {
   const setup = setupIn(line);
   const configs = configsOf(setup);
-  const folderOf = (pod: string): string => join(line.text('dir'), pod);
-  for (const [pod, config] of configs) {
+  for (const config of configs.values()) {
     const parsed = parseProxyConfig(parse(config));
     const [problem] = parsed.ok ? (parsed.value.mistakes ?? []) : parsed.problems;
     if (problem) throw new UsageError(`the config would be wrong: ${problem.path}: ${problem.message}`);
-    if (existsSync(folderOf(pod)))
-      throw new UsageError(
-        `${folderOf(pod)} exists, and may have the key of a cluster; choose another --dir`,
-      );
   }
-  for (const machine of setup.machines) {
-    const folder = folderOf(machine.pod);
-    for (const { isSecret, name, text } of filesOf(machine, setup, configs.get(machine.pod) ?? '')) {
-      mkdirSync(dirname(join(folder, name)), { recursive: true });
-      writeFileSync(join(folder, name), text, { mode: isSecret ? 0o600 : 0o666 });
+  const folders = foldersOf(setup, configs).map((each) => ({
+    ...each,
+    path: join(line.text('dir'), each.name),
+  }));
+  const existing = folders.find(({ path }) => existsSync(path));
+  if (existing)
+    throw new UsageError(`${existing.path} exists, and may have the key of a cluster; choose another --dir`);
+  for (const { files, host, name: folder, path } of folders) {
+    for (const { isSecret, name, text } of files) {
+      mkdirSync(dirname(join(path, name)), { recursive: true });
+      writeFileSync(join(path, name), text, { mode: isSecret ? 0o600 : 0o666 });
     }
-    if (setup.image !== undefined) mkdirSync(join(folder, DATA_FOLDER), { mode: 0o700 });
-    stdout.write(`Wrote ${folder}/ for ${machine.host}\n`);
+    if (setup.image !== undefined && configs.has(folder)) mkdirSync(join(path, DATA_FOLDER), { mode: 0o700 });
+    stdout.write(`Wrote ${path}/ for ${host}\n`);
   }
   stdout.write(`\n${nextSteps(setup)}`);
   return 0;
+}
+
+function foldersOf(setup: Setup, configs: ReadonlyMap<string, string>): Folder[] {
+  const { balancer, cluster, machines } = setup;
+  const ofPods = machines.map((machine) => ({
+    name: machine.pod,
+    host: machine.host,
+    files: filesOf(machine, setup, configs.get(machine.pod) ?? ''),
+  }));
+  if (!balancer) return ofPods;
+  const files = [
+    { name: 'haproxy.cfg', text: haproxyFile(proxiesOf(machines), balancer) },
+    { name: 'nat.sh', text: natScript(proxiesOf(machines), balancer) },
+    { name: 'rehome-nat.service', text: NAT_UNIT },
+  ];
+  return [...ofPods, { name: `${cluster}-balancer`, host: balancer.inside, files }];
 }
 
 function filesOf(
@@ -57,7 +83,7 @@ function filesOf(
   ];
   if (image !== undefined) files.push({ name: 'compose.yaml', text: composeFile(image) });
   if (machine.isWitness) return files;
-  const proxies = machines.filter(({ isWitness }) => !isWitness);
+  const proxies = proxiesOf(machines);
   if (floating) files.push({ name: 'keepalived.conf', text: keepalivedFile(machine, proxies, floating) });
   if (login)
     files.push(

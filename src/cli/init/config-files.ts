@@ -6,11 +6,18 @@ import { SIP_PORT } from '../../common/transport.ts';
 import { HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
 import { formatTarget } from '../../schema/routing/target-address.ts';
 import { LOCAL_CONFIG } from '../find-pods.ts';
-import { INSIDE_PORT, type Machine, type Setup } from './setup.ts';
+import { INSIDE_PORT, proxiesOf, SECURE_PORT, type Machine, type Setup } from './setup.ts';
 
 const ALL_ADDRESSES = '0.0.0.0';
 /** The folder with the login at the carrier, beside the config. */
 export const LOGIN_FOLDER = 'trunk';
+
+const LISTENERS = {
+  outside: { port: SIP_PORT, transports: 'UDP, TCP' },
+  inside: { port: INSIDE_PORT, transports: 'UDP, TCP' },
+  secure: { port: SECURE_PORT, transports: 'TLS, WSS' },
+} as const;
+type ListenerName = keyof typeof LISTENERS;
 
 /** A line of the file, or several, or none. */
 type Lines = string | false | undefined | readonly Lines[];
@@ -48,37 +55,51 @@ function boundAddressOf({ host }: Machine): string {
   return isIP(host) === 0 ? ALL_ADDRESSES : host;
 }
 
-function listenersOf(machine: Machine, { floating, servers, trunk, trunkSources }: Setup): Lines {
+function listenersOf(machine: Machine, setup: Setup): Lines {
+  const { balancer, floating, servers, trunk, trunkSources } = setup;
   const bind = floating ? ALL_ADDRESSES : boundAddressOf(machine);
-  const listenerOf = (name: string, port: number): Lines => [
+  const listenerOf = (name: ListenerName): Lines => [
     `  - name: ${name}`,
     `    bind: '${bind}'`,
-    `    port: ${port}`,
-    '    transports: [UDP, TCP]',
-    floating && [
-      `    contact: '${formatHostPort(floating.address, port)}' # keepalived moves this address to a ready proxy`,
-      '    contactTransports: [UDP, TCP]',
-    ],
+    `    port: ${LISTENERS[name].port}`,
+    `    transports: [${LISTENERS[name].transports}]`,
+    contactOf(name, setup),
   ];
   const callers = trunkSources.length > 0 ? trunkSources : trunk.map(({ address }) => address);
   return [
     'listeners:',
-    listenerOf('outside', SIP_PORT),
+    listenerOf('outside'),
     `    sources: ${listOf(callers)} # who may call`,
-    `    advertise: { address: '${machine.advertised ?? machine.host}' } # behind NAT, the public address`,
-    listenerOf('inside', INSIDE_PORT),
+    !balancer &&
+      `    advertise: { address: '${machine.advertised ?? machine.host}' } # behind NAT, the public address`,
+    listenerOf('inside'),
     `    sources: ${listOf(servers.map(({ address }) => address))}`,
     bind === ALL_ADDRESSES && `    advertise: { address: '${machine.host}' }`,
+    balancer?.tlsName !== undefined && [listenerOf('secure'), `    sources: ${listOf(callers)}`],
+  ];
+}
+
+function contactOf(name: ListenerName, { balancer, floating }: Setup): Lines {
+  const { port, transports } = LISTENERS[name];
+  const host = floating?.address ?? (name === 'secure' ? balancer?.tlsName : balancer?.[name]);
+  if (host === undefined) return undefined;
+  const how = floating ? 'keepalived moves' : 'the balancer leads';
+  return [
+    `    contact: '${formatHostPort(host, port)}' # ${how} this address to a ready proxy`,
+    `    contactTransports: [${transports}]`,
+    balancer &&
+      `    proxyProtocol: { from: ['${balancer.inside}']${name === 'secure' ? ', terminatesTls: true' : ''} }`,
   ];
 }
 
 function routingOf(setup: Setup): Lines {
-  const { machines, relays, servers, trunk, trunkSources } = setup;
+  const { balancer, machines, relays, servers, trunk, trunkSources } = setup;
   const networks = trunkSources.filter(isNetwork);
   const media = relays.length > 0 ? ', media: relays' : '';
   return [
     'routes:',
     `  - { from: outside, to: servers, via: inside${media} }`,
+    balancer?.tlsName !== undefined && `  - { from: secure, to: servers, via: inside${media} }`,
     `  - { from: inside, to: trunk, via: outside${media} }`,
     'targets:',
     '  - name: servers',
@@ -91,7 +112,7 @@ function routingOf(setup: Setup): Lines {
     '    requestHost: Own # whichever name of the proxies the servers dial',
     loginOf(setup),
     relays.length > 0 && ['  - name: relays', `    addresses: ${listOf(relays)}`, '    mediaRelays: {}'],
-    machines.filter(({ isWitness }) => !isWitness).length === 2 && 'replication: { factor: 1 }',
+    proxiesOf(machines).length === 2 && 'replication: { factor: 1 }',
   ];
 }
 
@@ -101,14 +122,14 @@ function isNetwork(source: string): boolean {
 }
 
 /** Carriers find an account by the domain in From. */
-function loginOf({ floating, login, trunk: [first] }: Setup): Lines {
+function loginOf({ balancer, floating, login, trunk: [first] }: Setup): Lines {
   if (!login || !first) return undefined;
   const domain = bracketed(first.address);
   const account = JSON.stringify(login.user.includes('@') ? login.user : `${login.user}@${domain}`);
   return [
     `    credentials: { directory: ${join(dirname(LOCAL_CONFIG), LOGIN_FOLDER)} }`,
     login.registers &&
-      `    register: { address: ${account}, via: outside${floating ? ', contact: Listener' : ''} }`,
+      `    register: { address: ${account}, via: outside${(floating ?? balancer) ? ', contact: Listener' : ''} }`,
     `    rewrite: { from: { domain: '${domain}' } }`,
   ];
 }

@@ -27,6 +27,12 @@ export const INIT_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   public: { value: 'IP,...', repeats: true, help: 'behind NAT, the public address of each machine' },
   floating: { value: 'IP', help: "a free IPv4 address in the machines' subnet, which keepalived moves" },
   interface: { value: 'NAME', default: 'eth0', help: 'the network interface for that address (eth0)' },
+  balancer: {
+    value: 'IP,IP',
+    repeats: true,
+    help: "a machine for HAProxy: its address for the trunk, and that in the machines' subnet",
+  },
+  'balancer-tls': { value: 'HOST', help: 'also take TLS and WSS there, with a certificate for this name' },
   compose: { help: 'also write a file for Docker Compose' },
   image: { value: 'IMAGE', help: 'the image in that file; by default rehome, with this version as its tag' },
   name: { value: 'NAME', default: 'edge', help: 'name of the cluster (edge)' },

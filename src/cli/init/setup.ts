@@ -10,6 +10,8 @@ import type { CommandLine } from '../command-line.ts';
 
 /** The port of the listener for the servers. */
 export const INSIDE_PORT = 5070;
+/** The port of the listener for the connections whose TLS a balancer ends. */
+export const SECURE_PORT = 5061;
 
 const HOST_NAME = /^[a-z\d](?:[a-z\d.-]*[a-z\d])?$/i;
 
@@ -36,6 +38,16 @@ export interface FloatingAddress {
   readonly device: string;
 }
 
+/** A machine with HAProxy, which is also the gateway of the proxies. */
+export interface Balancer {
+  /** Its address for the trunk. */
+  readonly outside: string;
+  /** Its address in the subnet of the proxies, to which the servers send. */
+  readonly inside: string;
+  /** The name in its certificate; undefined if it takes no TLS. */
+  readonly tlsName: string | undefined;
+}
+
 /** What `rehome init` is told. */
 export interface Setup {
   readonly cluster: string;
@@ -47,6 +59,7 @@ export interface Setup {
   readonly servers: readonly TargetAddress[];
   readonly relays: readonly string[];
   readonly floating: FloatingAddress | undefined;
+  readonly balancer: Balancer | undefined;
   /** The image of a Compose file; undefined if none is wanted. */
   readonly image: string | undefined;
 }
@@ -63,17 +76,28 @@ export function setupIn(line: CommandLine): Setup {
     throw new UsageError(
       `"${portless}" has no port: --relays takes the address of listen-ng, such as 10.0.0.31:2223`,
     );
+  const [trunk, servers] = [listIn(line, 'trunk').map(targetIn), listIn(line, 'servers').map(targetIn)];
+  const taken = [
+    ...machines.map(({ host }) => host),
+    ...[...trunk, ...servers].map(({ address }) => address),
+  ];
   return {
     cluster,
     machines,
-    trunk: listIn(line, 'trunk').map(targetIn),
+    trunk,
     trunkSources: listIn(line, 'trunk-sources'),
     login: loginIn(line),
-    servers: listIn(line, 'servers').map(targetIn),
+    servers,
     relays,
-    floating: line.has('floating') ? floatingIn(line, machines) : undefined,
+    floating: line.has('floating') ? floatingIn(line, machines, taken) : undefined,
+    balancer: balancerIn(line, machines),
     image: line.has('image') ? line.text('image') : line.has('compose') ? `rehome:${VERSION}` : undefined,
   };
+}
+
+/** The machines that carry calls. */
+export function proxiesOf(machines: readonly Machine[]): Machine[] {
+  return machines.filter(({ isWitness }) => !isWitness);
 }
 
 function listIn(line: CommandLine, option: string): string[] {
@@ -111,12 +135,15 @@ function machinesIn(line: CommandLine, cluster: string): Machine[] {
   ];
 }
 
-function floatingIn(line: CommandLine, machines: readonly Machine[]): FloatingAddress {
+function floatingIn(
+  line: CommandLine,
+  machines: readonly Machine[],
+  taken: readonly string[],
+): FloatingAddress {
   const [address, device] = [line.text('floating'), line.text('interface')];
-  const proxies = machines.filter(({ isWitness }) => !isWitness);
-  if (!isIPv4(address) || machines.some(({ host }) => host === address))
-    throw new UsageError('--floating must be an IPv4 address that no machine has');
-  if (!proxies.every(({ host }) => isIPv4(host)))
+  if (!isIPv4(address) || taken.includes(address))
+    throw new UsageError('--floating must be an IPv4 address that no machine, trunk or server has');
+  if (!proxiesOf(machines).every(({ host }) => isIPv4(host)))
     throw new UsageError(
       'with --floating, name the machines by their IPv4 addresses, which keepalived needs',
     );
@@ -124,6 +151,33 @@ function floatingIn(line: CommandLine, machines: readonly Machine[]): FloatingAd
     throw new UsageError('--floating cannot be combined with --public: behind NAT, use a load balancer');
   if (!/^[\w.-]{1,15}$/.test(device)) throw new UsageError(`"${device}" is not the name of an interface`);
   return { address, device };
+}
+
+function balancerIn(line: CommandLine, machines: readonly Machine[]): Balancer | undefined {
+  const tlsName = line.has('balancer-tls') ? line.text('balancer-tls').trim() : undefined;
+  if (!line.has('balancer')) {
+    if (tlsName === undefined) return undefined;
+    throw new UsageError('--balancer-tls needs --balancer');
+  }
+  const [outside = '', inside = '', ...others] = listIn(line, 'balancer');
+  if (!isIPv4(outside) || !isIPv4(inside) || others.length > 0)
+    throw new UsageError(
+      '--balancer takes two IPv4 addresses of the balancer: the one for the trunk, and the one in the subnet of the machines, which may be the same',
+    );
+  checkBalanced(line, proxiesOf(machines), [outside, inside]);
+  if (tlsName !== undefined && !HOST_NAME.test(tlsName))
+    throw new UsageError('--balancer-tls takes the host name in the certificate, such as sip.example.com');
+  return { outside, inside, tlsName };
+}
+
+function checkBalanced(line: CommandLine, proxies: readonly Machine[], addresses: readonly string[]): void {
+  if (!proxies.every(({ host }) => isIPv4(host)))
+    throw new UsageError('with --balancer, name the machines by their IPv4 addresses, which nftables needs');
+  if (proxies.some(({ host }) => addresses.includes(host)))
+    throw new UsageError('--balancer must be a further machine, and not that of a proxy');
+  const other = ['floating', 'public'].find((option) => line.has(option));
+  if (other !== undefined)
+    throw new UsageError(`--balancer cannot be combined with --${other}: the trunk knows only the balancer`);
 }
 
 function loginIn(line: CommandLine): TrunkLogin | undefined {

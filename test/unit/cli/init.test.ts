@@ -17,6 +17,7 @@ const PLAIN = {
   trunk: '198.51.100.9',
   servers: '10.0.0.21,10.0.0.22:5080',
 };
+const BALANCER = '198.51.100.1,10.0.0.1';
 const init = (options = {}) =>
   new TestCluster().run(
     'init',
@@ -43,6 +44,8 @@ test.each([
   },
   { machines: 'a.example.com,b.example.com,c', trunk: 'sip.example.com', servers: 'pbx.example.com' },
   { floating: '10.0.0.10', relays: '10.0.0.31:2223,relay.example.com:2223', compose: true },
+  { balancer: BALANCER, trunk: 'sip.example.com', servers: 'pbx.example.com' },
+  { balancer: '10.0.0.1, 10.0.0.1', 'balancer-tls': 'sip.example.com', relays: '10.0.0.31:2223' },
 ])('the configs for %j have no warning, and share a key that only their owner reads', async (options) => {
   expect(await init(options)).toMatchObject({ code: 0, stderr: '' });
   expect(warningsAbout(configOf('edge-0'))).toEqual([]);
@@ -73,6 +76,14 @@ test.each([
   { machines: '10.0.0.1,10.0.0.2,10.0.3' },
   { witness: '10.0.0.14' },
   { floating: '10.0.0.11' },
+  { floating: '10.0.0.21' },
+  { balancer: '198.51.100.1' },
+  { balancer: '198.51.100.1,10.0.0.11' },
+  { balancer: '198.51.100.1,$(id)' },
+  { balancer: BALANCER, machines: 'a,b,c' },
+  { balancer: BALANCER, floating: '10.0.0.10' },
+  { balancer: BALANCER, 'balancer-tls': '/etc/sip.pem' },
+  { 'balancer-tls': 'sip.example.com' },
   { floating: '10.0.0.10', machines: 'a,b,c' },
   { floating: '10.0.0.10', interface: 'eth0 }' },
   { relays: '10.0.0.31' },
@@ -100,6 +111,17 @@ test('two machines get a witness, and the refusal of two alone names that option
   );
 });
 
+test('a balancer leads only to the proxies, and needs no certificate unless TLS is asked for', async () => {
+  await init({ machines: '10.0.0.11,10.0.0.14', witness: '10.0.0.13', balancer: BALANCER, compose: true });
+  const folder = join(dir, 'edge-balancer');
+  const text = readdirSync(folder)
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
+    .join('');
+  expect(readdirSync(folder)).toEqual(['haproxy.cfg', 'nat.sh', 'rehome-nat.service']);
+  expect(text).toMatch(/server edge-1 10.0.0.14:5060[^]*^pods=10.0.0.11,10.0.0.14$/m);
+  expect(text).not.toMatch(/witness| crt /);
+});
+
 test('the login of a trunk is written beside each config, however its password was saved', async () => {
   const file = join(dir, 'password.txt');
   writeFileSync(file, '\ufeffp#ss: word\r\n');
@@ -125,6 +147,12 @@ test('a Compose file gives a drain as much time as the unit does', async () => {
     'registry.example/rehome:1',
     /TimeoutStopSec=.*/.exec(UNIT)[0],
   ]);
+});
+
+test('a Compose file sends the log to the journal, which is bounded and outlives the container', async () => {
+  await init({ compose: true });
+  const { rehome } = parse(readFileSync(join(dir, 'edge-0/compose.yaml'), 'utf8')).services;
+  expect(rehome.logging).toEqual({ driver: 'journald', options: { tag: 'rehome' } });
 });
 
 test('commands find all pods and the token in a config, with its variables and key file beside it', async () => {
