@@ -194,7 +194,8 @@ export class Handovers {
     work.triedMs = this.#runtime.monotonicMs();
     const why = this.#objection(work, to) ?? mesh.handOver(shard, to);
     if (why !== undefined) {
-      this.#refuse(work, to, why);
+      // Each change of the roster renews the leases, which is no fault unless it lasts.
+      if (mesh.mayAct(shard) || this.#isLate(work)) this.#refuse(work, to, why);
       return;
     }
     work.hasBegun = true;

@@ -16,7 +16,6 @@ describe('with a host port and no spare node,', () => {
     async () => {
       const { fleet, calls } = scene;
       const old = new Set((await fleet.pods()).map(({ metadata }) => metadata.uid));
-      const before = (await fleet.events()).length;
       const faults = await fleet.faultsWhile(calls, async () => {
         await fleet.apply({ ...FULL, spec: '  image: rehome:next' });
         await until(
@@ -31,7 +30,7 @@ describe('with a host port and no spare node,', () => {
       const events = await fleet.events();
       expect(events).toContain('FailedScheduling');
       for (const reason of ['RolloutStuck', 'RosterReset', 'CallsLost']) expect(events).not.toContain(reason);
-      expect(events.slice(before).filter((reason) => EVENT_REASONS[reason]?.type === 'Warning')).toEqual([]);
+      expect(events.filter((reason) => EVENT_REASONS[reason]?.type === 'Warning')).toEqual([]);
     },
     TIMEOUT_MS,
   );

@@ -39,6 +39,15 @@ describe('a planned move', () => {
     expect(begun()).toHaveLength(2);
   });
 
+  test('is reported as refused for a missing lease only if that lasts', () => {
+    Object.assign(pod.mesh, { hasLease: false, refusal: 'no lease' });
+    handovers.plan([MOVE]);
+    pod.clock.advance(3_000);
+    expect(handovers.refused).toEqual([]);
+    pod.clock.advance(4_000);
+    expect(handovers.refused).toMatchObject([{ why: 'no lease' }]);
+  });
+
   test('waits while 64 others are in progress', () => {
     const shards = Array.from({ length: 100 }, (_, index) => `s${String(index)}`);
     for (const shard of shards) pod.mesh.own(shard);
