@@ -7,6 +7,7 @@ import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
 import { sharedClock, systemClock } from '../runtime/clock.ts';
+import { Descriptors } from '../runtime/descriptors.ts';
 import { FollowedFile, type ReadFile } from '../runtime/followed-file.ts';
 import { HeapGrowth } from '../runtime/heap-growth.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
@@ -204,7 +205,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const mesh = new MeshView(config.pod, node);
   const feed = new ReportFeed(runtime.wheel, node.bootId);
   const memory = new MemoryBudget(MEMORY_SHARES, PROCESS_MEMORY);
-  const { targetHosts, targetTls, transports } = await openTransports(config, runtime, { hostNames, memory });
+  const { targetHosts, ...sockets } = await openTransports(config, runtime, { hostNames, memory });
   const numbers = await openNumbers({ config, file, runtime, touchReport: feed.touch });
   const accountFiles = new AccountFiles(runtime, dirname(file.path));
   await accountFiles.start(config.listeners);
@@ -216,7 +217,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     mesh,
     relayChannel: new RelayClient(runtime, hostNames.find),
     runtime,
-    sockets: transports,
+    sockets: sockets.transports,
     targetHosts,
     tokens: keys.tokens,
     touchReport: feed.touch,
@@ -224,7 +225,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   numbers.tables.follow(pod.live);
   const listed: ListedShards | undefined = newListedShards(pod, node);
   const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, runtime.log);
-  const network: PodNetwork = { assignment, targetTls, transports };
+  const network: PodNetwork = { ...sockets, assignment };
   const watched = { accountFiles, keys, network, node, numbers, voterFile };
   const problems = buildProblems(pod, watched);
   const restart = new Restart(pod, () => file.check());
@@ -250,7 +251,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     problems,
     restart,
     saved,
-    transports,
+    transports: sockets.transports,
     voterFile,
   };
 }
@@ -288,12 +289,13 @@ async function openTransports(
   config: ProxyConfig,
   runtime: Runtime,
   { hostNames, memory }: { hostNames: WatchedNames; memory: MemoryBudget },
-): Promise<{ targetHosts: TargetHosts; targetTls: TargetTls; transports: Transports }> {
+): Promise<Omit<PodNetwork, 'assignment'> & Pick<Pod, 'targetHosts'>> {
   const targetHosts = new TargetHosts(hostNames);
   const targetTls = new TargetTls(runtime, targetHosts);
   await targetTls.replace(config.targets);
-  const transports = newTransports(config, runtime, { memory, targetHosts, targetTls });
-  return { targetHosts, targetTls, transports };
+  const descriptors = new Descriptors();
+  const transports = newTransports(config, runtime, { descriptors, memory, targetHosts, targetTls });
+  return { descriptors, targetHosts, targetTls, transports };
 }
 
 /** Reloads the config file of a pod without an operator, once it is started. */

@@ -46,6 +46,7 @@ export class LineOutput {
   #isInLine = false;
   #unreported: Losses = { cdr: 0, log: 0, error: '' };
   #reportedMs = -Infinity;
+  #trouble = '';
   #isReporting = false;
   #bytesSinceFlush = 0;
   #isScheduled = false;
@@ -60,6 +61,11 @@ export class LineOutput {
   /** Estimated memory of the lines that wait. */
   get waitingBytes(): number {
     return this.#queues.cdr.bytes + this.#queues.log.bytes + (this.#batch?.bytes.length ?? 0);
+  }
+
+  /** Why the sink has taken nothing at the last attempt; '' if it has. */
+  get trouble(): string {
+    return this.#trouble;
   }
 
   /** Writes a line when the current task has ended. */
@@ -89,12 +95,14 @@ export class LineOutput {
         written = this.#sink(bytes);
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException;
-        this.#unreported.error = code === 'EAGAIN' ? 'the reader is too slow' : message;
+        this.#trouble = code === 'EAGAIN' ? 'the reader is too slow' : message;
+        this.#unreported.error = this.#trouble;
         if (PASSING.has(code)) return;
         this.discard();
         return;
       }
       if (written === 0) return;
+      this.#trouble = '';
       this.#retryMs = RETRY_MS.first;
       this.#isInLine = bytes[written - 1] !== NEWLINE;
       this.#batch = written < bytes.length ? { kind, bytes: bytes.subarray(written) } : undefined;

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { keepingLast } from './descriptors.ts';
 import type { MemoryGauge } from './resident-memory.ts';
 
 const MIB = 1024 * 1024;
@@ -82,6 +83,6 @@ export const PROCESS_MEMORY: MemoryGauge = {
     totalmem(),
     process.constrainedMemory(),
   ),
-  residentBytes: () => process.memoryUsage.rss(),
+  residentBytes: keepingLast(() => process.memoryUsage.rss(), 0),
   nowMs: () => performance.now(),
 };

@@ -12,3 +12,10 @@ export function wrongBy(ms: number): string {
     Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + ${String(ms)} });`;
   return `--import=data:text/javascript,${encodeURIComponent(script)}`;
 }
+
+/** Node options that make the system clock of a process step a day ahead at each SIGURG. */
+export const STEPPING_CLOCK = `--import=data:text/javascript,${encodeURIComponent(`
+  const right = Date.now;
+  let aheadMs = 0;
+  Date.now = () => right() + aheadMs;
+  process.on("SIGURG", () => (aheadMs += 86400000));`)}`;

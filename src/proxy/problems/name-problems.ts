@@ -48,7 +48,8 @@ export function nameProblems(failing: readonly FailingName[]): Finding[] {
       return { kind: 'DnsFailing', subject, what: `DNS no longer resolves ${named}: ${cause}` };
     const [{ cost, harmsCalls } = MEANINGS.target] = meanings;
     return {
-      kind: harmsCalls ? 'NameUnresolved' : 'DnsFailing',
+      kind: 'NameUnresolved',
+      severity: harmsCalls ? 'critical' : 'warning',
       subject,
       what: `${named} does not resolve in DNS: ${cause}`,
       advice: { cost, action: 'Correct the name in the config, or repair DNS.' },

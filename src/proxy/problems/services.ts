@@ -1,6 +1,7 @@
 import { waitText, type Wait } from '../../leaving/may-leave.ts';
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
+import { standardOutput } from '../../runtime/standard-output.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { Severity } from '../../schema/reports/problem-kinds.ts';
 import { WAIT_REASONS } from '../../schema/status/wait-reasons.ts';
@@ -25,6 +26,7 @@ import { nameProblems } from './name-problems.ts';
 import { peerProblems } from './peer-problems.ts';
 import { deckProblems, listenerProblems, tableProblems } from './setting-problems.ts';
 import { pathProblems } from './path-problems.ts';
+import { descriptorProblems, outputProblems } from './process-problems.ts';
 import { relayProblems } from './relay-problems.ts';
 import { targetProblems } from './target-problems.ts';
 import { ProblemList, type Finding } from './problem-list.ts';
@@ -90,6 +92,8 @@ export function buildProblems(
     () => (given.brake.isHolding ? [{ kind: 'MovesHeld', what: given.brake.why }] : []),
     () => waitingCordon(given.config.pod, given.departure.cordonWait),
     () => nameProblems(given.hostNames.failing),
+    descriptorProblems(given.config.pod, { ...network, monotonicMs: runtime.monotonicMs }),
+    () => outputProblems(given.config.pod, standardOutput(), given.cdrQueue.delivery),
     () => targetProblems(ofTargets),
     () => diskProblem('voter file', voterFile.trouble, 'critical'),
     () =>

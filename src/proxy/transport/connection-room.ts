@@ -2,6 +2,7 @@ import { subscriberOf } from '../../common/ip-address.ts';
 import { SourceQueue } from '../../common/source-queue.ts';
 import { Tally } from '../../common/tally.ts';
 import type { StreamTransport } from '../../common/transport.ts';
+import type { Descriptors } from '../../runtime/descriptors.ts';
 import { MemoryBudget, type MemoryAccount } from '../../runtime/memory-budget.ts';
 import { BufferLimit } from './buffer-limit.ts';
 import { connectionBytes } from './connection-bytes.ts';
@@ -9,12 +10,18 @@ import type { TcpLimits } from './tcp-limits.ts';
 
 /** The limit that a connection has reached. */
 type RoomReason =
-  'handshake_limit' | 'tcp_buffer_limit' | 'tcp_connection_limit' | 'tcp_memory_limit' | 'tcp_source_limit';
+  | 'handshake_limit'
+  | 'tcp_buffer_limit'
+  | 'tcp_connection_limit'
+  | 'tcp_descriptor_limit'
+  | 'tcp_memory_limit'
+  | 'tcp_source_limit';
 
 /** What the room knows of the rest of the pod. */
 export interface RoomParts {
+  readonly descriptors?: Pick<Descriptors, 'forConnections'>;
   readonly memory?: MemoryBudget;
-  /** Connections with targets count as in use from the start, and always get memory: all calls depend on them. */
+  /** Connections with targets count as in use from the start, and always get room: all calls depend on them. */
   readonly isTarget?: (address: string) => boolean;
 }
 
@@ -47,11 +54,15 @@ export class ConnectionRoom {
   readonly buffers: BufferLimit;
   /** One object for all listeners, which read it at each use. */
   readonly limits: TcpLimits;
+  /** How many connections were refused or closed for lack of descriptors. */
+  descriptorRefusals = 0;
+  readonly #descriptors: RoomParts['descriptors'];
   readonly #reached: (reason: RoomReason, address: string) => void;
   readonly #isTarget: (address: string) => boolean;
   readonly #memory: MemoryAccount;
   readonly #unused = new SourceQueue<Slot>();
   readonly #handshakes = new SourceQueue<Slot>();
+  #size = 0;
   #bytes = 0;
   #handshakeBytes = 0;
 
@@ -59,9 +70,10 @@ export class ConnectionRoom {
   constructor(
     limits: TcpLimits,
     reached: (reason: RoomReason, address: string) => void,
-    { memory = new MemoryBudget(), isTarget = () => false }: RoomParts = {},
+    { descriptors, memory = new MemoryBudget(), isTarget = () => false }: RoomParts = {},
   ) {
     this.limits = limits;
+    this.#descriptors = descriptors;
     this.#reached = reached;
     this.#isTarget = isTarget;
     this.#memory = memory.open(
@@ -94,6 +106,7 @@ export class ConnectionRoom {
       handshakeBytes: 0,
       close: () => undefined,
     };
+    this.#size++;
     group.size++;
     group.bySource.add(source, 1);
     if (!isInUse) for (const unused of [group.unused, this.#unused]) unused.add(slot, source);
@@ -135,6 +148,7 @@ export class ConnectionRoom {
   free(slot: Slot): void {
     if (slot.isFree) return;
     slot.isFree = true;
+    this.#size--;
     slot.group.size--;
     slot.group.bySource.add(slot.source, -1);
     for (const unused of [slot.group.unused, this.#unused]) unused.delete(slot);
@@ -153,19 +167,25 @@ export class ConnectionRoom {
     return undefined;
   }
 
-  /** Gives a connection the memory for its transport, or closes it. */
+  /** Gives a connection a descriptor and the memory for its transport, or closes it. */
   #grow(slot: Slot): boolean {
     this.#resize(slot, connectionBytes(slot.transport, slot.isInUse));
-    while (this.#bytes > this.#memory.limit()) {
+    for (let exceeded = this.#exceeded(); exceeded !== undefined; exceeded = this.#exceeded()) {
       const { next } = this.#unused;
       if (next !== undefined && next.source !== slot.source) {
-        this.#close(next, 'tcp_memory_limit');
+        this.#close(next, exceeded);
         continue;
       }
-      if (!slot.isInUse) this.#close(slot, 'tcp_memory_limit');
+      if (!slot.isInUse) this.#close(slot, exceeded);
       break;
     }
     return !slot.isFree;
+  }
+
+  /** The limit on all connections of the pod that they are over. */
+  #exceeded(): RoomReason | undefined {
+    if (this.#bytes > this.#memory.limit()) return 'tcp_memory_limit';
+    return this.#size > (this.#descriptors?.forConnections ?? Infinity) ? 'tcp_descriptor_limit' : undefined;
   }
 
   #resize(slot: Slot, bytes: number): void {
@@ -175,6 +195,7 @@ export class ConnectionRoom {
 
   #close(slot: Slot, reason: RoomReason): void {
     this.free(slot);
+    if (reason === 'tcp_descriptor_limit') this.descriptorRefusals++;
     this.#reached(reason, slot.address);
     slot.close();
   }

@@ -1,9 +1,9 @@
 // A listener that is bound to all addresses sends from the machine's own one. Firewalls, NATs and connected sockets drop such a response to a
 // request that went to a floating address. Node does not tell where a datagram has arrived, so the floating address gets a socket of its own.
 import { isIP } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { splitHostPort } from '../../common/host-port.ts';
+import { ownInterfaces } from '../../runtime/own-interfaces.ts';
 import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import type { Flow } from './flow.ts';
 import type { UdpSocket } from './udp-socket.ts';
@@ -72,8 +72,7 @@ export class FloatingSocket {
   }
 
   #look(): void {
-    const own = Object.values(networkInterfaces()).flatMap((each = []) => each);
-    this.#isHere = own.some(({ address }) => address === this.#place.address);
+    this.#isHere = ownInterfaces().some(({ address }) => address === this.#place.address);
     if (this.#isHere) this.#socket ??= this.#bind();
   }
 

@@ -1,4 +1,5 @@
 import { DEFAULT_CONNECTIONS } from '../../common/transport.ts';
+import type { Descriptors } from '../../runtime/descriptors.ts';
 import type { MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { LimitReports } from '../base/limit-reports.ts';
@@ -16,11 +17,13 @@ import { Transports } from './transports.ts';
 /** The real sockets of a pod, with what else decides whether they can be used. */
 export interface PodNetwork {
   readonly assignment: AddressAssignment;
+  readonly descriptors: Descriptors;
   readonly targetTls: TargetTls;
   readonly transports: Transports;
 }
 
 interface TransportParts {
+  readonly descriptors: Descriptors;
   readonly memory: MemoryBudget;
   readonly targetHosts: TargetHosts;
   readonly targetTls: TargetTls;
@@ -30,7 +33,7 @@ interface TransportParts {
 export function newTransports(
   { calls, limits, listeners, managed, sip }: ProxyConfig,
   runtime: Runtime,
-  { memory, targetHosts, targetTls }: TransportParts,
+  { descriptors, memory, targetHosts, targetTls }: TransportParts,
 ): Transports {
   const bound = listeners.map(({ tls, ...listener }): BoundListener => ({
     ...listener,
@@ -42,6 +45,7 @@ export function newTransports(
   const isTarget = (address: string): boolean => targetHosts.has(address);
   return new Transports(bound, new LimitReports(runtime), tcpLimitsOf({ calls, limits }), {
     batchDelayMs: sip.batchDelayMs,
+    descriptors,
     isTarget,
     memory,
   });

@@ -1,8 +1,8 @@
 import { isIPv6 } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
+import { ownInterfaces } from '../../runtime/own-interfaces.ts';
 import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
@@ -69,6 +69,11 @@ export class Transports implements Sockets {
     return socket?.receiveBuffer;
   }
 
+  /** How many connections were refused or closed for lack of descriptors. */
+  get descriptorRefusals(): number {
+    return this.#room.descriptorRefusals;
+  }
+
   /** Open connections stay, even if there are more than the limits allow. */
   setLimits(limits: TcpLimits): void {
     Object.assign(this.#room.limits, limits);
@@ -129,8 +134,7 @@ export class Transports implements Sockets {
   }
 
   isOnLink(address: string): boolean {
-    const own = Object.values(networkInterfaces()).flatMap((each = []) => each);
-    return new NetworkList(own.flatMap(({ cidr }) => cidr ?? [])).has(address);
+    return new NetworkList(ownInterfaces().flatMap(({ cidr }) => cidr ?? [])).has(address);
   }
 
   /** A listener that expects PROXY headers is behind a load balancer. */

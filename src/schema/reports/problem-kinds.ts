@@ -147,6 +147,7 @@ export const PROBLEM_KINDS = {
   },
   NameUnresolved: {
     severity: 'critical',
+    otherwise: 'a warning for a contact, the CDR receiver or the HEP collector',
     cost: 'The pod cannot reach the server, member, relay or hook of this name, and does not recognise calls from it.',
     action: 'Correct the name in the config, or repair DNS.',
   },
@@ -289,6 +290,20 @@ export const PROBLEM_KINDS = {
     severity: 'warning',
     cost: 'For bans.duration, only accounts that have logged in from this address before can log in from there.',
     action: 'Block the address in your firewall, or correct the passwords of the devices behind it.',
+  },
+  OutputFailing: {
+    severity: 'warning',
+    otherwise: 'critical once it has lost CDRs, unless they have a receiver',
+    cost: 'Calls go on. Log lines and CDRs wait in memory, and those that do not fit are lost. A CDR receiver still gets all CDRs.',
+    action:
+      'Repair the program that reads the output, such as journald or the container runtime, or make room on its disk.',
+    afterMs: SETTLING_MS,
+  },
+  TooFewDescriptors: {
+    severity: 'warning',
+    cost: 'Some endpoints cannot connect over TCP, TLS or WebSocket. Calls over UDP and over open connections go on.',
+    action:
+      'Raise the limit on open files, such as LimitNOFILE of the systemd unit, unless the log names the source of a flood.',
   },
   CertificateExpiring: {
     severity: 'warning',

@@ -91,3 +91,12 @@ test('lines for a closed pipe are counted at once, and one that is cut off spoil
   expect(read('cdr')).toHaveLength(1);
   expect(reports).toEqual([{ cdr: 3, log: 2, error: 'EPIPE' }]);
 });
+
+test('the trouble of the reader is known only as long as it lasts', async () => {
+  reader.room = 0;
+  await write('cdr', 1);
+  expect(output.trouble).toBe('the reader is too slow');
+  reader.room = Infinity;
+  clock.advance(100);
+  expect(output.trouble).toBe('');
+});

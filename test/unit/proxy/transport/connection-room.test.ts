@@ -25,11 +25,14 @@ class Room {
   readonly room: ConnectionRoom;
   readonly #group = new ConnectionGroup();
 
-  constructor(limits: Partial<TcpLimits> = {}) {
+  constructor({
+    forConnections = Infinity,
+    ...limits
+  }: Partial<TcpLimits & { forConnections: number }> = {}) {
     this.room = new ConnectionRoom(
       { ...DEFAULT_TCP_LIMITS, handshakeBytes: SHARES.handshakes, ...limits },
       (reason, address) => this.reported.push(`${reason} ${address}`),
-      { memory: this.memory, isTarget: (address) => address === TARGET },
+      { descriptors: { forConnections }, memory: this.memory, isTarget: (address) => address === TARGET },
     );
   }
 
@@ -90,6 +93,7 @@ it('connections get less memory while calls have much', () => {
 
 it.each([
   ['tcp_connection_limit', { connections: 3 }],
+  ['tcp_descriptor_limit', { forConnections: 3 }],
   ['tcp_memory_limit', { connectionBytes: 3 * connectionBytes('TCP', false) }],
 ])('at %s, a flood is refused, and a phone displaces its oldest unused connection', (reason, limits) => {
   const room = new Room(limits);
@@ -99,6 +103,12 @@ it.each([
   expect(room.take(PHONE)).toBeDefined();
   expect(room.closed).toEqual([oldest]);
   expect(room.reported).toEqual([`${reason} ${FLOOD}`, `${reason} ${FLOOD}`]);
+});
+
+it('the descriptors bound the phones of all listeners together, but keep no target out', () => {
+  const room = new Room({ forConnections: 5 });
+  expect([room.fill('TCP'), room.room.descriptorRefusals]).toEqual([5, 1]);
+  expect([room.take(TARGET)?.isFree, room.closed]).toEqual([false, []]);
 });
 
 it('a phone gets in while each connection of a flood has another source', () => {
