@@ -2022,7 +2022,7 @@ spec:
                               maxLength: 128
                               type: string
                       register:
-                        description: Registers at the target, for carriers that send calls to where a REGISTER came from. One pod in each site does so, the owner of a shard; if the shard moves, its next owner registers at once. `credentials` answer the challenge.
+                        description: Registers at the target, for carriers that send calls to where a REGISTER came from. One pod in each site does so; if that pod leaves or dies, another pod registers at once. `credentials` answer the challenge.
                         required:
                           - address
                           - via
@@ -2050,6 +2050,13 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.upperAscii() in ['POD', 'LISTENER']
                                 message: must be one of Pod, Listener
+                          sendFrom:
+                            description: "The pods from which requests leave for the target. RegisteredPod: all go through the pod that has registered. AllPods: each pod sends its own, for a trunk that needs more than one pod can carry; the target must then accept all pods. Default: RegisteredPod. Values: RegisteredPod, AllPods."
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['REGISTEREDPOD', 'ALLPODS']
+                                message: must be one of RegisteredPod, AllPods
                           expiresSeconds:
                             description: "Requested duration of the registration. The target may grant another duration. The pod registers again after 50 to 90 % of the duration. A duration from 1m to 24h. Default: 600."
                             default: 600

@@ -6,7 +6,6 @@ targets:
   - name: trunk
     addresses: ['sip.carrier.example;transport=tls']
     # If the carrier has its own CA, name a directory with its ca.crt: tls: { caDirectory: /etc/rehome/carrier-ca }
-    probe: { intervalSeconds: 30 } # keeps a connection from each pod open
     credentials: { directory: /etc/rehome/trunk } # has the files username and password
     register: { address: 4930123@carrier.example, via: outside }
     timeouts: { ringing: 15s }

@@ -2,7 +2,7 @@ import { printable } from '../common/printable.ts';
 import { SECOND_MS } from '../common/time-units.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { PodProblem } from '../schema/reports/listed-problem.ts';
-import { CORDONED, type PodDetails } from '../schema/reports/pod-report.ts';
+import { CORDONED, type PodDetails, type RegistrationHandoverState } from '../schema/reports/pod-report.ts';
 import type { PeerReport } from '../schema/reports/rehome-outcome.ts';
 import { askStatus, type PodSource } from './ask-pods.ts';
 import type { ConsoleContext } from './console-context.ts';
@@ -38,20 +38,36 @@ export async function awaitDeparture(
 ): Promise<void> {
   const sinceMs = Date.now();
   let refusal: PodProblem | undefined;
+  let hasBegun = false;
   for (let waitedMs = 0; waitedMs < PATIENCE_MS && !interrupted.aborted; waitedMs += POLL_MS) {
     const { reports } = await askStatus(pods);
     const own = reports.find(({ brake, pod }) => brake !== undefined && podNameOf(pod) === name);
     if (own?.brake === undefined) return;
-    const hasBegun = own.reason.startsWith(CORDONED);
-    refusal = hasBegun ? undefined : await refusalOf(own, ofOperator);
+    hasBegun = own.reason.startsWith(CORDONED);
+    refusal = hasBegun && !hasHandover(own, 'Failed') ? undefined : await refusalOf(own, ofOperator);
     checkHarm(own, reports, sinceMs);
-    if (own.brakeState === 'Trying') waitedMs = 0;
-    else if (hasBegun && own.dialogs.confirmed === 0 && reports.every(({ legs }) => legs.away === 0)) return;
+    if (own.brakeState === 'Trying' || hasHandover(own, 'Pending')) waitedMs = 0;
+    else if (hasBegun && isEmpty(own, reports)) return;
     await pause(POLL_MS);
   }
-  if (refusal === undefined) return;
-  const outlook = `the cordon begins as soon as it may; "rehome uncordon ${name}" withdraws it`;
-  throw new OrderError([refusal.what, refusal.action, outlook].map(printable).join('\n'));
+  if (refusal) throw refusalError(name, refusal, hasBegun);
+}
+
+function refusalError(name: string, { action, what }: PodProblem, hasBegun: boolean): OrderError {
+  const outlook = hasBegun
+    ? `${name} stays cordoned, and carries the requests to that target until another pod has registered`
+    : `the cordon begins as soon as it may; "rehome uncordon ${name}" withdraws it`;
+  return new OrderError([what, action, outlook].map(printable).join('\n'));
+}
+
+function hasHandover({ targetRegistrations = [] }: PodDetails, state: RegistrationHandoverState): boolean {
+  return targetRegistrations.some(({ handover }) => handover === state);
+}
+
+/** Whether a pod has given away its calls and its registrations, and all endpoints have followed. */
+function isEmpty({ dialogs, targetRegistrations = [] }: PodDetails, all: readonly PodDetails[]): boolean {
+  const isRegistered = targetRegistrations.some(({ registered }) => registered);
+  return dialogs.confirmed === 0 && !isRegistered && all.every(({ legs }) => legs.away === 0);
 }
 
 async function refusalOf(own: PodDetails, ofOperator?: ListedProblems): Promise<PodProblem | undefined> {

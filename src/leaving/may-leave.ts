@@ -10,6 +10,7 @@
 //
 // Example: a carrier admits only A and B, and the nodes of all three pods are drained. A may leave, since B reaches the carrier. B then waits
 // for the successor of A to be ready, and after that with `OnlyPath` until the carrier admits another pod. C may leave meanwhile.
+import type { RegistrationHandoverState } from '../schema/reports/pod-report.ts';
 import type { WaitReason } from '../schema/status/wait-reasons.ts';
 
 /**
@@ -38,6 +39,12 @@ export interface ScarceTarget {
   readonly missedBy: readonly string[];
 }
 
+/** A registration of a pod at a target. With `handover`, another pod has to take it. */
+export interface OwnRegistration {
+  readonly target: string;
+  readonly handover?: RegistrationHandoverState | undefined;
+}
+
 /** The calls that keep a pod. */
 export interface KeptCalls {
   readonly exist: boolean;
@@ -59,6 +66,7 @@ export interface LeaveFacts {
   readonly state: 'aside' | 'faltering' | 'serving' | 'unready';
   readonly calls?: KeptCalls;
   readonly scarceTargets?: readonly ScarceTarget[] | undefined;
+  readonly registrations?: readonly OwnRegistration[] | undefined;
   readonly others: readonly OtherPod[];
   /** The number of pods that the cluster should have. */
   readonly replicas: number;
@@ -74,17 +82,19 @@ export interface Wait {
   readonly reason: WaitReason;
   /** A clause about the pod that waits. */
   readonly why: string;
+  /** The wait has begun with the drain of the pod, and ends without a return of its calls. */
+  readonly isAfterDrain?: boolean;
 }
 
 type Rule = (facts: LeaveFacts) => Wait | undefined;
 
 /** The rules of each departure, in the order in which their reasons are named. */
 const RULES: Readonly<Record<Departure, readonly Rule[]>> = {
-  eviction: [lostQuorum, ifServing(turn), lastPod, readyPods, replicas, paths, calls],
-  nodeDrain: [lostQuorum, turn, neededVote, lastPod, readyPods, replicas, paths, calls],
-  inPlace: [lostQuorum, turn, neededVote, lastPod, readyPods, replicas, paths, calls],
-  surplus: [lostQuorum, ifServing(turn), lastPod, readyPods, replicas, paths, calls],
-  cordon: [lastPod, unlessAside(paths), calls],
+  eviction: [lostQuorum, ifServing(turn), lastPod, readyPods, replicas, paths, calls, registrations],
+  nodeDrain: [lostQuorum, turn, neededVote, lastPod, readyPods, replicas, paths, calls, registrations],
+  inPlace: [lostQuorum, turn, neededVote, lastPod, readyPods, replicas, paths, calls, registrations],
+  surplus: [lostQuorum, ifServing(turn), lastPod, readyPods, replicas, paths, calls, registrations],
+  cordon: [lastPod, unlessAside(paths), calls, registrations],
   restart: [turn, lastPod, neededVote, readyPods, replicas, calls],
 };
 
@@ -101,7 +111,8 @@ export function mayLeave(facts: LeaveFacts): Wait | 'yes' {
 
 /** Whether the pod may hand over its calls. If it waits only for them, that is how its wait ends. */
 export function mayDrain(verdict: Wait | 'yes'): boolean {
-  return verdict === 'yes' || ['CallsHeld', 'CallsMoving', 'CallsNotReplicated'].includes(verdict.reason);
+  if (verdict === 'yes' || verdict.isAfterDrain === true) return true;
+  return ['CallsHeld', 'CallsMoving', 'CallsNotReplicated'].includes(verdict.reason);
 }
 
 /** A wait in one sentence, with its typed reason. */
@@ -182,6 +193,25 @@ function calls({ calls: kept, departure, hasBegun, isForced }: LeaveFacts): Wait
   return hasBegun === true && kept.exist
     ? { reason: 'CallsMoving', why: 'it is handing over its calls' }
     : undefined;
+}
+
+/** A registration leaves a pod with its last shard. Only the REGISTER of the next pod shows whether the carrier admits another address. */
+function registrations({ isForced, registrations: own = [], state }: LeaveFacts): Wait | undefined {
+  if (isForced === true || state === 'unready') return undefined;
+  const failed = own.find(({ handover }) => handover === 'Failed');
+  if (failed)
+    return {
+      reason: 'OnlyPath',
+      why: `no other pod could register at target ${failed.target}`,
+      isAfterDrain: true,
+    };
+  const pending = own.find(({ handover }) => handover === 'Pending');
+  return (
+    pending && {
+      reason: 'CallsMoving',
+      why: `it is handing over its registration at target ${pending.target}`,
+    }
+  );
 }
 
 function isReady({ state }: OtherPod): boolean {

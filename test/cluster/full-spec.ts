@@ -222,6 +222,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           address: 'account@carrier.example',
           via: 'public',
           contact: 'Listener',
+          sendFrom: 'AllPods',
           expiresSeconds: 600,
         },
         rewrite: rewriteOf({

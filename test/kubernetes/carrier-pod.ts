@@ -59,17 +59,22 @@ export class CarrierPod {
 
   /** Places calls through these pods in turn. Resolves to the number of all calls that are up. */
   async call(count: number, addresses: readonly string[]): Promise<number> {
-    return this.#post('calls', { count, pods: addresses.map((address) => ({ address, port: PUBLIC_PORT })) });
+    const pods = addresses.map((address) => ({ address, port: PUBLIC_PORT }));
+    return (await this.#post('calls', { count, pods })).up;
   }
 
   async callsUp(): Promise<number> {
     return this.call(0, []);
   }
 
-  async #post(page: string, body: object): Promise<number> {
+  /** The carrier ends its calls. Resolves to the number of all calls that have ended at their callers. */
+  async hangUp(): Promise<number> {
+    return (await this.#post('hang-up', {})).ended;
+  }
+
+  async #post(page: string, body: object): Promise<{ up: number; ended: number }> {
     const path = `/api/v1/namespaces/${this.#namespace}/pods/carrier:8080/proxy/${page}`;
     const input = JSON.stringify(body);
-    return JSON.parse(await kubectlWith({ input, timeoutMs: 120_000 }, 'create', '--raw', path, '-f', '-'))
-      .up;
+    return JSON.parse(await kubectlWith({ input, timeoutMs: 120_000 }, 'create', '--raw', path, '-f', '-'));
   }
 }

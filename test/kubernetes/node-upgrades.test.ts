@@ -126,6 +126,41 @@ nightlyTest(
 );
 
 nightlyTest(
+  'a carrier that trusts only the registered pod holds up no node drain or rollout, and loses no call in them',
+  async () => {
+    const carrier = await withCarrier('registered');
+    await carrier.setHabits({ needsRegistration: true });
+    const register = { address: 'office@carrier.example', via: 'internal' };
+    await cluster.upgrade({
+      targets: [{ name: 'phones', addresses: [`${carrier.address}:5060`], register }],
+    });
+    const holder = async () => {
+      await untilStatus('a registration', ({ targetRegistrations }) => targetRegistrations?.[0]?.registered);
+      const [{ pod }] = (await cluster.sipCluster()).status.targetRegistrations;
+      return (await cluster.pods()).find(({ metadata }) => metadata.name === pod);
+    };
+    const { metadata, spec } = await holder();
+    expect(await carrier.call(12, await readyAddresses())).toBe(12);
+    const { pods, problems = [] } = (await cluster.sipCluster()).status;
+    expect([pods.flatMap(({ waitsFor: reason }) => reason ?? []), problems]).toEqual([[], []]);
+    expect(await drain(spec.nodeName)).toBe(true);
+    await kubectl('uncordon', spec.nodeName);
+    expect((await holder()).metadata.uid).not.toBe(metadata.uid);
+    expect(await carrier.call(6, await readyAddresses())).toBe(18);
+    const former = (await cluster.pods()).map((pod) => pod.metadata.uid);
+    await cluster.upgrade({ podTemplate: { labels: { generation: 'next' } } });
+    await untilStatus(
+      'new pods',
+      (status) =>
+        status.pods.length === 3 && status.pods.every(({ ready, uid }) => ready && !former.includes(uid)),
+    );
+    expect(await carrier.call(6, await readyAddresses())).toBe(24);
+    expect(await carrier.hangUp()).toBe(24);
+  },
+  TIMEOUT_MS,
+);
+
+nightlyTest(
   'a peer that drops moved calls loses only those of the trial: a drain waits until drain.callWait is over, and a deleted pod keeps its calls',
   async () => {
     const carrier = await withCarrier('dropping', { drain: { callWait: '1h' } });

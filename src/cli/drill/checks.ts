@@ -25,6 +25,7 @@ export function shutOut({ phone, pods }: LegReach): string[] {
 /** An endpoint that ignores OPTIONS from all pods may still take their re-INVITEs. */
 export function reachCheck(reach: LegReach, { addressOf, connected }: PeerFacts): Check {
   if (reach.phone) return phoneCheck(reach, reach.phone);
+  if (reach.registeredAt !== undefined) return { result: 'passed', seen: 'the registered pod sends' };
   const reached = reach.pods.filter(
     ({ reaches, refusedWith }) => reaches && refusedWith === undefined,
   ).length;
@@ -88,6 +89,18 @@ export function contactCheck(contact: ContactReport | undefined): Check {
     seen: contact.address,
     fault: `gets the contact ${contact.address}, which ${fault}`,
     remedy: 'Set "contact" to a floating address or a load balancer that leads to every living pod',
+  };
+}
+
+/** `why` says why the REGISTER of a pod has failed. It is '' if it was accepted, and undefined if no pod registers at this side. */
+export function registerCheck(why: string | undefined, pod: string, address: string): Check {
+  if (why === undefined) return UNTESTED;
+  if (why === '') return { result: 'passed', seen: 'accepted' };
+  return {
+    result: 'failed',
+    seen: 'not accepted',
+    fault: `has not accepted the REGISTER of ${podNameOf(pod)}: ${why}`,
+    remedy: `Allow ${address} at its registrar, and let a new Contact replace the former one`,
   };
 }
 

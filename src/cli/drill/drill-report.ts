@@ -18,7 +18,7 @@ export interface Check {
 
 /** One thing that was tried with both sides. */
 export interface Step {
-  readonly step: 'reach' | 'contact' | 'rehome' | 'audio' | 'request' | 'bye';
+  readonly step: 'reach' | 'contact' | 'register' | 'rehome' | 'audio' | 'request' | 'bye';
   /** The pod that had the call. */
   readonly pod: string;
   readonly caller: Check;
@@ -68,6 +68,7 @@ export function stepText({ callee, caller, pod, step }: Step): string {
   const titles: Record<Step['step'], string> = {
     reach: 'answers OPTIONS of',
     contact: 'lasting Contact',
+    register: `REGISTER of ${pod}`,
     rehome: `re-home by ${pod}`,
     audio: 'audio at the relay',
     request: 'its request went to',

@@ -6,7 +6,15 @@ import type { ReachReport, RehomeOutcome } from '../../schema/reports/rehome-out
 import type { ConsoleContext } from '../console-context.ts';
 import { mergedContacts } from '../contacts-text.ts';
 import { OrderError } from '../give-order.ts';
-import { audioCheck, contactCheck, reachCheck, rehomeCheck, requestCheck, shutOut } from './checks.ts';
+import {
+  audioCheck,
+  contactCheck,
+  reachCheck,
+  registerCheck,
+  rehomeCheck,
+  requestCheck,
+  shutOut,
+} from './checks.ts';
 import {
   headingText,
   stepText,
@@ -89,6 +97,8 @@ export class Drill {
     );
     if (reach.legs.some(({ contact }) => contact !== undefined))
       this.#add('contact', call.pod, (leg) => contactCheck(this.#contactOf(leg)));
+    if (this.#registrations.length === 0 && reach.legs.some(({ registeredAt }) => registeredAt !== undefined))
+      this.#report.untested.push('a move of the registration, since the pods run different releases.');
     const route = this.#route();
     if (route.length === 0 && this.#report.failures.length === 0)
       throw new OrderError('no other pod can take the call');
@@ -134,19 +144,35 @@ export class Drill {
     const { call, reach } = this.#parts;
     const from = call.pod;
     const known = new Set((await call.outcomesAt(pod)).map(attemptOf));
-    const problem = await call.moveTo(pod);
+    const problem = await call.moveTo(pod, this.#registrations);
     const outcomes = (await call.outcomesAt(pod)).filter((outcome) => !known.has(attemptOf(outcome)));
     const hasFollowed = outcomes.every(({ result }) => result === 'followed');
     if (hasFollowed && outcomes.length < 2)
       throw new OrderError(problem || `${podNameOf(pod)} has no result for both sides`);
+    if (this.#registrations.length > 0) await this.#addRegistrations(pod);
     this.#add('rehome', pod, (leg) => rehomeCheck(ofLeg(outcomes, leg), reach.legs[leg]));
     if (!hasFollowed) {
-      if (await call.find()) await call.moveTo(from);
+      if (await call.find()) await call.moveTo(from, this.#registrations);
       return false;
     }
     const audio = await call.listen();
     if (audio.length > 0) this.#add('audio', pod, (leg) => audioCheck(audioBefore[leg], audio[leg]));
     return true;
+  }
+
+  /** The targets whose registration moves with the call. During an upgrade, some pods may not understand that order. */
+  get #registrations(): string[] {
+    const { pods, reach } = this.#parts;
+    const isOneRelease = new Set(pods.map(({ version }) => version)).size === 1;
+    return isOneRelease ? [...new Set(reach.legs.flatMap(({ registeredAt }) => registeredAt ?? []))] : [];
+  }
+
+  async #addRegistrations(pod: string): Promise<void> {
+    const { call, reach } = this.#parts;
+    const reasons = await Promise.all(
+      reach.legs.map(async ({ registeredAt }) => registeredAt && call.whyUnregistered(pod, registeredAt)),
+    );
+    this.#add('register', pod, (leg) => registerCheck(reasons[leg], pod, this.#addressOf(leg, pod)));
   }
 
   async #askTester(): Promise<void> {

@@ -7,7 +7,7 @@ import {
   type ReachReport,
   type RehomeOutcome,
 } from '../../schema/reports/rehome-outcome.ts';
-import { askPods, type PodSource } from '../ask-pods.ts';
+import { askPods, askStatus, type PodSource } from '../ask-pods.ts';
 import type { LastCallMove } from '../call-move-access.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { OrderError } from '../give-order.ts';
@@ -16,6 +16,8 @@ import { shutOut } from './checks.ts';
 export const POLL_MS = 500;
 /** A move may wait for one re-INVITE to time out, and then for its own. */
 const MOVED_WITHIN_MS = 90_000;
+/** The re-home has waited for the REGISTER already, so only a slow registrar needs this time. */
+const REGISTERED_WITHIN_MS = 5_000;
 /** Longer than a pod keeps the packet counts of a relay. */
 const LISTEN_MS = 2_500;
 
@@ -82,14 +84,34 @@ export class DrilledCall {
     return [after.callerPackets !== before.callerPackets, after.calleePackets !== before.calleePackets];
   }
 
-  /** Moves the call, and waits for its endpoints. Resolves to what went wrong; '' for nothing. */
-  async moveTo(pod: string): Promise<string> {
+  /** Resolves to why a pod has not registered at a target that an order has given it; '' if it has. */
+  async whyUnregistered(pod: string, target: string): Promise<string> {
+    const { interrupted, pause } = this.#context;
+    const source = this.#pods.get(pod);
+    let why = '';
+    for (let waitedMs = 0; waitedMs < REGISTERED_WITHIN_MS && !interrupted.aborted; waitedMs += POLL_MS) {
+      const { reports } = await askStatus(source ? [source] : []);
+      const own = reports[0]?.targetRegistrations?.find((each) => each.target === target);
+      if (own?.registered === true) return '';
+      why = own?.why ?? why;
+      await pause(POLL_MS);
+    }
+    return why || 'no answer yet';
+  }
+
+  /** Moves the call with the registrations at these targets, and waits for its endpoints. Resolves to what went wrong; '' for nothing. */
+  async moveTo(pod: string, registrations: readonly string[] = []): Promise<string> {
     const { interrupted, pause } = this.#context;
     const id = `drill ${new Date().toISOString()}`;
     let last = await this.#readMove();
     if (last.underWay)
       throw new OrderError('a move of calls is under way; "rehome move-calls --cancel" ends it');
-    await last.request({ id, to: podNameOf(pod), calls: `id=${this.#id}` });
+    await last.request({
+      id,
+      to: podNameOf(pod),
+      calls: `id=${this.#id}`,
+      ...(registrations.length > 0 && { registrations: [...registrations] }),
+    });
     for (let waitedMs = 0; waitedMs < MOVED_WITHIN_MS && !interrupted.aborted; waitedMs += POLL_MS) {
       await pause(POLL_MS);
       last = await this.#readMove();

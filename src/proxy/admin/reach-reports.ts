@@ -60,6 +60,10 @@ export class ReachReports {
   async #survey(record: DialogRecord, leg: LegIndex): Promise<LegReach> {
     const { leaving, mesh, nextHops, reach, surveys } = this.#parts;
     const peer = peerOf(record.legs[leg]);
+    const { target } = record.legs[leg];
+    const contact = lastingContactOf(record.legs[leg]);
+    // Such a target may turn away every pod that has not registered, so its OPTIONS tell nothing.
+    if (!reach.mattersAt(target)) return defined({ peer, pods: [], contact, registeredAt: target });
     const paths = await new Promise<readonly Path[]>((resolve) => {
       nextHops.allOf(withOwnLegs(record), leg, resolve);
     });
@@ -94,7 +98,7 @@ export class ReachReports {
       });
     });
     const phone = await phoneReach(this.#parts, record, leg);
-    return defined({ peer, pods, contact: lastingContactOf(record.legs[leg]), phone });
+    return defined({ peer, pods, contact, phone });
   }
 }
 

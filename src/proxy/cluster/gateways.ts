@@ -9,6 +9,7 @@ import type { LeavingPods } from './leaving-pods.ts';
 import { hasSharedContact, type LocalGateways } from './local-gateways.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { ReachTable } from './reach-table.ts';
+import type { RegisteredGateways } from './registered-gateways.ts';
 
 /** Methods whose request and 2xx show each endpoint a Contact that it sends to from then on. */
 const REFRESH_TARGET: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'NOTIFY']);
@@ -18,17 +19,20 @@ export interface GatewayParts {
   readonly localGateways: LocalGateways;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isAlive' | 'pod'>;
   readonly reach: Pick<ReachTable, 'judged'>;
+  readonly registeredGateways: RegisteredGateways;
   readonly sites: Sites;
 }
 
 /**
- * Chooses the pods through which this one reaches what it cannot reach itself: private addresses of other sites (protocol §11), and servers
- * behind a broken path (§12). Keeps the sites and gateways of legs current.
+ * Chooses the pods through which this one reaches what it cannot reach itself: private addresses of other sites (protocol §11), servers
+ * behind a broken path, and targets at which one pod has registered (§12). Keeps the sites and gateways of legs current.
  */
 export class Gateways {
+  readonly registered: RegisteredGateways;
   readonly #parts: GatewayParts;
 
   constructor(parts: GatewayParts) {
+    this.registered = parts.registeredGateways;
     this.#parts = parts;
   }
 
@@ -57,7 +61,10 @@ export class Gateways {
   /** The flow through a gateway, if it needs one and one is alive. The endpoint of `leg` keeps the pod that it sends to. */
   route(flow: Flow, leg?: Leg): Flow {
     const { localGateways, reach } = this.#parts;
-    if (!this.isBeyondReach(flow)) return reach.judged.size === 0 ? flow : localGateways.route(flow, leg);
+    if (!this.isBeyondReach(flow)) {
+      const near = this.registered.accounts.has(flow.target) ? this.registered.route(flow) : flow;
+      return reach.judged.size === 0 ? near : localGateways.route(near, leg);
+    }
     const site = this.#siteOf(flow);
     // No other pod has that connection, or is let in by that NAT.
     if (isBound(flow) || this.#isIn(site, flow.via)) return flow;
@@ -70,8 +77,12 @@ export class Gateways {
     return this.isBeyondReach(flow) || this.#parts.localGateways.isCut(flow);
   }
 
-  isRefused(flow: Flow): boolean {
-    return this.#parts.localGateways.isRefused(flow);
+  /** Whether the endpoint of a leg may refuse a request along this flow, because of the pod from which it leaves. */
+  isRefused(flow: Flow, leg: Leg): boolean {
+    const isBypassed = this.registered.accounts.has(leg.target)
+      ? this.registered.isBypassed(flow, leg)
+      : undefined;
+    return isBypassed ?? this.#parts.localGateways.isRefused(flow);
   }
 
   /** The flow of a pod that is gone, for any other pod. A private address still belongs to the site of that pod. */
@@ -87,10 +98,12 @@ export class Gateways {
   toCallee(leg: EditableLeg, chosen?: Flow): Flow {
     const { localGateways, reach } = this.#parts;
     const direct = flowTo(leg);
-    const mayBeBroken = reach.judged.size > 0 && !this.isBeyondReach(direct);
+    const mayBeBroken =
+      reach.judged.size > 0 && !this.isBeyondReach(direct) && !this.registered.decides(leg.target);
     const flow = chosen ?? (mayBeBroken ? localGateways.routeNewCall(direct) : this.route(direct, leg));
     leg.site = this.#siteOf(flow);
-    leg.gateway = flow.via === undefined ? '' : this.of(flow, leg);
+    if (this.#isRegistering(flow, leg)) leg.gateway = this.registered.afterRequest(flow, leg);
+    else leg.gateway = flow.via === undefined ? '' : this.#of(flow, leg);
     return flow;
   }
 
@@ -99,6 +112,8 @@ export class Gateways {
     const { localGateways, reach, sites } = this.#parts;
     const { gateway, peer, site } = leg;
     if (!sites.reaches(site, peer.address)) return this.#needsRemoteOne(leg);
+    const isBehind = this.registered.accounts.has(leg.target) ? this.registered.isBehind(leg) : undefined;
+    if (isBehind !== undefined) return isBehind;
     if (gateway === '') return reach.judged.size > 0 && localGateways.needsAnother(leg);
     return sites.isLocal(gateway) ? localGateways.needsAnother(leg) : this.#needsRemoteOne(leg);
   }
@@ -132,18 +147,42 @@ export class Gateways {
     if (!isKept) leg.site = site;
   }
 
-  /** A response has come from the endpoint of a leg, or goes to it, along this flow. */
-  noteResponse(leg: EditableLeg, flow: Flow, { method, status }: SipMessage): void {
-    if (status < 200 || status >= 300 || !REFRESH_TARGET.has(method)) return;
-    // A datagram that was sent before the verdict on its path has been repeated through a gateway.
-    leg.gateway = this.of(
-      flow.transport === 'UDP' && !this.isBeyondReach(flow) ? this.route(flow) : flow,
-      leg,
-    );
+  /** A response has come from the endpoint of a leg along this flow. */
+  noteResponse(leg: EditableLeg, flow: Flow, response: SipMessage): void {
+    const { method, status } = response;
+    if (!this.#isRegistering(flow, leg)) {
+      if (refreshesTarget(response)) leg.gateway = this.#afterExchange(flow, leg);
+      return;
+    }
+    // An endpoint with a lasting Contact need not accept the request, so it gets no further one.
+    const isSettled = status >= 300 && REFRESH_TARGET.has(method) && hasSharedContact(leg);
+    if (refreshesTarget(response) || isSettled) leg.gateway = this.registered.afterRequest(flow, leg);
+  }
+
+  /** A response goes to the endpoint of a leg along this flow. */
+  noteOwnResponse(leg: EditableLeg, flow: Flow, response: SipMessage): void {
+    if (!refreshesTarget(response)) return;
+    leg.gateway = this.#isRegistering(flow, leg)
+      ? this.registered.afterResponse(flow, leg)
+      : this.#afterExchange(flow, leg);
+  }
+
+  /** The gateway of a caller whose first request has come along this flow; '' if it has none. */
+  ofCaller(flow: Flow, leg: Leg): string {
+    return this.#isRegistering(flow, leg) ? this.registered.afterResponse(flow, leg) : this.#of(flow, leg);
+  }
+
+  #isRegistering(flow: Flow, { target }: Leg): boolean {
+    return this.registered.accounts.has(target) && !this.isBeyondReach(flow);
+  }
+
+  /** A datagram that was sent before the verdict on its path has been repeated through a gateway. */
+  #afterExchange(flow: Flow, leg: Leg): string {
+    return this.#of(flow.transport === 'UDP' && !this.isBeyondReach(flow) ? this.route(flow) : flow, leg);
   }
 
   /** The gateway of a flow of a leg; '' if it has none. That is this pod itself if the endpoint gets through in spite of a broken path. */
-  of(flow: Flow, leg: Leg): string {
+  #of(flow: Flow, leg: Leg): string {
     const { localGateways, mesh, reach } = this.#parts;
     if (this.isBeyondReach(flow)) return flow.via ?? '';
     if (reach.judged.size === 0 && flow.way === undefined) return '';
@@ -166,4 +205,8 @@ export class Gateways {
     const turn = leg?.secret.charCodeAt(0) ?? 0;
     return staying[(turn || 0) % staying.length] ?? known ?? pods.sort()[0];
   }
+}
+
+function refreshesTarget({ method, status }: SipMessage): boolean {
+  return status >= 200 && status < 300 && REFRESH_TARGET.has(method);
 }

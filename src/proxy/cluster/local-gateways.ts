@@ -112,13 +112,17 @@ export class LocalGateways {
   }
 
   #hasOtherWay(leg: Leg, row: ReachRow | undefined): boolean {
-    return !row?.verdict || (this.#choose(row, leg) ?? leg.gateway) !== leg.gateway;
+    return (
+      !row?.verdict ||
+      !this.#parts.reach.matters(row) ||
+      (this.#choose(row, leg) ?? leg.gateway) !== leg.gateway
+    );
   }
 
   /** A leg keeps its gateway. Otherwise all requests to one server take the same pod, so a retransmission or a CANCEL follows its request. */
   #choose(row: ReachRow | undefined, leg?: Leg): string | undefined {
     const { leaving, mesh, reach } = this.#parts;
-    if (!row?.verdict) return undefined;
+    if (!row || !reach.isBroken(row)) return undefined;
     const pods = reach.betterPods(row).filter((pod) => !mesh.isStuck(pod));
     return sortedBy(pods, (pod) => [leaving.has(pod), pod !== leg?.gateway, fnv1a(`${pod} ${row.key}`)])[0];
   }

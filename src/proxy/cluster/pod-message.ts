@@ -241,6 +241,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `connectionsQuestion`: the receiver answers `connectionsEnded`, with the positions of those `flows` that it no longer has.
  * - `giveBack`: an endpoint of this call has not followed it from the sender to the receiver, which moves the call back.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
+ *   `ageMs` is the time since its REGISTER was accepted; pods before 0.8 leave it out.
  * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
  * - `siteStatus`: in a cluster with sites, each second and after a change.
  * - `orders`: all orders that the sender knows.
@@ -373,6 +374,7 @@ const podMessage = union({
       leftMs: [6, uint],
       domain: [7, optional(ownText)],
       nonces: [8, optional(list(struct({ key: [1, ownText], cnonce: [2, ownText], nonceCount: [3, uint] })))],
+      ageMs: [9, optional(uint)],
     },
   ],
 });

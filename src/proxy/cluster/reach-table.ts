@@ -8,7 +8,8 @@
 // Invariants:
 //
 // 1. Silence or a 403 alone changes nothing for calls. A pod avoids a server only while its row has a verdict and `betterPods` names a pod.
-// 2. A verdict outlasts the death of the server and of the better pods. Only a response to this pod ends it.
+// 2. A verdict outlasts the death of the server and of the better pods. Only a response to this pod ends it, unless calls have shown it.
+// 3. While a pod is the gateway of a target because it has registered there, verdicts on that target only tell which pod should register next.
 //
 // Example: a carrier admits only B. The first check of A gets no response, so its row says `silent`, while B has shared `reached`. Three
 // surveys confirm the difference, and the row gets a verdict. A now passes new calls for that carrier to B, and sends through B in the others.
@@ -20,6 +21,7 @@ import type { MeshView } from './mesh-view.ts';
 import type { Peers } from './peers.ts';
 import { REACH_LEVEL, type Dependency } from './pod-message.ts';
 import type { Reachability } from './reachability.ts';
+import type { RegisteredGateways } from './registered-gateways.ts';
 
 /** The most entries that are kept of one other pod. */
 const MAX_ENTRIES = 100_000;
@@ -52,6 +54,7 @@ export interface ReachTableParts {
   readonly monotonicMs: () => number;
   readonly peers: Peers;
   readonly reachability: Reachability;
+  readonly registeredGateways: RegisteredGateways;
 }
 
 /** The same at all pods. A server has one row for each of its transports. */
@@ -89,7 +92,16 @@ export class ReachTable {
   }
 
   isBroken(row: ReachRow): boolean {
-    return row.verdict !== undefined && this.betterPods(row).length > 0;
+    return row.verdict !== undefined && this.matters(row) && this.betterPods(row).length > 0;
+  }
+
+  /** Whether the path of each pod counts. It does not at a target that all pods reach through the pod that has registered there. */
+  mattersAt(target: string | undefined): boolean {
+    return !this.#parts.registeredGateways.decides(target);
+  }
+
+  matters({ dependency }: ReachRow): boolean {
+    return this.mattersAt(dependency.flow?.target);
   }
 
   /** The neighbours that do better than this pod. If only calls have shown the fault, the checks of other pods say nothing about it. */

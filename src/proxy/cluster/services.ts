@@ -16,6 +16,7 @@ import { ReachSharing } from './reach-sharing.ts';
 import { ReachTable } from './reach-table.ts';
 import { Reconnections } from './reconnections.ts';
 import { RecordKinds } from './record-kinds.ts';
+import { RegisteredGateways } from './registered-gateways.ts';
 import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
@@ -43,6 +44,7 @@ export interface ClusterServices {
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
   readonly registered: RegisteredServers;
+  readonly registeredGateways: RegisteredGateways;
   readonly remote: RemoteTransactions;
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
@@ -62,19 +64,7 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
     shards.replace(groupedShards(changed));
   });
   const leaving = new LeavingPods(monotonicMs);
-  const reachability = new Reachability(given, mesh);
-  const reach = new ReachTable({ mesh, monotonicMs, peers, reachability });
-  const standings = new Standings(monotonicMs);
-  const localGateways = new LocalGateways({ leaving, mesh, monotonicMs, reach, standings });
-  const parts = {
-    ...given,
-    localGateways,
-    mesh,
-    peers,
-    reach,
-    reachability,
-    standings,
-  };
+  const parts = { ...given, ...buildWays(given, { leaving, mesh, peers }), mesh, peers };
   const missingTables = new MissingTables(parts);
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
@@ -91,10 +81,9 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
     leaving,
     missingTables,
     peerFlows,
-    placement: new NewCallPlacement({ mesh, missingTables, shards, reachability }, monotonicMs),
+    placement: new NewCallPlacement({ ...parts, missingTables, shards }, monotonicMs),
     reconnections: new Reconnections({ ...parts, peerFlows }, gateways),
     records: new RecordKinds(),
-    registered: new RegisteredServers(parts),
     remote: new RemoteTransactions(monotonicMs, mesh),
     shards,
     sharedConnections: new SharedConnections(parts),
@@ -105,6 +94,24 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
   handlePodMessages(services);
   handleConnectionQuestions(services);
   return services;
+}
+
+/** What tells how this pod reaches a server. */
+function buildWays(
+  given: Given,
+  { leaving, mesh, peers }: Pick<ClusterServices, 'leaving' | 'mesh' | 'peers'>,
+): Pick<
+  ClusterServices,
+  'localGateways' | 'reach' | 'reachability' | 'registered' | 'registeredGateways' | 'standings'
+> {
+  const { monotonicMs } = given;
+  const reachability = new Reachability(given, mesh);
+  const registered = new RegisteredServers({ mesh, monotonicMs, peers });
+  const registeredGateways = new RegisteredGateways({ ...given, mesh, peers, registered });
+  const reach = new ReachTable({ mesh, monotonicMs, peers, reachability, registeredGateways });
+  const standings = new Standings(monotonicMs);
+  const localGateways = new LocalGateways({ leaving, mesh, monotonicMs, reach, standings });
+  return { localGateways, reach, reachability, registered, registeredGateways, standings };
 }
 
 function groupedShards({
@@ -140,9 +147,13 @@ function handlePodMessages(services: Given & ClusterServices): void {
     // Only the regular announcements have a clock.
     if (message.clock) registered.repeatTo(from);
   });
+  // A new pod needs the registrations for its first call.
+  services.mesh.onAlive(() => {
+    if (services.registeredGateways.accounts.size > 0) addresses.announce();
+  });
   inbox.on('registered', (from, message) => {
     // The pods beyond the WAN have a registration of their own.
-    if (reachability.isNear(from)) registered.learn(message);
+    if (reachability.isNear(from)) registered.learn(from, message);
   });
   inbox.on('catchUp', (from, { question }) => {
     stalled.asked(from, question);

@@ -7,6 +7,7 @@ import { MAX_PHRASE } from '../../dialog/final-response.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
+import { mayBeRefusal } from '../../reach/entry.ts';
 import { flat, H, type SipMessage } from '../../sip/index.ts';
 import type { BalanceTurns } from '../balancing/balance-turns.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -263,22 +264,69 @@ export class CalleeSearch {
 
   #open(address: CalleeStart, logIn: LogIn, limits: TimeLimits | undefined, sent: ClientRequest): void {
     const { call, exclusive, forks, targets, user } = this.#start;
+    const { registered } = this.#parts.gateways;
+    const gateway = registered.podFor(address.target);
     const attempt = new InviteAttempt(this.#parts, { address, dialog: call, forks, logIn, sent });
     this.#current = attempt;
     this.#nextLimits = undefined;
     this.#invitesSent++;
-    if (sent.flow.way && sent.flow.via) this.#notes.detour(address, sent.flow);
+    if (sent.flow.way && sent.flow.via) this.#notes.detour(address, sent.flow, gateway !== undefined);
     attempt.watch(SILENCE_LIMIT_MS, () => {
-      if (targets.hasNext || this.#secondTry) this.#silent(attempt);
+      // A datagram is repeated through whichever pod has registered by now.
+      if (sent.flow.transport !== 'UDP' && registered.hasMoved(address.target, gateway))
+        this.#callAgain(attempt);
+      else if (targets.hasNext || this.#secondTry) this.#silent(attempt);
     });
     if (limits) this.#limit(attempt, limits);
     attempt.send({
       provisional: this.#provisional.bind(this, attempt),
       beforeFinal: exclusive.beforeFinal.bind(exclusive),
       answered: user.progressed.bind(user),
-      refused: this.#failure.bind(this, attempt),
-      failed: this.#failed.bind(this, attempt),
+      refused: (response, step) => {
+        const goOn = this.#failure.bind(this, attempt, response, step);
+        const mayBeForSource = mayBeRefusal(response.status) || response.status >= 500;
+        if (step === 'repeat' || !mayBeForSource || targets.hasRung) goOn();
+        else this.#followRegistration(attempt, gateway, goOn);
+      },
+      failed: (cause) => {
+        if (cause === 'unusable') this.#failed(attempt, cause);
+        else this.#followRegistration(attempt, gateway, this.#failed.bind(this, attempt, cause));
+      },
     });
+  }
+
+  /** An INVITE may have failed because the registration at its target was moving. `gateway` had it when the INVITE left. */
+  #followRegistration(attempt: InviteAttempt, gateway: string | undefined, otherwise: () => void): void {
+    const { call } = this.#start;
+    const { registered } = this.#parts.gateways;
+    const { target } = attempt.start.address;
+    if (!registered.decides(target)) {
+      otherwise();
+      return;
+    }
+    registered.afterMove(target, () => {
+      if (call.phase.name !== 'ringing') attempt.abandon();
+      else if (registered.hasMoved(target, gateway)) this.#callAgain(attempt);
+      else otherwise();
+    });
+  }
+
+  /** The responses to the former INVITE would go to a pod that may be dead, so that INVITE is cancelled if it still rings. */
+  #callAgain(attempt: InviteAttempt): void {
+    const { call, user } = this.#start;
+    const { credentials, writer } = this.#parts;
+    const { address } = attempt.start;
+    attempt.abandon();
+    if (isHungUp(call)) {
+      user.giveUp(CANCELLED);
+      return;
+    }
+    attempt.dialog = writer.edit(call, withOwnCallee);
+    this.#notes.registrationMoved(address);
+    // The server would take the same number for a loop (RFC 3261 §8.2.2.2).
+    writer.edit(call, skipCalleeCSeq);
+    this.#secondTry = undefined;
+    this.#send(address, new LogIn(credentials), unanswered(503), attempt.limits);
   }
 
   #silent(attempt: InviteAttempt): void {

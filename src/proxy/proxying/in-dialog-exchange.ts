@@ -360,7 +360,7 @@ export class InDialogExchange implements WaitingRequest {
     const { call, from, server } = this.#start;
     const { gateways, writer } = this.#parts;
     writer.edit(call, ({ legs }) => {
-      gateways.noteResponse(legs[from], server.flow, response);
+      gateways.noteOwnResponse(legs[from], server.flow, response);
       gateways.noteResponse(legs[otherLeg(from)], onward, response);
     });
     // Another phone may have rung since the request was sent.

@@ -86,7 +86,7 @@ export function newRecord(
   });
   record.legs[0].stableContact = knownTargets.contactOf(record.legs[0].target, flow.listener);
   if (listeners.contacts.size > 0) listeners.noteContacts(record);
-  record.legs[0].gateway = gateways.of(flow, record.legs[0]);
+  record.legs[0].gateway = gateways.ofCaller(flow, record.legs[0]);
   // No route has read a call to a phone.
   if (destination.target === '') record.numbers ??= routes.dialings.read(request, flow).numbers;
   if (config.cdr?.headers) record.cdrHeaders = headersForCdr(request, config.cdr.headers);

@@ -31,8 +31,15 @@ export class SearchNotes {
     this.#decisions.aboutCall(this.#record, 'target', why === undefined ? text : `${text}: ${why}`);
   }
 
-  detour(address: LegStart, { via = '' }: Flow): void {
-    const text = `sends through ${podNameOf(via)}, because ${nameOf(address)} does not take the calls of this pod`;
+  detour(address: LegStart, { via = '' }: Flow, hasRegistered: boolean): void {
+    const why = hasRegistered
+      ? `that pod has registered at ${nameOf(address)}`
+      : `${nameOf(address)} does not take the calls of this pod`;
+    this.#decisions.aboutCall(this.#record, 'target', `sends through ${podNameOf(via)}, because ${why}`);
+  }
+
+  registrationMoved(address: LegStart): void {
+    const text = `calls ${nameOf(address)} again, because another pod has registered there`;
     this.#decisions.aboutCall(this.#record, 'target', text);
   }
 

@@ -147,6 +147,11 @@ export class CallOffers implements OwnOffers {
     if (progress.silences > 0) this.notify({ type: 'awaited', leg, isBack: true });
   }
 
+  /** The way to the endpoint of a leg has changed, so a request that has failed is repeated without its pause. */
+  repeatNow(leg: LegIndex): void {
+    if (this.#job.legs[leg].phase === 'waiting') this.notify({ type: 'awaited', leg, isBack: true });
+  }
+
   /** Sends these legs a re-INVITE, because what they are offered has changed. */
   reoffer(legs: readonly LegIndex[], observer: RehomeObserver): void {
     const [first, last] = this.#observers;
@@ -257,10 +262,11 @@ export class CallOffers implements OwnOffers {
   }
 
   #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {
-    const { queued } = this.#parts;
+    const { gateways, queued } = this.#parts;
     const send = (): Turn => {
       // A request that waits in the outbox already has its CSeq, and must not be overtaken.
       if (this.#call.outbox.isWaiting) return 'later';
+      if (gateways.registered.isMoving(this.#call.record.legs[leg].target)) return 'later';
       queued.legs--;
       this.notify({ type: 'go', leg });
       return 'sent';
@@ -275,6 +281,7 @@ export class CallOffers implements OwnOffers {
     const { leg, method, cseq } = effect;
     const call = this.#call;
     const sentOn = call.record.legs[leg];
+    const gateway = gateways.registered.podFor(sentOn.target);
 
     requests.open(call, leg, effect, {
       isSuperseded: () => REHOMES.has(method) && this.#job.legs[leg].cseq > cseq,
@@ -290,6 +297,8 @@ export class CallOffers implements OwnOffers {
         const translate = bringsOffer(this.#job.legs[leg], message) ? 'answerOffer' : 'translate';
         media[translate](call, leg, message, (translated) => {
           this.#judge({ type: 'response', leg, message: translated, othersReached, credentials });
+          if (message.status >= 400 && gateways.registered.hasMoved(sentOn.target, gateway))
+            this.repeatNow(leg);
           // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
           const { ack } = this.#job.legs[leg];
           if (method === 'INVITE' && ack?.cseq === cseq)

@@ -70,11 +70,11 @@ export class RehomedCall implements RequestWatcher {
   }
 
   /** A request of the re-home that has left along `flow` has got this response. */
-  responded(leg: LegIndex, { status }: SipMessage, { via = '' }: Flow): void {
+  responded(leg: LegIndex, { status }: SipMessage, { via = '', way }: Flow): void {
     const { followedMs, outcome } = this.#legs[leg];
     if (status < 200 || (followedMs < Infinity && status !== 481)) return;
     outcome.status = status;
-    outcome.sentThrough = this.#isOtherPod(via, leg) ? via : '';
+    outcome.sentThrough = way === undefined && this.#isOtherPod(via, leg) ? via : '';
   }
 
   attempted(effect: RehomeEffect & { type: 'home' | 'kept' }): void {
@@ -163,7 +163,9 @@ export class RehomedCall implements RequestWatcher {
 
   /** A gateway is no former pod: if it dies, another one takes its place. */
   #isOtherPod(pod: string, leg: LegIndex): boolean {
-    return pod !== '' && pod !== this.#parts.mesh.pod && this.#call.record.legs[leg].gateway === '';
+    const { mesh } = this.#parts;
+    const { gateway } = this.#call.record.legs[leg];
+    return pod !== '' && pod !== mesh.pod && (gateway === '' || gateway === mesh.pod);
   }
 
   #isSameEndpoint(leg: LegIndex): boolean {

@@ -1,4 +1,5 @@
 import type { Core } from '../calls/core.ts';
+import { repeatRehomesAfterRegister } from './after-register.ts';
 import { CallOffers } from './call-offers.ts';
 import { PeerOutcomes } from './peer-outcomes.ts';
 import { ReachedPeers } from './reached-peers.ts';
@@ -18,5 +19,6 @@ export function buildRehoming(given: Core): RehomingServices {
     newOffers: (call, job, observer) => new CallOffers(parts, call, job, observer),
   });
   given.dialogChecks.register(rehoming.confirm.bind(rehoming));
+  repeatRehomesAfterRegister(given);
   return { outcomes, rehoming };
 }

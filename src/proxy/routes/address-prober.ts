@@ -1,11 +1,12 @@
 import { isIP } from 'node:net';
 import { hostPortKey } from '../../common/host-port.ts';
-import { mayBeRefusal, SILENT, UNKNOWN, type Finding } from '../../reach/entry.ts';
+import { mayBeRefusal, REACHED, showsAdmission, SILENT, UNKNOWN, type Finding } from '../../reach/entry.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { formatTarget, type ProxyConfig, type TargetProbe } from '../../schema/config/proxy-config.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Dependency } from '../cluster/pod-message.ts';
 import type { ReachRow, ReachTable } from '../cluster/reach-table.ts';
+import type { RegisteredGateways } from '../cluster/registered-gateways.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import { sendCheck, sendProbe, type CheckParts, type Outcome, type Probed } from './probe-request.ts';
@@ -45,6 +46,7 @@ export interface AddressProberParts extends CheckParts {
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
   readonly reach: ReachTable;
+  readonly registeredGateways: RegisteredGateways;
 }
 
 /**
@@ -126,16 +128,27 @@ export class AddressProber {
 
   /** Checks the address now. */
   check(): Outcome {
-    const { last, responses } = this.row;
+    const { last } = this.row;
     const atMs = this.#parts.runtime.monotonicMs();
     if (this.#lastCheck && atMs - this.#lastCheck.atMs < SHARED_MS) return this.#lastCheck.outcome;
     // Each refusal brings the pod closer to a ban.
     if (mayBeRefusal(last.status) && atMs - this.#answeredMs < SHARED_MS) return () => last;
-    const outcome = sendCheck(this.#parts, this.#way, (finding) => {
-      this.#note(atMs, finding);
-      // The server has answered another request meanwhile. If that was a REGISTER, it may admit this pod now.
-      if (finding.state === 'silent' && this.row.responses > responses) this.checkAgain();
-    });
+    return this.#check(atMs);
+  }
+
+  /** The server has accepted the first REGISTER of this pod, so what it has done to the pod before no longer counts. */
+  noteAdmission(): void {
+    const { reach, runtime } = this.#parts;
+    const { last, verdict } = this.row;
+    this.#answeredMs = runtime.monotonicMs();
+    if (!verdict && (last.state === 'unknown' || showsAdmission(last.status))) return;
+    reach.note(this.row, REACHED);
+    reach.judge(this.row, undefined);
+    if (this.#wantsChecks) this.#check(this.#answeredMs);
+  }
+
+  #check(atMs: number): Outcome {
+    const outcome = sendCheck(this.#parts, this.#way, this.#note.bind(this, atMs));
     this.#lastCheck = { atMs, outcome };
     return outcome;
   }
@@ -192,6 +205,17 @@ export class AddressProber {
     const others = reach.neighbours.map((pod) => reach.entryOf(pod, key));
     return (
       verdict?.state === 'refused' && !others.some((entry) => entry?.state === 'silent' && !entry.isBroken)
+    );
+  }
+
+  /** A carrier may turn away all pods but the registered one, so the probes of that pod decide. */
+  get #isUpAtGateway(): boolean {
+    const { mesh, reach, registeredGateways } = this.#parts;
+    const { target } = this.#probed;
+    const pod = registeredGateways.podFor(target);
+    const entry = pod === undefined || pod === mesh.pod ? undefined : reach.entryOf(pod, this.row.key);
+    return (
+      registeredGateways.isMoving(target) || (entry?.state === 'reached' && !UNAVAILABLE.has(entry.status))
     );
   }
 
@@ -276,11 +300,12 @@ export class AddressProber {
   #settle(probe: number, result: ProbeResult, finding: Finding, why: string): void {
     if (probe !== this.#open || !this.#probed.probe) return;
     const { failureThreshold, successThreshold } = this.#probed.probe;
-    const isUp = result === 'answered' && !UNAVAILABLE.has(finding.status);
+    const isServed = result === 'answered' && !UNAVAILABLE.has(finding.status);
+    const isUp = isServed || this.#isUpAtGateway;
     this.#open = undefined;
     this.#waitForNext();
     this.#note(this.#sentMs, finding);
-    this.#user.settled(result);
+    this.#user.settled(isUp && result === 'silent' ? 'unconfirmed' : result);
     if (!isUp) this.#whyDown = why;
     this.#contradictions = isUp === this.#isUp ? 0 : this.#contradictions + 1;
     if (this.#contradictions < (this.#isUp ? failureThreshold : successThreshold)) return;

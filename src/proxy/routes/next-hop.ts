@@ -95,16 +95,21 @@ export class NextHops {
   constructor(parts: NextHopsParts) {
     this.#parts = parts;
     this.#addresses = new LegAddresses(parts);
-    this.#memory = new PathMemory(parts.mesh.pod, parts.runtime.monotonicMs, (path) =>
-      parts.gateways.isRefused(path),
+    this.#memory = new PathMemory(parts.mesh.pod, parts.runtime.monotonicMs, (path, leg) =>
+      parts.gateways.isRefused(path, leg),
     );
     this.#proofs = new PathProofs(parts.mesh.pod, parts.connections);
   }
 
-  /** Calls `use` with the best path to a leg's endpoint, at once unless a name has to be resolved. The path has the list of the others. */
+  /** Calls `use` with the best path to a leg's endpoint, at once unless a name has to be resolved or a registration moves. The path has the list of the others. */
   ofLeg(record: Addressed, index: LegIndex, use: (path: Path) => void): void {
     const receiver = receiverAt(record, index);
     const { leg } = receiver;
+    const { registered } = this.#parts.gateways;
+    if (registered.isMoving(leg.target)) {
+      registered.afterMove(leg.target, this.ofLeg.bind(this, record, index, use));
+      return;
+    }
     this.#parts.reconnections.follow(leg);
     const own = keepsFlow(leg) ? this.#ownPath(receiver) : undefined;
     // No name is resolved while the flow works.
@@ -115,7 +120,9 @@ export class NextHops {
     }
     this.#list(receiver, (paths) => {
       const [only] = paths;
-      use(only && paths.length === 1 && !only.guess && isPlain(leg) ? only : this.#firstOf(receiver, paths));
+      // If the registered pod dies, the request goes through the next one.
+      const hasNoOther = paths.length === 1 && isPlain(leg) && !registered.accounts.has(leg.target);
+      use(only && hasNoOther && !only.guess ? only : this.#firstOf(receiver, paths));
     });
   }
 
@@ -187,7 +194,7 @@ export class NextHops {
           const next = this.#memory
             .workingFirst(leg, paths)
             // The refusal of a copy would overtake the response of a server that is only slow.
-            .filter((each) => failure === 'error' || failure === 'denial' || !gateways.isRefused(each))
+            .filter((each) => failure === 'error' || failure === 'denial' || !gateways.isRefused(each, leg))
             .find((each) => !keys.includes(pathKey(each, mesh.pod)) && mayFollow(failure, each));
           listed = paths;
           if (next) notePath(runtime, receiver, next, failure);
@@ -204,9 +211,11 @@ export class NextHops {
         peerFlows.noteDenial(leg, path);
         this.#askForFlow(leg);
       },
-      answered: (path, tried) => {
+      answered: (path, tried, evidence) => {
         if (path.guess || (path.kind === 'own' && sendsFromTarget(leg))) this.#proofs.confirm(leg, path);
-        if (listed) this.#memory.note(leg, path, tried, listed);
+        // A spare server denies the dialogs of all calls, so that proves no path.
+        if (listed && evidence !== 'denies') this.#memory.note(leg, path, listed);
+        if (listed && evidence === 'knows') this.#memory.share(path, tried);
         // Unless the endpoint has sent over yet another connection since, this one is the flow of the leg from now on.
         if (path.kind === 'peer' && path.transport !== 'UDP' && leg.peer === peer)
           reconnections.move(leg, path);
@@ -226,6 +235,11 @@ export class NextHops {
 
   #list(receiver: Receiver, use: (paths: readonly Path[]) => void): void {
     const { leg } = receiver;
+    const { registered } = this.#parts.gateways;
+    if (registered.isMoving(leg.target)) {
+      registered.afterMove(leg.target, this.#list.bind(this, receiver, use));
+      return;
+    }
     const list = (found: readonly Path[]): void => {
       const [only] = found;
       const isListed =
@@ -293,7 +307,17 @@ export class NextHops {
     return listed.transport !== 'UDP' || isSameServer ? this.#wayTo(listed, receiver) : undefined;
   }
 
-  #ownPath({ leg, record }: Receiver): Path | undefined {
+  /** The next connection of a registration may lead to another server behind the same address, so it stays a guess, but the first one. */
+  #ownPath(receiver: Receiver): Path | undefined {
+    const { connections, gateways, mesh } = this.#parts;
+    const { leg } = receiver;
+    const flow = gateways.registered.accounts.has(leg.target) && gateways.registered.connectionTo(leg);
+    if (!flow || lacksTls(leg) || gateways.isBeyondReach(flow)) return this.#lastFlow(receiver);
+    const isOpen = flow.via !== mesh.pod || connections.hasConnection(flow);
+    return isOpen ? { ...flow, kind: 'own', guess: 'confirmed' } : undefined;
+  }
+
+  #lastFlow({ leg, record }: Receiver): Path | undefined {
     const { mesh } = this.#parts;
     const own: Path = flowTo(leg);
     own.kind = 'own';

@@ -13,21 +13,21 @@ const MAX_SHARED = 10_000;
  */
 export class PathMemory {
   readonly #self: string;
-  readonly #isRefused: (path: Path) => boolean;
+  readonly #isRefused: (path: Path, leg: Leg) => boolean;
   /** For the other calls of the same peer. */
   readonly #shared: BoundedMap<string, true>;
   /** These do not expire, because an ACK must follow its INVITE, and cannot find a path by itself. */
   readonly #ofLegs = new WeakMap<Leg, readonly string[]>();
 
   /** A path that leaves from a pod which its server refuses counts as failed, too. */
-  constructor(self: string, nowMs: () => number, isRefused: (path: Path) => boolean) {
+  constructor(self: string, nowMs: () => number, isRefused: (path: Path, leg: Leg) => boolean) {
     this.#isRefused = isRefused;
     this.#self = self;
     this.#shared = new BoundedMap({ count: MAX_SHARED, age: { ms: SHARED_MS, nowMs } });
   }
 
   hasFailed(leg: Leg, path: Path): boolean {
-    if (this.#isRefused(path)) return true;
+    if (this.#isRefused(path, leg)) return true;
     const ofLeg = this.#ofLegs.get(leg);
     if (!ofLeg && this.#shared.size === 0) return false;
     const key = pathKey(path, this.#self);
@@ -40,13 +40,18 @@ export class PathMemory {
   }
 
   /** A request has got its response along `path`. `listed` are the paths of the leg in their usual order. */
-  note(leg: Leg, path: Path, tried: readonly Path[], listed: readonly Path[]): void {
+  note(leg: Leg, path: Path, listed: readonly Path[]): void {
     const keyOf = (each: Path): string => pathKey(each, this.#self);
     const keys = listed.map(keyOf);
-    for (const failed of tried.slice(0, tried.indexOf(path))) this.#shared.set(keyOf(failed), true);
-    this.#shared.delete(keyOf(path));
     const passedOver = keys.slice(0, Math.max(0, keys.indexOf(keyOf(path))));
     if (passedOver.length > 0) this.#ofLegs.set(leg, passedOver);
     else this.#ofLegs.delete(leg);
+  }
+
+  /** The host at the end of `path` has shown that it knows a dialog, so other calls avoid the paths that were tried before. */
+  share(path: Path, tried: readonly Path[]): void {
+    for (const failed of tried.slice(0, tried.indexOf(path)))
+      this.#shared.set(pathKey(failed, this.#self), true);
+    this.#shared.delete(pathKey(path, this.#self));
   }
 }

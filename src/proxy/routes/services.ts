@@ -62,6 +62,7 @@ export function buildRoutes(given: Given): RoutesServices {
   });
   followSilence(services);
   followReach(services);
+  followRegistrations(services);
   followConfig(services);
   return services;
 }
@@ -76,14 +77,26 @@ function followSilence({ servers, targetHosts, transactions }: Given & RoutesSer
   });
 }
 
-function followReach({ live, mesh, reach, servers, targetRegistrations }: Given & RoutesServices): void {
+function followReach({ live, mesh, reach, servers }: Given & RoutesServices): void {
   const resume = servers.probes.resumeChecks.bind(servers.probes);
   mesh.onAlive(resume);
   live.onChange(['rehoming'], resume);
   reach.onChange((key) => {
-    const row = reach.get(key);
-    servers.probes.review(row);
-    targetRegistrations.followPaths(row?.dependency.flow?.target);
+    servers.probes.review(reach.get(key));
+  });
+}
+
+function followRegistrations(services: Given & RoutesServices): void {
+  const { knownTargets, mesh, registered, servers, targetRegistrations } = services;
+  mesh.onDeath(targetRegistrations.update.bind(targetRegistrations));
+  registered.onNewHolder((target) => {
+    const registration = registered.of({
+      target,
+      account: knownTargets.named(target)?.register?.address ?? '',
+    });
+    const server = registration?.pod === mesh.pod ? servers.get(target, registration) : undefined;
+    for (const row of server ? servers.probes.rowsOf(server) : []) servers.probes.at(row)?.noteAdmission();
+    targetRegistrations.update();
   });
 }
 

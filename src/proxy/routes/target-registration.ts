@@ -1,24 +1,12 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
-import { ALLOW } from '../../dialog/allow.ts';
-import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
-import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
+import type { Hop } from '../../dialog/hop.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { TargetConfig } from '../../schema/config/proxy-config.ts';
-import {
-  buildRequest,
-  flat,
-  H,
-  parseDeltaSeconds,
-  parseNameAddr,
-  reasonPhrase,
-  type HeaderLine,
-  type SipMessage,
-} from '../../sip/index.ts';
+import { flat, H, parseDeltaSeconds, parseNameAddr, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RegisteredServers, TargetAccount } from '../cluster/registered-servers.ts';
 import { expiresIn } from '../phones/registered-contact.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
@@ -29,6 +17,7 @@ import type { Listeners } from '../transport/listeners.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
+import { contactOfPod, writeRegister, type RegisteringTarget } from './register-request.ts';
 import { registeredContacts } from './registered-contacts.ts';
 import { beginningWith, domainOf, isSameServer } from './server-order.ts';
 import type { Targets } from './targets.ts';
@@ -36,28 +25,12 @@ import type { Targets } from './targets.ts';
 /** Each call to the target carries the route, and each pod gets it. */
 const MAX_SERVICE_ROUTE_BYTES = 2_000;
 
-/** The content of a REGISTER, without its route. */
-export interface RegisterRequest {
-  /** Address of record, as user@domain. */
-  address: string;
-  /** URI of this pod. */
-  contact: string;
-  callId: string;
-  fromTag: string;
-  cseq: number;
-  expiresSeconds: number;
-  /** URIs of pods that no longer take the calls. */
-  removed: readonly string[];
-}
-
-/** A target that wants a REGISTER. */
-export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
-
 export interface TargetRegistrationParts {
   readonly addresses: ClusterAddresses;
   readonly connections: SipConnections;
   readonly credentials: Credentials;
   readonly listeners: Listeners;
+  readonly mesh: MeshView;
   readonly registered: RegisteredServers;
   readonly targetHosts: TargetHosts;
   readonly targets: Targets;
@@ -72,6 +45,8 @@ export interface RegistrationUser {
   readonly mark: (contact: string) => string;
   /** Whether one of those maintains a Contact, which leads to `pod`. */
   readonly isInUse: (contact: string, pod: string) => boolean;
+  /** Sends a packet along the flow of the registration. */
+  keepOpen(flow: Flow): void;
   changed(): void;
 }
 
@@ -83,6 +58,8 @@ const LEASE_RETRY_MS = 1_000;
 const UNAVAILABLE: ReadonlySet<number> = new Set([408, 480, 500, 502, 503, 504]);
 /** How often the choice of a registrar and the connection to it are checked, in ms. */
 const CONNECTION_CHECK_MS = 5_000;
+/** The time between two packets along the flow of a registration, in ms. Many NATs forget a flow over UDP after 30 s. */
+const KEEP_ALIVE_MS = 25_000;
 /** Bounds for what a registrar chooses, in seconds. */
 const SHORTEST_S = 10;
 const LONGEST_S = 86_400;
@@ -115,6 +92,8 @@ interface Sent {
 
 /** Keeps this pod registered at one target (RFC 3261 §10.2). */
 export class TargetRegistration {
+  /** The flow of the last REGISTER that was accepted. */
+  flow: Flow | undefined;
   readonly #runtime: Runtime;
   readonly #parts: TargetRegistrationParts;
   readonly #target: RegisteringTarget;
@@ -131,6 +110,7 @@ export class TargetRegistration {
   #untilMs = -Infinity;
   #why = 'no answer yet';
   #timer: TimerEntry | undefined;
+  #keepAlive: TimerEntry | undefined;
   #client: ClientHandle | undefined;
   #isStopped = false;
   /** False once the registrar has dropped this pod's Contact along with another one. */
@@ -166,18 +146,23 @@ export class TargetRegistration {
     else this.#wait(LEASE_RETRY_MS, this.start);
   };
 
+  startIn(delayMs: number): void {
+    this.#wait(delayMs, this.start);
+  }
+
   /** Registers at once if calls are to go to another server now. */
   followServers(): void {
     if (this.#client === undefined && this.#why === '' && this.#hasOtherChoice()) this.start();
   }
 
-  /** Leaves the registration to the next owner of the shard, which removes this pod's Contact. */
+  /** Leaves the registration to another pod, which removes this pod's Contact. A REGISTER that is on its way may still be accepted. */
   stop(): void {
+    const { metrics, wheel } = this.#runtime;
     this.#isStopped = true;
     this.#parts.registered.leave(this.#target.name);
-    this.#runtime.wheel.clear(this.#timer);
-    if (this.#client) this.#parts.transactions.giveUp(this.#client);
-    this.#runtime.metrics.targetRegistered.remove({ target: this.#target.name });
+    wheel.clear(this.#timer);
+    wheel.clear(this.#keepAlive);
+    metrics.targetRegistered.remove({ target: this.#target.name });
   }
 
   /** Without the credentials of an earlier request, which a registrar would take for a replay. */
@@ -199,7 +184,7 @@ export class TargetRegistration {
     // Some carriers admit only the address that has registered, so a broken path is tried.
     const flow = { listener: register.via, ...address, target: this.#target.name, way: 'direct' } as const;
     const sent = { ...this.#write(hop, attempt), attempt, flow };
-    const mayRetransmit = (): boolean => this.#user.mayAct();
+    const mayRetransmit = (): boolean => !this.#isStopped && this.#user.mayAct();
     this.#runtime.wheel.clear(this.#timer);
     this.#client = this.#parts.transactions.openClient(
       {
@@ -212,7 +197,9 @@ export class TargetRegistration {
       },
       {
         response: (response) => {
-          if (response.status >= 200 && !this.#isStopped) this.#receive(response, sent);
+          if (response.status < 200) return;
+          if (!this.#isStopped) this.#receive(response, sent);
+          else if (response.status < 300) this.#acceptedLate(response, sent);
         },
         failed: () => {
           if (!this.#isStopped) this.#fail(this.#whyUnanswered(flow));
@@ -249,13 +236,13 @@ export class TargetRegistration {
   }
 
   #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
-    const { register, rewrite } = this.#target;
-    const { address } = register;
-    const contact = this.#user.mark(contactOfPod(register, hop));
-    const expiresSeconds = this.#expiresSeconds;
-    const request = { ...this.#ids, address, contact, cseq: ++this.#cseq, expiresSeconds, removed };
-    const text = writeRegister({ ...hop, credentials: logIn.credentials }, request);
-    return { contact, text: rewriteOwnRequest(text, rewrite ? [rewrite] : []) };
+    const contact = this.#user.mark(contactOfPod(this.#target.register, hop));
+    const change = { contact, expiresSeconds: this.#expiresSeconds, removed };
+    const request = { ...this.#ids, cseq: ++this.#cseq, change };
+    return {
+      contact,
+      text: writeRegister(this.#target, { ...hop, credentials: logIn.credentials }, request),
+    };
   }
 
   #receive(response: SipMessage, sent: Sent): void {
@@ -308,11 +295,32 @@ export class TargetRegistration {
       log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
     this.#untilMs = monotonicMs() + grantedMs;
     this.#failures = 0;
+    this.flow = flow;
     this.#share(response, flow, attempt, grantedMs);
+    // Whoever learns of the registration may stop it.
+    if (this.#isStopped) return;
     this.#settle('');
+    this.#keepOpen(flow);
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
     if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0)
       this.#begin(stale.slice(0, MAX_REMOVED));
+  }
+
+  /** If the binding has come back from another pod, that pod must learn to register again. Nothing renews this registration. */
+  #acceptedLate(response: SipMessage, { attempt, flow }: Sent): void {
+    const { mesh, registered } = this.#parts;
+    const { pod = mesh.pod } = registered.of(this.#account) ?? {};
+    if (pod !== mesh.pod) this.#share(response, flow, attempt, 1_000 * SHORTEST_S);
+  }
+
+  #keepOpen(flow: Flow): void {
+    const { wheel } = this.#runtime;
+    wheel.clear(this.#keepAlive);
+    this.#keepAlive = wheel.set(KEEP_ALIVE_MS, () => {
+      if (!this.isRegistered) return;
+      this.#user.keepOpen(flow);
+      this.#keepOpen(flow);
+    });
   }
 
   /** Lets all pods send their requests to this server, along its Service-Route. */
@@ -412,36 +420,4 @@ function serviceRouteIn(response: SipMessage): string[] | undefined {
 function isRoute(value: string): boolean {
   const scheme = parseNameAddr(value)?.sipUri?.scheme;
   return scheme === 'sip' || scheme === 'sips';
-}
-
-/** The URI at which this pod takes the calls for an address of record. */
-function contactOfPod({ address, contact }: RegisteringTarget['register'], hop: Hop): string {
-  const user = address.slice(0, address.lastIndexOf('@'));
-  return `sip:${user}@${contact === 'Listener' ? hop.contact : hop.sentBy}${transportParameter(hop.transport)}`;
-}
-
-/** Writes a REGISTER (RFC 3261 §10.2). */
-function writeRegister(hop: Hop, request: RegisterRequest): string {
-  const { address, callId, contact, cseq, expiresSeconds, fromTag, removed } = request;
-  const { authorization = [], proxyAuthorization = [] } = hop.credentials ?? {};
-  return buildRequest({
-    method: 'REGISTER',
-    uri: `sip:${address.slice(address.lastIndexOf('@') + 1)}`,
-    headers: [
-      [H.Via, viaOf(hop)],
-      [H.MaxForwards, String(MAX_FORWARDS)],
-      [H.From, `<sip:${address}>;tag=${fromTag}`],
-      [H.To, `<sip:${address}>`],
-      [H.CallId, callId],
-      [H.CSeq, `${String(cseq)} REGISTER`],
-      [H.Contact, `<${contact}>;expires=${String(expiresSeconds)}`],
-      ...removed.map((uri): HeaderLine => [H.Contact, `<${uri}>;expires=0`]),
-      [H.Expires, String(expiresSeconds)],
-      [H.Allow, ALLOW],
-      // RFC 3327 §4.1: without it, a proxy in front of the registrar may not stay in the way of calls.
-      [H.Supported, 'path'],
-      ...authorization.map((value): HeaderLine => [H.Authorization, value]),
-      ...proxyAuthorization.map((value): HeaderLine => [H.ProxyAuthorization, value]),
-    ],
-  });
 }

@@ -182,7 +182,7 @@ export class Targets {
       status,
       ageSeconds: Math.floor((this.#runtime.monotonicMs() - sinceMs) / 1_000),
       hasConnected: row.hasConnected,
-      through: row.verdict ? this.#parts.reach.betterPods(row) : [],
+      through: this.#parts.reach.isBroken(row) ? this.#parts.reach.betterPods(row) : [],
     };
   }
 

@@ -3,6 +3,7 @@ import type { Sites } from '../base/sites.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Standings } from '../cluster/standings.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { ScarceTargets } from '../takeover/scarce-targets.ts';
 import type { Orders } from './orders.ts';
 import type { PodStatuses } from './pod-statuses.ts';
@@ -17,11 +18,12 @@ export interface OwnDepartureParts {
   readonly siteStatuses: SiteStatuses;
   readonly standings: Standings;
   readonly statuses: PodStatuses;
+  readonly targetRegistrations: TargetRegistrations;
 }
 
 /** Gathers the facts from which `mayLeave` judges this pod, if it has no operator. Its brake adds the calls that have to stay. */
 export class OwnDeparture {
-  /** Why the cordon of this pod has not begun; undefined if it has, or if there is none. */
+  /** Why the cordon of this pod has not begun or cannot end; undefined if nothing keeps the pod, or if there is no cordon. */
   cordonWait: Wait | undefined;
   /** Whether this pod accepts calls; a witness never does. */
   isReady: () => boolean = () => false;
@@ -31,8 +33,8 @@ export class OwnDeparture {
     this.#parts = parts;
   }
 
-  ask(departure: Extract<Departure, 'cordon' | 'restart'>, isForced: boolean): Wait | 'yes' {
-    const { mesh, scarceTargets, sites, siteStatuses } = this.#parts;
+  ask(departure: Extract<Departure, 'cordon' | 'restart'>, isForced: boolean, isAside = false): Wait | 'yes' {
+    const { mesh, scarceTargets, sites, siteStatuses, targetRegistrations } = this.#parts;
     const others = mesh
       .alivePods()
       .filter((pod) => sites.isLocal(pod))
@@ -40,14 +42,19 @@ export class OwnDeparture {
     return mayLeave({
       departure,
       isForced,
-      state: this.isReady() ? 'serving' : 'unready',
-      scarceTargets: scarceTargets.list,
+      state: isAside ? 'aside' : this.#ownState(),
+      scarceTargets: isAside ? [] : scarceTargets.list,
+      registrations: targetRegistrations.reports,
       others,
       // Only `rehome restart` knows which pods there should be, and waits for them.
       replicas: 1,
       quorum: this.#isNeededVoter() ? 'needsPod' : undefined,
       hasOtherSite: siteStatuses.takers().some((pod) => !sites.isLocal(pod)),
     });
+  }
+
+  #ownState(): 'serving' | 'unready' {
+    return this.isReady() ? 'serving' : 'unready';
   }
 
   #stateOf(pod: string): OtherPod['state'] {

@@ -1,3 +1,4 @@
+import { mayDrain } from '../../leaving/may-leave.ts';
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
@@ -98,9 +99,9 @@ export class Steering {
     const { brake, departure, mesh, orders, runtime } = this.#parts;
     const ordered = orders.valueOf('cordon', mesh.pod);
     const isDue = ordered !== undefined && readiness.cordon === undefined;
-    const verdict = isDue ? departure.ask('cordon', brake.forced.byOrder) : 'yes';
-    departure.cordonWait = verdict === 'yes' ? undefined : verdict;
-    const cordon = verdict === 'yes' ? ordered : undefined;
+    const verdict = ordered === undefined ? 'yes' : departure.ask('cordon', brake.forced.byOrder, !isDue);
+    departure.cordonWait = verdict === 'yes' || verdict.reason === 'CallsMoving' ? undefined : verdict;
+    const cordon = mayDrain(verdict) ? ordered : undefined;
     if (isDue && cordon !== undefined) runtime.log.info('pod cordoned', { why: cordon });
     if (cordon === undefined && readiness.cordon !== undefined) runtime.log.info('pod uncordoned');
     readiness.cordon = cordon;

@@ -1,13 +1,15 @@
 import { STREAK } from '../../reach/comparison.ts';
 import { mayBeRefusal, REACHED, showsAdmission, SILENT, type Finding } from '../../reach/entry.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { ReachRow, ReachTable } from '../cluster/reach-table.ts';
+import type { ReachRow, ReachTable, Verdict } from '../cluster/reach-table.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { RequestWatcher } from '../transactions/silent-requests.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Wire } from '../transport/wire.ts';
 import type { PathComparisons } from './path-comparisons.ts';
@@ -19,6 +21,10 @@ const MAX_WITNESSES = 4;
 const PACE_MS = { copies: 1_000, question: 10_000 };
 /** The time until a call tries a silent path again, and until a server that has refused this pod gets its next INVITE, in ms. */
 const RETRIAL_MS = { silent: 60_000, refused: 300_000 };
+/** A verdict ends when no call has confirmed it for this time, in ms. */
+const VERDICT_MS = 300_000;
+/** How long the OPTIONS may take that shows a silent server to be awake, in ms. */
+const AWAKE_MS = 500;
 
 /** How the latest new calls of this pod have fared at one server. */
 interface Streak {
@@ -26,6 +32,8 @@ interface Streak {
   failed: number;
   /** INVITEs in a row of which only the copy through another pod has got a response. */
   rescued: number;
+  /** The pod through which the calls went while the last verdict lasted. */
+  witness?: string;
   /** Until then, no further INVITE is copied. */
   pausedUntilMs: number;
 }
@@ -45,6 +53,8 @@ export interface CallResultsParts {
   readonly reach: ReachTable;
   readonly servers: Servers;
   readonly surveys: Surveys;
+  readonly transactions: Transactions;
+  readonly wheel: TimingWheel;
   readonly wire: Wire;
 }
 
@@ -68,12 +78,16 @@ export class CallResults implements RequestWatcher {
     const { reach } = this.#parts;
     const row = reach.listedAt(request.flow);
     if (!row) return;
-    if (from?.via !== undefined) {
-      this.#respondedThrough(from.via, row, request, response);
-      return;
-    }
+    const witness = from?.via;
+    // The calls of all pods reach a target with a registration through one of them.
+    if (!row.hasConnected && (witness === undefined || !reach.matters(row)))
+      row.hasConnected = response.status === 200 && isNewCall(request);
+    if (witness === undefined) this.#respondedHere(row, request, response);
+    else this.#respondedThrough(witness, row, request, response);
+  }
+
+  #respondedHere(row: ReachRow, request: ClientHandle, response: SipMessage): void {
     row.responses++;
-    row.hasConnected ||= response.status === 200 && isNewCall(request);
     if (row.last.status !== 200 || response.status > 400) this.#noteResponse(row, response);
     if (this.#streaks.has(row) && request.tx.kind === 'invite-client')
       this.#noteInvite(row, request, response);
@@ -93,7 +107,8 @@ export class CallResults implements RequestWatcher {
       return;
     }
     comparisons.doubt(row);
-    if (isRepeated && flow.transport === 'UDP' && reach.listedAt(flow) === row) this.#copy(row, request);
+    if (isRepeated && flow.transport === 'UDP' && reach.listedAt(flow) === row && reach.matters(row))
+      this.#copyIfAwake(row, request);
   }
 
   /** The INVITE of a new call has got this status along `flow`, or 0 if it could not be sent. Returns the flow of a second try, if one is due. */
@@ -109,24 +124,27 @@ export class CallResults implements RequestWatcher {
     return next;
   }
 
+  /** A full trunk says 403 too, so a pod whose calls the server has answered takes that status as it is. */
   #podsForSecondTry(row: ReachRow, { state }: Finding): string[] {
     const { monotonicMs, reach } = this.#parts;
+    if (!reach.matters(row)) return [];
     if (reach.isBroken(row)) return reach.betterPods(row).slice(0, 1);
-    if (state === 'silent' && this.#answersChecks(row)) return [];
-    if (++this.#streakOf(row).failed < STREAK || monotonicMs() < (this.#nextTryMs.get(row) ?? 0)) return [];
+    if (state === 'silent' ? this.#answersChecks(row) : row.hasConnected) return [];
+    const streak = this.#streakOf(row);
+    if (++streak.failed < STREAK) return [];
+    if (monotonicMs() < (this.#nextTryMs.get(row) ?? 0))
+      return this.#witnesses(row).filter((pod) => pod === streak.witness);
     this.#nextTryMs.set(row, monotonicMs() + RETRIAL_MS.refused);
     return this.#witnesses(row);
   }
 
   /** A response that contradicts the last check leads to another check. */
-  #noteResponse(row: ReachRow, { method, status }: SipMessage): void {
+  #noteResponse(row: ReachRow, { status }: SipMessage): void {
     const { reach, servers } = this.#parts;
     const { state, status: checked } = row.last;
     if (state !== 'reached') reach.note(row, REACHED);
-    const hasChanged = mayBeRefusal(checked)
-      ? method === 'REGISTER' && showsAdmission(status)
-      : state === 'silent' || (showsAdmission(checked) && mayBeRefusal(status));
-    if (hasChanged) servers.probes.at(row)?.checkAgain();
+    if (state === 'silent' || (showsAdmission(checked) && mayBeRefusal(status)))
+      servers.probes.at(row)?.checkAgain();
   }
 
   #noteInvite(row: ReachRow, request: ClientHandle, { status }: SipMessage): void {
@@ -147,6 +165,8 @@ export class CallResults implements RequestWatcher {
       // If the server answers no checks, nothing else would get the ACK of this call through.
       const needed = this.#answersChecks(row) ? STREAK : 1;
       if (++this.#streakOf(row).rescued >= needed) this.#judge(row, SILENT, witness);
+    } else if (status === 403 && restsOn(row.verdict, witness) && isNewCall(request)) {
+      this.#parts.reach.judge(row, undefined);
     }
   }
 
@@ -154,20 +174,47 @@ export class CallResults implements RequestWatcher {
     const { monotonicMs, reach } = this.#parts;
     if (row.verdict?.by === 'surveys') return;
     const trialAtMs = monotonicMs() + (failure.state === 'silent' ? RETRIAL_MS.silent : RETRIAL_MS.refused);
+    const verdict: Verdict = { ...failure, by: 'calls', witness, trialAtMs };
     this.#nextTryMs.delete(row);
-    reach.judge(row, { ...failure, by: 'calls', witness, trialAtMs });
+    this.#streakOf(row).witness = witness;
+    reach.judge(row, verdict);
+    this.#expireIn(VERDICT_MS, row, verdict);
   }
 
-  /** The copies are retransmissions, so nobody is called twice. That of this pod leaves first, in case the server has only just come back. */
+  /** The requests of live calls have no second try, so a verdict lasts for as long as this pod has calls at the server. */
+  #expireIn(delayMs: number, row: ReachRow, verdict: Verdict): void {
+    const { reach, servers, wheel } = this.#parts;
+    wheel.set(delayMs, () => {
+      if (row.verdict !== verdict) return;
+      if ((servers.probes.serverAt(row)?.ownCalls ?? 0) > 0) this.#expireIn(PACE_MS.question, row, verdict);
+      else reach.judge(row, undefined);
+    });
+  }
+
+  /**
+   * A server that answers no OPTIONS of this pod either may only have stalled. A load balancer would then lead the copies to further servers,
+   * which would all ring. So an INVITE is repeated, and copied only if an OPTIONS overtakes that, or if the server never answers OPTIONS.
+   */
+  #copyIfAwake(row: ReachRow, request: ClientHandle): void {
+    const { reach, servers, transactions, wheel, wire } = this.#parts;
+    const isDetoured = reach.isBroken(row) && request.flow.way !== 'direct';
+    if (isDetoured || !isNewCall(request) || this.#witnesses(row).length === 0) return;
+    if (!this.#takeTurn(row, PACE_MS.copies)) return;
+    wire.send(request.flow, request.tx.request);
+    const outcome = this.#answersChecks(row) ? servers.probes.at(row)?.check() : undefined;
+    if (!outcome) {
+      this.#copy(row, request);
+      return;
+    }
+    wheel.set(AWAKE_MS, () => {
+      if (outcome().state === 'reached' && transactions.isRepeated(request)) this.#copy(row, request);
+    });
+  }
+
+  /** The copies are retransmissions, so one server is not called twice. */
   #copy(row: ReachRow, request: ClientHandle): void {
-    const { peers, reach, wire } = this.#parts;
-    const { flow, tx } = request;
-    const isDetoured = reach.isBroken(row) && flow.way !== 'direct';
-    const pods = isDetoured || !isNewCall(request) ? [] : this.#witnesses(row);
-    if (pods.length === 0 || !this.#takeTurn(row, PACE_MS.copies)) return;
     this.#copied.add(request);
-    wire.send(flow, tx.request);
-    for (const pod of pods) peers.emit(pod, flow, tx.request);
+    for (const pod of this.#witnesses(row)) this.#parts.peers.emit(pod, request.flow, request.tx.request);
   }
 
   /** The neighbours that may do better. If the server answers checks, their entries tell. */
@@ -199,6 +246,11 @@ export class CallResults implements RequestWatcher {
     this.#streaks.set(row, streak);
     return streak;
   }
+}
+
+/** Whether a verdict says that a server refuses this pod because it has admitted the `witness`. */
+function restsOn(verdict: Verdict | undefined, witness: string): boolean {
+  return verdict?.by === 'calls' && verdict.state === 'refused' && verdict.witness === witness;
 }
 
 function failureOf(status: number): Finding {

@@ -53,7 +53,7 @@ export class NewCallNeeds {
   #doesBetter(pod: string, keys: readonly string[]): boolean {
     const { reach } = this.#parts;
     const isBetter = (row: ReachRow | undefined): boolean =>
-      row?.verdict?.by === 'surveys' && reach.betterPods(row).includes(pod);
+      row?.verdict?.by === 'surveys' && reach.matters(row) && reach.betterPods(row).includes(pod);
     return keys.some((key) => isBetter(reach.get(key)));
   }
 }

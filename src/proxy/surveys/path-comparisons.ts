@@ -114,10 +114,8 @@ export class PathComparisons {
    */
   #review(row: ReachRow): void {
     const { peers, reach } = this.#parts;
-    if (isDisproven(row)) {
-      this.#examined.delete(row);
-      reach.judge(row, undefined);
-    }
+    if (isDisproven(row)) reach.judge(row, undefined);
+    if (!row.verdict && this.#examined.get(row)?.comparison.state === 'broken') this.#examined.delete(row);
     if (!row.dependency.flow || row.verdict) return;
     const mayDiffer =
       reach.betterPods(row).some((pod) => reach.entryOf(pod, row.key)?.status !== 0) ||

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { withOwnLegs } from '../../dialog/either-leg.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { isMissedHere } from '../../reach/comparison.ts';
 import { localFlow } from '../cluster/peers.ts';
 import type { ReachTable } from '../cluster/reach-table.ts';
@@ -43,16 +43,21 @@ export class SilentEndpoints {
 
   /** What the silence of a leg means. A pod without neighbours, or one that sends through a gateway, has nothing to compare. */
   of(record: DialogRecord, index: LegIndex): Silence {
-    const { monotonicMs, reach, reachability } = this.#parts;
+    const { monotonicMs, reach } = this.#parts;
     const leg = record.legs[index];
     const { address, port } = leg.peer;
-    if (reach.neighbours.length === 0 || reachability.to(leg) !== 'send') return 'confirmed';
+    if (!this.#canCompare(leg)) return 'confirmed';
     const row = reach.rowFor(flowTo(leg));
     if (row?.verdict?.state === 'silent' && reach.isBroken(row)) return 'onlyHere';
     const key = `${leg.listener} ${leg.transport} ${address} ${port}`;
     const { atMs = -Infinity, silence = 'open' } = this.#verdicts.get(key) ?? {};
     if (monotonicMs() - atMs > FRESH_MS) this.#ask(key, record, index);
     return silence;
+  }
+
+  #canCompare(leg: Leg): boolean {
+    const { reach, reachability } = this.#parts;
+    return reach.neighbours.length > 0 && reachability.to(leg) === 'send' && reach.mattersAt(leg.target);
   }
 
   #ask(key: string, record: DialogRecord, index: LegIndex): void {

@@ -1,4 +1,5 @@
 import type { DialogRecord } from '../../dialog/record.ts';
+import type { OwnRegistration } from '../../leaving/may-leave.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -11,6 +12,7 @@ import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../clus
 import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
 import type { HeldRequests } from '../inbound/held-requests.ts';
 import type { TargetChoices } from '../proxying/target-choices.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { FinalByes, type FinalByesParts } from './final-byes.ts';
@@ -57,6 +59,7 @@ export interface DrainParts extends FinalByesParts {
   readonly peers: Peers;
   readonly placement: NewCallPlacement;
   readonly shards: ShardTable;
+  readonly targetRegistrations: TargetRegistrations;
   readonly transactions: Transactions;
 }
 
@@ -150,7 +153,7 @@ export class Drain {
     let endMs = this.#runtime.monotonicMs() + relayWaitMs;
     await this.#until(Infinity, () => {
       const nowMs = this.#runtime.monotonicMs();
-      if (!this.#isSettled()) {
+      if (!this.#isSettled() || this.#keepsRegistration()) {
         endMs = nowMs + relayWaitMs;
         isNeeded ||= this.#ownsCalls();
         rehoming.reset();
@@ -162,6 +165,15 @@ export class Drain {
       if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
       return !isNeeded && this.#mayLeaveEarly(hadCalls, nowMs);
     });
+  }
+
+  /** Whether another pod has yet to take a registration. Without an operator, a pod usually restarts in place, so it waits only for one try. */
+  #keepsRegistration(): boolean {
+    const { config, mesh, targetRegistrations } = this.#parts;
+    const mayStay = config.managed && !this.#isOverdue;
+    const isKept = ({ handover }: OwnRegistration): boolean =>
+      handover === 'Pending' || (handover === 'Failed' && mayStay);
+    return !mesh.isRemoved && targetRegistrations.reports.some(isKept);
   }
 
   #mayLeaveEarly(hadCalls: boolean, nowMs: number): boolean {

@@ -1,5 +1,6 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import { formatReason } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { CallCloser, Ending } from '../calls/call-closer.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { Pacer, Turn } from '../calls/pacer.ts';
@@ -14,8 +15,8 @@ const SHUTDOWN: Ending = {
 export interface FinalByesParts {
   readonly closer: CallCloser;
   readonly mesh: MeshView;
-  readonly monotonicMs: () => number;
   readonly pacer: Pacer;
+  readonly runtime: Runtime;
 }
 
 /** Sends BYE to both sides of calls that no pod can continue. */
@@ -32,16 +33,16 @@ export class FinalByes {
 
   constructor(parts: FinalByesParts) {
     this.#parts = parts;
-    this.progressMs = parts.monotonicMs();
+    this.progressMs = parts.runtime.monotonicMs();
   }
 
   add(call: Call): void {
-    const { closer, mesh, monotonicMs, pacer } = this.#parts;
+    const { closer, mesh, pacer, runtime } = this.#parts;
     const [{ peer: caller }, { peer: callee }] = call.record.legs;
     let open = BOTH_LEGS.length;
     const answered = (leg: LegIndex): void => {
       pacer.release(leg === 0 ? caller : callee);
-      this.progressMs = monotonicMs();
+      this.progressMs = runtime.monotonicMs();
       if (--open === 0) this.left--;
     };
     const run = (): Turn => {
@@ -51,7 +52,7 @@ export class FinalByes {
         return 'needless';
       }
       if (!closer.mayHangUp(call, SHUTDOWN)) return 'later';
-      this.progressMs = monotonicMs();
+      this.progressMs = runtime.monotonicMs();
       this.unsent--;
       closer.hangUp(call, SHUTDOWN, answered);
       return 'sent';

@@ -51,11 +51,12 @@ export class Heirs {
     return pods.filter((_pod, index) => costs[index] === Math.min(...costs));
   }
 
-  /** The rows of the servers and the relay of a call. */
+  /** The rows of the servers and the relay that the owner of a call has to reach. */
   rowsOf({ record: { legs, media } }: Call): ReachRow[] {
     const { reach } = this.#parts;
     const relay = media && reach.get(reachKey({ kind: 'relay', name: nameOfRelay(media.relay) }));
-    return [...legs.map((leg) => reach.rowFor(flowTo(leg))), relay].filter((row) => row !== undefined);
+    const rows = [...legs.map((leg) => reach.rowFor(flowTo(leg))), relay].filter((row) => row !== undefined);
+    return rows.filter((row) => reach.matters(row));
   }
 
   #judge(pod: string, demand: Demand = new Map()): Inheritance {

@@ -77,7 +77,6 @@ export class MeshEvents {
         return;
       case 'paused':
         owners.paused(effect.shard);
-        targetRegistrations.update();
         return;
       case 'lost':
         owners.lost(effect.shard);
@@ -90,6 +89,7 @@ export class MeshEvents {
         if (owners.actsFor(effect.shard)) return;
         dispatcher.retryHeld(effect.shard);
         owners.ownerChanged(effect.shard);
+        targetRegistrations.update();
         return;
       case 'merged':
         owners.merged(effect);

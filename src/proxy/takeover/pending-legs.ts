@@ -32,12 +32,9 @@ export class PendingLegs {
 
   #sendsTo(pod: string, call: Call, leg: LegIndex): boolean {
     const { gateway, home } = call.record.legs[leg];
-    if (
-      gateway === pod &&
-      call.phase.name === 'up' &&
-      this.#parts.gateways.needsAnother(call.record.legs[leg])
-    )
-      return true;
+    // The answer to a call that rings comes back through its gateway.
+    const isOpen = call.phase.name === 'up' || call.phase.name === 'ringing';
+    if (gateway === pod && isOpen && this.#parts.gateways.needsAnother(call.record.legs[leg])) return true;
     if (home.pod !== pod) return false;
     return call.phase.name === 'awaited' || offersOf(call)?.isPending(leg) === true;
   }

@@ -21,6 +21,7 @@ import type { MediaRelays } from '../media/relays.ts';
 import type { MediaMoves } from '../relay-moves/media-moves.ts';
 import type { Replacements } from '../replacement/replacements.ts';
 import type { Servers } from '../routes/servers.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { CallMoves, MoveResult } from './call-moves.ts';
 import type { MoveResults } from './move-results.ts';
 
@@ -34,6 +35,7 @@ export interface RequestedMoveParts {
   readonly replacements: Replacements;
   readonly servers: Servers;
   readonly sites: Sites;
+  readonly targetRegistrations: TargetRegistrations;
 }
 
 /** `pod`: the pod that has got the call, and re-homes it now. */
@@ -77,8 +79,16 @@ export class RequestedMoves {
   replace(request: StartedCallMove | undefined): void {
     if (request === undefined) this.#current = undefined;
     else if (this.#current?.id === request.id) this.#current.adjust(request);
-    else this.#current = new RequestedMove(this.#runtime, this.#parts, request);
+    else this.#begin(request);
     this.#checks.wake();
+  }
+
+  #begin(request: StartedCallMove): void {
+    const { mesh, sites, targetRegistrations } = this.#parts;
+    const { registrations, to } = request;
+    const pod = [mesh.pod, ...mesh.alivePods()].find((each) => podNameOf(each) === to && sites.isLocal(each));
+    if (registrations && pod !== undefined) targetRegistrations.moveTo(pod, registrations);
+    this.#current = new RequestedMove(this.#runtime, this.#parts, request);
   }
 
   /** The progress. With `isFresh`, calls that have just come to this pod are included. */

@@ -72,7 +72,7 @@ export class ScarceTargets {
     const { peers, reach } = this.#parts;
     const others = reach.neighbours.filter((pod) => !peers.isOutdated(pod, REACH_TABLE_LEVEL));
     const rows = reach.keysOfTarget(target).flatMap((key) => reach.get(key) ?? []);
-    const working = rows.filter((row) => this.#works(row, others));
+    const working = rows.filter((row) => reach.matters(row) && this.#works(row, others));
     if (working.length === 0) return [];
     return others.filter((pod) => working.every((row) => this.#misses(pod, row))).sort();
   }

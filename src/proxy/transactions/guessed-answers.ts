@@ -2,6 +2,7 @@ import type { Transport } from '../../common/transport.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
 import { viaOver } from '../../dialog/hop.ts';
 import { buildAck, H, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
+import type { Evidence } from '../transport/path.ts';
 
 /** The Warning with which a pod refuses a request of its own cluster. */
 export const OWN_REQUEST = '399 proxy "The request has returned to its sender"';
@@ -11,12 +12,9 @@ const DENIALS: ReadonlySet<number> = new Set([
   403, 404, 408, 410, 480, 481, 482, 483, 484, 485, 502, 503, 504, 604,
 ]);
 
-/** What a final response says about its sender. `unclear`: a stranger may send it as well as the endpoint, like a challenge. */
-export type Evidence = 'knows' | 'denies' | 'unclear';
-
-/** Many servers answer any OPTIONS with 200. */
+/** Many servers answer any OPTIONS with 200, and send a provisional response before they look for the dialog. */
 export function evidenceOf({ method, status }: SipMessage): Evidence {
-  if (status < 300) return method === 'OPTIONS' ? 'unclear' : 'knows';
+  if (status < 300) return method === 'OPTIONS' || status < 200 ? 'unclear' : 'knows';
   if (status === 491) return 'knows';
   return status < 400 || DENIALS.has(status) ? 'denies' : 'unclear';
 }

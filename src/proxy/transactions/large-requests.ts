@@ -6,7 +6,7 @@ import type { Gateways } from '../cluster/gateways.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { inOrder, type Path } from '../transport/path.ts';
+import { inOrder, isBound, type Path } from '../transport/path.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { ClientHandle } from './handles.ts';
 import { acceptsInvite } from './responses.ts';
@@ -77,19 +77,24 @@ export class LargeRequests {
   }
 
   #followsInvite(flow: Flow, text: string): boolean {
-    const ack = this.#parts.connections.hasConnection(overTcp(flow)) ? parseMessage(text) : undefined;
+    const mayHaveConnection = flow.way !== undefined || this.#parts.connections.hasConnection(overTcp(flow));
+    const ack = mayHaveConnection ? parseMessage(text) : undefined;
     return ack instanceof SipMessage && this.#accepted.has(inviteKey(ack, flow));
   }
 
   /** The same way over TCP; undefined unless it leads to a server. The port of a phone behind NAT is open only for its datagrams. */
-  #tcpBeside(flow: Path): Path | undefined {
+  #tcpBeside(given: Path): Path | undefined {
     const { gateways, knownTargets, listeners } = this.#parts;
-    if (gateways.avoids(flow)) return undefined;
+    if (gateways.avoids(given)) return undefined;
+    const flow: Path = gateways.registered.route(given);
+    const { via } = flow;
     const target = knownTargets.named(flow.target);
-    if (flow.via !== undefined || target?.largeRequests === 'UDP' || !listeners.has(flow.listener, 'TCP'))
+    if (target?.largeRequests === 'UDP' || !listeners.has(flow.listener, 'TCP')) return undefined;
+    if (via !== undefined && (isBound(flow) || via !== gateways.registered.podFor(flow.target)))
       return undefined;
     const isServer = flow.kind === 'server' || (target !== undefined && knownTargets.lists(target, flow));
-    return isServer ? inOrder(overTcp(flow), { ...overTcp(flow), transport: 'UDP' }) : undefined;
+    const tcp: Flow = via === undefined ? overTcp(flow) : { ...overTcp(flow), via, way: 'detour' };
+    return isServer ? inOrder(tcp, { ...tcp, transport: 'UDP' }) : undefined;
   }
 
   #count(request: string, { transport }: Flow): void {
@@ -146,6 +151,16 @@ class LargeRequest implements Transmitter {
     trials.noteAnswer(tcp);
     this.#follow(tcp);
     answered(response);
+  }
+
+  /** The datagram leaves by itself, as the next path of the flow over TCP. */
+  unsent(): boolean {
+    const { tcp, trials } = this.#detour;
+    if (this.#handle.flow === tcp) {
+      trials.noteSilence(tcp);
+      this.#follow(this.#udp);
+    }
+    return this.#taken.has(tcp);
   }
 
   #ask(failed: () => void): void {

@@ -12,8 +12,8 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Flow } from '../transport/flow.ts';
-import { pathKey, type Path, type PathFailure, type PathList } from '../transport/path.ts';
-import { evidenceOf, hasOtherSession, isOwnRefusal, type Evidence } from './guessed-answers.ts';
+import { pathKey, type Evidence, type Path, type PathFailure, type PathList } from '../transport/path.ts';
+import { evidenceOf, hasOtherSession, isOwnRefusal } from './guessed-answers.ts';
 
 /** How long a server may stay silent before the next one is tried, in ms. */
 export const SILENCE_LIMIT_MS = 4_000;
@@ -33,7 +33,6 @@ export interface WalkedRequest {
   /** Starts the transaction anew on a path. */
   restart(path: Path): void;
   sendCopy(path: Path): void;
-  noteSilence(path: Path): void;
   /** Gives the transaction a response. `path` is set if the transaction has to move to that path. */
   accept(response: SipMessage, path?: Path): void;
   /** Ends an INVITE on a path whose response the transaction does not get. */
@@ -54,6 +53,8 @@ export class PathWalk {
   #unclear: { readonly path: Path; readonly response: SipMessage } | undefined;
   #isSearching = false;
   #isOver = false;
+  /** The walk has ended with a provisional response, which a server may send without the dialog. */
+  #isUnproven = false;
 
   constructor(runtime: Runtime, first: Path, list: PathList, request: WalkedRequest) {
     this.#runtime = runtime;
@@ -68,12 +69,11 @@ export class PathWalk {
     return this.#inUse;
   }
 
-  /** Whether a stranger may still respond after the end of the walk. */
-  get hasOtherGuesses(): boolean {
-    return (
-      this.#tried.length > 1 &&
-      this.#tried.some((each) => each.guess !== undefined || this.#withheld?.has(each))
-    );
+  /** Whether a later response still matters after the end of the walk: that of a stranger, or the final one on a later path. */
+  get awaitsMore(): boolean {
+    const mayBeStranger = (path: Path): boolean =>
+      path.guess !== undefined || this.#withheld?.has(path) === true;
+    return this.#tried.length > 1 && (this.#isUnproven || this.#tried.some(mayBeStranger));
   }
 
   /** The transaction retransmits its request. */
@@ -92,6 +92,7 @@ export class PathWalk {
   receive(response: SipMessage, from: Flow | undefined, self: string): void {
     const path = this.#tried.length === 1 ? this.#tried[0] : this.#pathOf(from, self);
     const isSettled = this.#isOver && path === this.#inUse[0];
+    if (isSettled && path && this.#isUnproven) this.#report(response, path);
     if (!path || isSettled) this.#accept(response, undefined);
     else if ((path.guess && this.#list.isInDoubt?.(path)) || isOwnRefusal(response))
       this.#judge(response, path);
@@ -141,8 +142,13 @@ export class PathWalk {
   }
 
   #believe(response: SipMessage, path: Path): void {
-    if (!this.#isOver) this.#list.answered?.(path, this.#tried);
+    if (!this.#isOver) this.#report(response, path);
     this.#accept(response, path);
+  }
+
+  #report(response: SipMessage, path: Path): void {
+    this.#isUnproven = response.status < 200;
+    this.#list.answered?.(path, this.#tried, evidenceOf(response));
   }
 
   #accept(response: SipMessage, path: Path | undefined): void {
@@ -179,7 +185,6 @@ export class PathWalk {
         this.#watch(path);
         return;
       }
-      this.#request.noteSilence(path);
       this.#search('silence');
     });
   }

@@ -11,6 +11,8 @@ import type { TransactionAccount } from './transaction-bytes.ts';
 export interface Transmitter {
   /** `failed` is called if the request could not be sent. */
   transmit(failed: () => void): void;
+  /** Another pod could not send the request. Returns whether the transaction goes on in spite of that. */
+  unsent(): boolean;
   /** Sees each response before the transaction does. */
   receive(response: SipMessage): void;
 }
@@ -73,4 +75,9 @@ export function newRunning(
 export function isWithoutResponse(handle: Running['handle']): handle is ClientHandle {
   const { kind, state } = handle.tx;
   return kind === 'invite-client' ? state === 'calling' : kind === 'non-invite-client' && state === 'trying';
+}
+
+/** Whether a request has no response, and its transaction still retransmits it. */
+export function isRepeated({ handle, isOver, mayRetransmit, repeats }: Running): boolean {
+  return !isOver && isWithoutResponse(handle) && repeats !== undefined && mayRetransmit?.() !== false;
 }

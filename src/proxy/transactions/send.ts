@@ -27,14 +27,14 @@ export interface SendParts {
 
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
 export function newSend(parts: SendParts): Send {
-  const { gateways, mesh, reach, wire } = parts;
-  return (flow, text, failed) => {
-    const isBeyondReach = gateways.isBeyondReach(flow);
-    if (isBeyondReach) {
-      if (sendThroughGateway(parts, flow, text)) return;
-    } else if ((reach.judged.size > 0 || flow.way !== undefined) && sendAroundFault(parts, flow, text))
-      return;
-    else if (flow.via !== undefined && sendThroughPod(parts, flow.via, flow, text)) return;
+  const { gateways, mesh, wire } = parts;
+  return (given, text, failed) => {
+    const isBeyondReach = gateways.isBeyondReach(given);
+    // The registration may have moved since the transaction began.
+    const isRouted =
+      gateways.registered.accounts.has(given.target) && !isBeyondReach && !text.startsWith('SIP/2.0 ');
+    const flow = isRouted ? gateways.registered.route(given) : given;
+    if (isBeyondReach ? sendThroughGateway(parts, flow, text) : sendWithinSite(parts, flow, text)) return;
     const needsOtherPod = isBeyondReach || (flow.via !== undefined && isBoundElsewhere(flow, mesh.pod));
     // If the pod with that socket is gone, a socket of this pod may still reach the receiver of a response.
     if (!needsOtherPod) wire.send(flow, text, failed);
@@ -42,16 +42,28 @@ export function newSend(parts: SendParts): Send {
   };
 }
 
+/** False if no other pod of this site has sent the message. */
+function sendWithinSite(parts: SendParts, flow: Flow, text: string): boolean {
+  const { gateways, reach } = parts;
+  const { via, way } = flow;
+  const mayNeedGateway =
+    reach.judged.size > 0 ||
+    way !== undefined ||
+    (via !== undefined && gateways.registered.accounts.size > 0);
+  if (mayNeedGateway && sendThroughNeighbour(parts, flow, text)) return true;
+  return via !== undefined && sendThroughPod(parts, via, flow, text);
+}
+
 function isBoundElsewhere(flow: Flow, self: string): boolean {
   return flow.via !== self && isBound(flow);
 }
 
 /**
- * Sends to a server behind a broken path through a pod of this site, if need be with the Contact of that pod. The Via stays, so a transaction can
+ * Sends through a pod of this site that has registered at the server or has a better path to it, if need be with the Contact of that pod. The Via stays, so a transaction can
  * change its way at any retransmission. False if the message takes its usual way.
  */
-function sendAroundFault(
-  { listeners, localGateways, mesh, peers }: SendParts,
+function sendThroughNeighbour(
+  { gateways, listeners, localGateways, mesh, peers }: SendParts,
   given: Flow,
   text: string,
 ): boolean {
@@ -65,7 +77,7 @@ function sendAroundFault(
   }
   if (!mesh.isAlive(via)) return false;
   if (flow.way === 'transit') return peers.emit(via, flow, text, { written: GATEWAY_HOST, mayConnect: true });
-  if (!localGateways.isMissed(flow)) return false;
+  if (!localGateways.isMissed(flow) && !gateways.registered.leadsThroughGateway(flow)) return false;
   const written = withGatewayContact(text, listeners.hop(listener, transport));
   return peers.emit(via, flow, written.text, {
     written: written.hostPort,

@@ -3,7 +3,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ClientHandle, ClientRequest } from './handles.ts';
-import { isWithoutResponse, type Running } from './running.ts';
+import { isRepeated, isWithoutResponse, type Running } from './running.ts';
 
 const ROUND_MS = 2_000;
 
@@ -52,9 +52,9 @@ export class SilentRequests {
 
   /** A request is overdue, has been given up, or could not be sent. */
   report(running: Running): void {
-    const { handle, isOver, mayRetransmit, repeats } = running;
+    const { handle } = running;
     if (!isWithoutResponse(handle) || this.#probes.has(running)) return;
     for (const listener of this.#listeners) listener(handle.flow);
-    this.watcher?.unanswered(handle, !isOver && repeats !== undefined && mayRetransmit?.() !== false);
+    this.watcher?.unanswered(handle, isRepeated(running));
   }
 }

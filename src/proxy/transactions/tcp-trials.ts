@@ -31,12 +31,12 @@ export class TcpTrials {
     this.#connections = connections;
   }
 
-  /** Tells `use` whether a request can take this flow over TCP: at once, unless a connection has to be tried first. */
+  /** Tells `use` whether a request can take this flow over TCP: at once, unless a connection has to be tried first. A gateway tries with the request itself. */
   ask(flow: Flow, use: Use): void {
     const trial = this.#trials.get(keyOf(flow));
     if (trial?.waiting) trial.waiting.push(use);
     else if (trial && trial.untilMs > this.#runtime.monotonicMs()) use(false);
-    else if (this.#connections.hasConnection(flow)) use(true);
+    else if (flow.via !== undefined || this.#connections.hasConnection(flow)) use(true);
     else this.#try(flow, use);
   }
 

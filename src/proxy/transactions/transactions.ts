@@ -30,7 +30,7 @@ import type { LargeRequests } from './large-requests.ts';
 import { LegQueues, type LegQueuesParts } from './leg-queues.ts';
 import { PathWalk, SILENCE_LIMIT_MS, type WalkedRequest } from './path-walk.ts';
 import { acceptsInvite, report } from './responses.ts';
-import { isWithoutResponse, newRunning, type Running } from './running.ts';
+import { isRepeated, isWithoutResponse, newRunning, type Running } from './running.ts';
 import { SilentRequests } from './silent-requests.ts';
 import { bytesOf, FINISHED_BYTES, LATE_USER_BYTES, type TransactionAccount } from './transaction-bytes.ts';
 import { TransactionTimers } from './transaction-timers.ts';
@@ -43,7 +43,7 @@ export interface TransactionParts extends LegQueuesParts {
   readonly withoutPod: (flow: Flow) => Flow;
   readonly confirmed: ConfirmedSources;
   readonly largeRequests: LargeRequests;
-  /** Called with the destination of each request that got no answer, or this 503. */
+  /** Called with the destination of each request that got no answer, or this 503. A request with a list of paths tells that list instead. */
   readonly noteFailure: (flow: Flow, unavailable?: SipMessage) => void;
   readonly send: Send;
   readonly timers: TimerConfig;
@@ -199,6 +199,11 @@ export class Transactions {
     if (running) this.#forget(running);
   }
 
+  isRepeated({ key }: Pick<ClientHandle, 'key'>): boolean {
+    const running = this.#clients.get(key);
+    return running !== undefined && isRepeated(running);
+  }
+
   /** Sends an INVITE no more, but still takes its responses. */
   stopRepeats({ key }: Pick<ClientHandle, 'key'>): void {
     const running = this.#clients.get(key);
@@ -218,7 +223,7 @@ export class Transactions {
   /** The pod with the connection for a request could not send it; see `SharedConnections`. */
   unsent(key: string, pod: string): void {
     const running = this.#clients.get(key);
-    if (running) this.#notSentBy(pod, running);
+    if (running && running.transmitter?.unsent() !== true) this.#notSentBy(pod, running);
   }
 
   /** A pod has died, and its connections with it. Requests that were sent after `untilMs` have gone through its next process. */
@@ -281,7 +286,7 @@ export class Transactions {
   }
 
   #walked(running: Running, handle: ClientHandle): WalkedRequest {
-    const { isStalled, noteFailure, send } = this.#parts;
+    const { isStalled, send } = this.#parts;
     const isInvite = handle.tx.kind === 'invite-client';
     const { request } = handle.tx;
     return {
@@ -298,7 +303,6 @@ export class Transactions {
         if (path.via !== undefined) this.#overOtherPods.set(running, this.#runtime.monotonicMs());
         send(path, viaOver(handle.tx.request, path.transport), () => running.walk?.failed(path));
       },
-      noteSilence: noteFailure,
       accept: (response, path) => {
         this.#endWalk(running, path);
         if (!running.isOver) this.#accept(running, response);
@@ -316,7 +320,7 @@ export class Transactions {
   /** A CANCEL, and the ACK of a rejection, take the path of the response. */
   #endWalk(running: Running, path: Path | undefined): void {
     const { handle, walk } = running;
-    if (!walk?.hasOtherGuesses) running.walk = undefined;
+    if (!walk?.awaitsMore) running.walk = undefined;
     if (!path || !isWithoutResponse(handle)) return;
     running.transmitter = undefined;
     handle.flow = path;
@@ -384,7 +388,7 @@ export class Transactions {
         this.#deliver(running, effect.message);
         return;
       case 'timeout':
-        this.#parts.noteFailure(running.handle.flow);
+        if (!running.walk) this.#parts.noteFailure(running.handle.flow);
         running.user?.failed('timeout');
         return;
       case 'transportFailed':
@@ -450,7 +454,7 @@ export class Transactions {
     const earlier = transport === 'UDP' && via !== undefined ? this.legs.before(running).at(-1) : undefined;
     if (earlier && via !== undefined && earlier.handle.flow.via === via) this.#notSentBy(via, earlier);
     this.silent.report(running);
-    this.#parts.noteFailure(path);
+    if (!running.walk) this.#parts.noteFailure(path);
     if (running.walk && isWithoutResponse(running.handle)) running.walk.failed(path);
     else this.#apply(running, { type: 'transportError' });
   }

@@ -23,6 +23,9 @@ export type PathKind =
  */
 export type PathFailure = 'error' | 'silence' | 'denial' | 'doubt';
 
+/** What a response says about its sender. `unclear`: a stranger may send it as well as the endpoint, like a challenge. */
+export type Evidence = 'knows' | 'denies' | 'unclear';
+
 /** The flow of a request, and its place among the paths to the same receiver. */
 export interface Path extends Flow {
   kind?: PathKind;
@@ -49,8 +52,8 @@ export interface PathList {
   sdp?(): string;
   /** A path has led to a stranger. */
   denied?(path: Path): void;
-  /** The endpoint has responded along one of the paths that a request has tried. */
-  answered?(path: Path, tried: readonly Path[]): void;
+  /** A response that counts has come along one of the paths that a request has tried. `evidence` is what it says about its sender. */
+  answered?(path: Path, tried: readonly Path[], evidence: Evidence): void;
 }
 
 /** Whether a path exists only at the pod that has its connection, or that a NAT admits. */

@@ -47,6 +47,11 @@ export class Wire {
     this.#sockets.send(flow, text, failed);
   };
 
+  /** Sends an empty line, which keeps a flow open and is no message (RFC 5626 §3.5.1). */
+  keepAlive(flow: Flow): void {
+    this.#sockets.send(flow, '\r\n\r\n');
+  }
+
   /** Runs a function when all that was sent so far has left the process. */
   afterSending(run: () => void): void {
     if (this.#sockets.afterSending) this.#sockets.afterSending(run);

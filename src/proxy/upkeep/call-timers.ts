@@ -268,11 +268,19 @@ export class CallTimers {
     const { monotonicMs } = this.#runtime;
     const { record, slot } = call;
     const hasLostGateway = gateways.hasLost(record.legs[leg]);
-    if (!call.isFreeFor(hasLostGateway ? 'newGateway' : 'refresh') || slot.isPaused('refresh', monotonicMs()))
+    const pause = this.#pauseOf(record, leg);
+    if (!call.isFreeFor(hasLostGateway ? 'newGateway' : 'refresh') || slot.isPaused(pause, monotonicMs()))
       return false;
-    slot.pause('refresh', monotonicMs(), REFRESH_RETRY_MS);
+    slot.pause(pause, monotonicMs(), REFRESH_RETRY_MS);
     // An ACK that belongs to no INVITE is ignored.
     if (hasLostGateway) requests.acknowledge(call, leg, { cseq: record.legs[leg].localCSeq });
     return rehoming.refresh(call, leg, observer);
+  }
+
+  /** A registration may move again within seconds, and each leg has to follow it without waiting for an earlier refresh. */
+  #pauseOf({ legs }: DialogRecord, leg: LegIndex): string {
+    const { registered } = this.#parts.gateways;
+    const { gateway, target } = legs[leg];
+    return registered.accounts.has(target) ? `refresh ${leg} ${gateway} ${registered.changes}` : 'refresh';
   }
 }

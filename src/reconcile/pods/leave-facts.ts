@@ -36,10 +36,7 @@ export function leaveFacts(pod: PodView, departure: Departure, world: World, cau
     isForced: isForced(pod),
     state: SET_ASIDE.includes(cause) ? 'aside' : ownState(pod, departure, world),
     calls: keptCalls(pod, world),
-    scarceTargets: (pod.reachable ? pod.report?.status.scarceTargets : undefined)?.map((each) => ({
-      target: each.target,
-      missedBy: each.missedBy.map(podNameOf),
-    })),
+    ...targetFacts(pod),
     others: [...standingsOf(world)]
       .filter(([other]) => other !== pod)
       .map(([other, standing]) => withCause(other, standing, causeOf(other), world)),
@@ -47,6 +44,18 @@ export function leaveFacts(pod: PodView, departure: Departure, world: World, cau
     quorum: quorumFor(pod, departure, world),
     whyUnprotected: whyUnsettled(world) ?? (departure === 'eviction' ? whyUncovered(world) : undefined),
     hasOtherSite: hasOtherSite(world) && !(departure === 'nodeDrain' && isSuccessorComing(pod, world)),
+  };
+}
+
+/** What a pod reports about the targets that depend on it. */
+function targetFacts(pod: PodView): Pick<LeaveFacts, 'registrations' | 'scarceTargets'> {
+  const status = pod.reachable ? pod.report?.status : undefined;
+  return {
+    scarceTargets: status?.scarceTargets?.map((each) => ({
+      target: each.target,
+      missedBy: each.missedBy.map(podNameOf),
+    })),
+    registrations: status?.targetRegistrations,
   };
 }
 

@@ -1,4 +1,5 @@
 import type { RosterMember } from '../../schema/resources/sip-cluster.ts';
+import { isForced } from '../views/brake.ts';
 import { isLost } from '../views/evidence.ts';
 import { countedPods, countsAsReplica, type MoveReason } from './departures.ts';
 import { isStandIn } from './outdated-pods.ts';
@@ -25,19 +26,26 @@ export interface DeletionView extends Decisions {
 type Check = (pod: PodView, world: DeletionView) => string;
 
 /** All of them must pass. */
-const CHECKS: readonly Check[] = [successorIsMissing, isStranded, ownsShards, holdsLastCopy, isStillVoter];
+const CHECKS: readonly Check[] = [
+  successorIsMissing,
+  isStranded,
+  ownsShards,
+  isRegistered,
+  holdsLastCopy,
+  isStillVoter,
+];
 
 /** Deletes dead pods, and drained pods that are not needed any more, each with an Event. */
 export function deletionSteps(world: DeletionView): Step[] {
   return world.pods.flatMap((pod) => {
     const { name, uid } = pod;
-    const isForced = takesRoomOfSuccessor(pod, world);
-    const reason = isForced
+    const isInTheWay = takesRoomOfSuccessor(pod, world);
+    const reason = isInTheWay
       ? `${name} is lost with its node, and the quota needs its room`
       : reasonToDelete(pod, world);
     if (reason === undefined) return [];
     return [
-      { type: 'deletePod', name, uid, reason, ...(isForced && { isForced }) },
+      { type: 'deletePod', name, uid, reason, ...(isInTheWay && { isForced: true }) },
       eventStep({ kind: 'Pod', name, uid }, 'PodDeleted', reason),
     ];
   });
@@ -106,6 +114,13 @@ function ownsShards(pod: PodView, world: DeletionView): string {
   if (hasStuckStream(pod) && dialogsOn(pod, world) === 0 && pod.report?.ringing === 0) return '';
   const late = world.moves.filter((move) => move.from === pod && isLate(move, world));
   return late.length === count ? '' : `it still owns ${count} shards`;
+}
+
+/** A drained pod reports a registration until another pod has taken it, or until the registrar has failed this pod too. */
+function isRegistered(pod: PodView, world: DeletionView): string {
+  if (!pod.reachable || isForced(pod) || shardsOn(pod, world) > 0) return '';
+  const own = pod.report?.status.targetRegistrations?.find(({ registered }) => registered);
+  return own === undefined ? '' : `it is still registered at target ${own.target}`;
 }
 
 /** A pod without calls has nothing to hand over. While another pod is ready, its shards still move first. */

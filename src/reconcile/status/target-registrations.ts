@@ -6,7 +6,12 @@ import type { World } from '../views/world.ts';
 /** `status.targetRegistrations`: the targets with `register`, each with the pod that registers there. */
 export function targetRegistrations(world: World): TargetRegistration[] {
   const reports = presentPods(world).flatMap(({ name, report }) =>
-    (report?.status.targetRegistrations ?? []).map((each) => ({ pod: name, ...each })),
+    (report?.status.targetRegistrations ?? []).map(({ registered, target, why }) => ({
+      pod: name,
+      target,
+      registered,
+      why,
+    })),
   );
   const isAway = world.shards.some(({ remote }) => remote?.isHeard === true);
   return world.spec.targets.flatMap(({ name: target, register }) => {

@@ -44,6 +44,11 @@ const fields = {
     doc: 'Which calls, as filters of `GET /debug/dialogs`; empty for all.',
     default: '',
   },
+  registrations: {
+    schema: list(anyText),
+    doc: 'The targets whose registration moves to that pod too, as in a drill. Pods before 0.8 reject it.',
+    optional: true,
+  },
   rate: {
     schema: integer(1, 10_000),
     doc: 'Maximum number of calls per second on each pod.',

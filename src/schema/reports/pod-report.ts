@@ -61,6 +61,11 @@ const targetRegistration = object({
   target: { schema: anyText, doc: 'Name of the target.' },
   registered: { schema: flag, doc: 'Whether the pod is registered there.', default: false },
   why: { schema: anyText, doc: 'Why the last REGISTER failed; empty if it did not.', default: '' },
+  handover: {
+    schema: choice('Pending', 'Failed'),
+    doc: 'Present while another pod has to take the registration. Pending: it has only just begun. Failed: no other pod has registered, although the registrar serves this pod. Absent before 0.8.',
+    optional: true,
+  },
 });
 
 const scarceTarget = object({
@@ -256,6 +261,8 @@ export type PodStatus = ValueOf<typeof podStatusSchema>;
 export type ShardStatus = ValueOf<typeof shardStatus>;
 /** The registration of a pod at a target. */
 export type TargetRegistrationStatus = ValueOf<typeof targetRegistration>;
+/** How far the handover of a registration to another pod has come. */
+export type RegistrationHandoverState = NonNullable<TargetRegistrationStatus['handover']>;
 /** A failed TLS handshake with a target. */
 export type TlsFailure = ValueOf<typeof tlsFailure>;
 /** The result of a reload of the config file. */

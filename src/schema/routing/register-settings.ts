@@ -34,12 +34,17 @@ export const register = {
       doc: 'The address that is registered. Pod: the address of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not use `contact`, the address of the pod. Default: Pod.',
       optional: true,
     },
+    sendFrom: {
+      schema: choice('RegisteredPod', 'AllPods'),
+      doc: 'The pods from which requests leave for the target. RegisteredPod: all go through the pod that has registered. AllPods: each pod sends its own, for a trunk that needs more than one pod can carry; the target must then accept all pods. Default: RegisteredPod.',
+      optional: true,
+    },
     expiresSeconds: {
       schema: seconds(MINUTE_SECONDS, DAY_SECONDS),
       doc: 'Requested duration of the registration. The target may grant another duration. The pod registers again after 50 to 90 % of the duration.',
       default: 600,
     },
   }),
-  doc: 'Registers at the target, for carriers that send calls to where a REGISTER came from. One pod in each site does so, the owner of a shard; if the shard moves, its next owner registers at once. `credentials` answer the challenge.',
+  doc: 'Registers at the target, for carriers that send calls to where a REGISTER came from. One pod in each site does so; if that pod leaves or dies, another pod registers at once. `credentials` answer the challenge.',
   optional: true,
 } as const;

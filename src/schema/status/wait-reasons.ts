@@ -23,7 +23,8 @@ export const WAIT_REASONS = {
     action: 'Wait. If it lasts, check the network between the pods, or run "rehome cordon POD --force".',
   },
   OnlyPath: {
-    meaning: 'The pod reaches a target in use that none of the remaining pods reaches.',
+    meaning:
+      'The pod reaches a target in use that none of the remaining pods reaches, or holds a registration that no other pod could take.',
     action:
       'Allow the addresses of the other pods at that target. To give up its calls, run "rehome cordon POD --force".',
   },

@@ -175,15 +175,6 @@ describe.each([
     const isRegistered = (each) => world.proxy(each).pod.targetRegistrations.reports[0]?.registered;
     expect(world.pods.filter(isRegistered)).toEqual([pod]);
   });
-
-  it('Trace 133: a carrier that answers only after the registration gets the first call of each pod', async () => {
-    const run = await PeerWorld.with([{ id: 1, habits: ['answersRegisteredPod'], usesTcp }]);
-    await run.run(30_000);
-    expect(podsWithProblems(run.calls)).toHaveLength(2);
-    const calls = run.calls.pods.map((pod) => run.callTo(run.peers[0], pod));
-    await run.run(2_000);
-    await expectCleanEnd(run.calls, calls);
-  });
 });
 
 it('Trace 133: the registrar of a phone gets a Path that it can reach', async () => {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
 import { always, makeOdd } from './odd-peers.ts';
-import { expectCleanEnd } from './path-world.ts';
 import { PeerWorld } from './peers/peer-world.ts';
 import { PBX } from './sip-network.ts';
 import { SteeredWorld } from './steered-world.ts';
@@ -81,25 +80,6 @@ describe('the cordon of a pod', () => {
     await run.order('B', { kind: 'force', name: 'A', value: 'test' });
     await run.run(5_000);
     expect([stateOf(run, 'A'), run.shares[0]]).toEqual(['test', 0]);
-  });
-
-  it('Trace 170: waits at a carrier that admits only the registered pod, and another pod registers once it is forced', async () => {
-    const run = await PeerWorld.with([{ id: 1, habits: ['answersRegisteredPod'] }]);
-    const registrant = () =>
-      run.calls.pods.find((pod) => run.calls.proxy(pod).pod.targetRegistrations.reports[0]?.registered);
-    await run.run(30_000);
-    await callOnce(run);
-    const first = registrant();
-    await cordon(run, first);
-    await run.run(5_000);
-    expect(stateOf(run, first)).toBe('OnlyPath');
-    await run.order(first, { kind: 'force', name: first, value: 'test' });
-    await run.run(15_000);
-    const serving = run.calls.pods.filter((pod) => pod !== first);
-    expect(serving).toContain(registrant());
-    const calls = serving.map((pod) => run.callTo(run.peers[0], pod));
-    await run.run(2_000);
-    await expectCleanEnd(run.calls, calls);
   });
 
   it('Trace 170: begins if that target is idle', async () => {

@@ -148,6 +148,29 @@ describe('Trace 138: real calls show a fault that no OPTIONS shows:', () => {
     expect(await connects(run, 2, 500)).toEqual([true, true]);
   });
 
+  it('and the verdict expires once the pod has no calls there, without a cost to its next call', async () => {
+    const run = await withScreen(({ isInitial }, pod) => (isInitial && pod === 'A' ? 403 : undefined));
+    await connects(run, 3, 500);
+    await run.run(310_000);
+    expect(podsWithProblems(run.calls)).toEqual(['A']);
+    for (const dialog of run.calls.people.phones.liveDialogs) dialog.hangUp();
+    await run.run(15_000);
+    expect(podsWithProblems(run.calls)).toEqual([]);
+    expect(await connects(run, 2, 500)).toEqual([true, true]);
+  });
+
+  it('and the verdict ends when its witness is refused too, without a cost to later calls', async () => {
+    const pbx = { isFull: false };
+    const run = await withScreen(({ isInitial }, pod) =>
+      isInitial && (pod === 'A' || pbx.isFull) ? 403 : undefined,
+    );
+    await connects(run, 3, 500);
+    pbx.isFull = true;
+    expect([await connects(run, 3, 500), podsWithProblems(run.calls)]).toEqual([[false, false, false], []]);
+    pbx.isFull = false;
+    expect(await connects(run, 2, 500)).toEqual([true, true]);
+  });
+
   it.each([false, true])('a firewall before a server that ignores OPTIONS; TCP: %s', async (usesTcp) => {
     const run = await PeerWorld.with([
       { id: 1, habits: ['admitsSomePods', 'ignoresOptions'], pods: ['B'], usesTcp },
@@ -167,6 +190,25 @@ describe('Trace 139: no path counts as broken', () => {
     await connects(run, 10, 500);
     expect([sentTo(run.calls, PBX, 'INVITE').length, podsWithProblems(run.calls)]).toEqual([12, []]);
     expect(run.calls.cdrs.map(({ status }) => status)).toEqual(Array(10).fill(403));
+  });
+
+  it('if a server that has answered the calls of a pod is full for a moment', async () => {
+    const refusals = { left: 0 };
+    const run = await withScreen(({ isInitial }) => (isInitial && refusals.left-- > 0 ? 403 : undefined));
+    await connects(run, 1, 500);
+    refusals.left = 3;
+    expect(await connects(run, 4, 500)).toEqual([false, false, false, true]);
+    expect([sentTo(run.calls, PBX, 'INVITE').length, podsWithProblems(run.calls)]).toEqual([5, []]);
+  });
+
+  it('and no other pod copies an INVITE, if the server behind a load balancer has stalled for one pod', async () => {
+    const stall = { untilMs: 0 };
+    const run = await withScreen((_message, pod) =>
+      pod === 'A' && run.calls.world.nowMs < stall.untilMs ? 0 : undefined,
+    );
+    stall.untilMs = run.calls.world.nowMs + 5_000;
+    expect(await connects(run, 1, 9_000)).toEqual([true]);
+    expect(new Set(sentTo(run.calls, PBX, 'INVITE').map(({ pod }) => pod))).toEqual(new Set(['A']));
   });
 
   it.each([2_500, 4_500, 6_000, 9_000])(

@@ -82,6 +82,15 @@ describe('a pod with a target in use', () => {
   });
 });
 
+test('a registration that no other pod could take keeps a drained pod, unless that is forced, broken or restarted', () => {
+  const registrations = [{ target: 'carrier', handover: 'Failed' }];
+  expect(answers(SOUND, { registrations })).toEqual(
+    ALL.map((each) => (each === 'restart' ? 'yes' : 'OnlyPath')),
+  );
+  for (const facts of [{ isForced: true }, { state: 'unready' }, { registrations: [{ target: 'carrier' }] }])
+    expect(answers(SOUND, { registrations, ...facts })).toEqual(ALL.map(() => 'yes'));
+});
+
 describe('calls that the brake holds', () => {
   const calls = { exist: true, whyHeld: 'target pbx drops calls' };
 

@@ -18,6 +18,7 @@ import {
   type RecordCopy,
 } from '../../../src/proxy/cluster/pod-message.ts';
 import { ReachTable } from '../../../src/proxy/cluster/reach-table.ts';
+import { RegisteredGateways } from '../../../src/proxy/cluster/registered-gateways.ts';
 import { Servers } from '../../../src/proxy/routes/servers.ts';
 import { idleLoop, type Clock } from '../../../src/runtime/clock.ts';
 import { Lag } from '../../../src/runtime/lag.ts';
@@ -346,11 +347,21 @@ export function copyOfRecord(record: DialogRecord): RecordCopy {
 export function withoutGateways(): Gateways {
   const mesh = { pod: POD, alivePods: () => [], isAlive: () => false };
   const live = new LiveConfig(proxyConfig(), fakeRuntime({ nowMs: () => 0, after: () => undefined }));
-  const parts = { leaving: new Set(), mesh, reach: loneReach(), sites: new Sites(live) };
+  const registeredGateways = new RegisteredGateways({
+    live,
+    mesh,
+    registered: { onNewHolder: () => undefined },
+  });
+  const parts = { leaving: new Set(), mesh, reach: loneReach(), registeredGateways, sites: new Sites(live) };
   return new Gateways({ ...parts, localGateways: new LocalGateways(parts) });
 }
 
 /** The table of a pod without neighbours. */
 export function loneReach(): ReachTable {
-  return new ReachTable({ mesh: { pod: POD, alivePods: () => [] }, monotonicMs: () => 0 });
+  const registeredGateways = { decides: () => false };
+  return new ReachTable({
+    mesh: { pod: POD, alivePods: () => [] },
+    monotonicMs: () => 0,
+    registeredGateways,
+  });
 }

@@ -16,7 +16,7 @@ export function awayFromOwner(stage: Stage): Remark[] {
       if ([...stage.contacts].some((contact) => end.state.target.includes(contact))) return [];
       const pod = run.podOf(end) ?? '';
       const peer = stage.peers.find(({ liveDialogs }) => liveDialogs.includes(end));
-      if (peer && standsIn(stage, peer, pod, owner)) return [];
+      if (peer && (standsIn(stage, peer, pod, owner) || hasRegistered(stage, peer, pod))) return [];
       if (keepsGateway(stage, end, pod, owner)) return [];
       const isPrivate =
         scenario.servers === 'private' && !peer && !run.people.phones.liveDialogs.includes(end);
@@ -44,6 +44,11 @@ function keepsGateway(
 /** A peer that does not admit the owner of its call sends to a pod that it admits. */
 function standsIn({ running }: Stage, peer: Peer, pod: string, owner: string): boolean {
   return running.includes(pod) && running.includes(owner) && peer.serves(pod) && !peer.serves(owner);
+}
+
+/** The pod that has registered at a peer is its gateway. */
+function hasRegistered({ running }: Stage, peer: Peer, pod: string): boolean {
+  return running.includes(pod) && peer.hasBindingOf(pod);
 }
 
 /** What the pods still have of calls. Counts name no call, so they are looked at only when no call is left. */

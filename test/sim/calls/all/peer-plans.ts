@@ -1,7 +1,7 @@
 import { streamOf } from '../../random.ts';
 import { pick } from '../endpoints/pick.ts';
 import { PEER_HABITS, type HabitName, type PeerHabit } from '../peers/habits.ts';
-import type { PeerPlan } from '../peers/peer-plan.ts';
+import { habitsIn, type PeerPlan } from '../peers/peer-plan.ts';
 import type { Scenario } from './scenario.ts';
 import { SITE_OF } from './setup.ts';
 
@@ -21,11 +21,12 @@ export function drawPeers(cluster: Cluster): PeerPlan[] {
       if (!isOfDevice && draw(group) >= chance) return [];
       return pick(habitsOfGroup(group, isOfDevice), draw(`${group} habit`));
     });
+    const all = habitsIn({ habits });
     return {
       id: index + 1,
       habits,
-      pods: habits.includes('answersRegisteredPod') ? undefined : knownPods(cluster, draw),
-      usesTcp: isDevice || draw('TCP') < 0.4,
+      pods: all.some((each) => each.followsRegistration) ? undefined : knownPods(cluster, draw),
+      usesTcp: isDevice || all.some((each) => each.needsTcp) || draw('TCP') < 0.4,
       isProbed: draw('probe') < 0.4,
       isIdle: index > 0 && draw('idle') < 0.35,
     };

@@ -51,7 +51,7 @@ function isUnreached(history: History, { peerCalls }: Recording): boolean {
   const { call, invites, outcome, rings, sent } = history;
   const callee = peerCalls.get(call)?.callee;
   const isHasty = sent.some((entry) => isRequest(entry, 'CANCEL') && entry.atMs < invites[0].atMs + HASTY_MS);
-  if (!callee || isHasty || history.isOrderedAt(outcome.atMs)) return false;
+  if (!callee || callee.refusedCalls.has(call) || isHasty || history.isOrderedAt(outcome.atMs)) return false;
   return !sent.some(
     (entry) =>
       endpointsOf(callee.plan).includes(entry.endpoint) &&

@@ -2,9 +2,13 @@ import type { Habits } from '../endpoints/phone-dialog.ts';
 import { addressIn, uriIn, type Field, type SipText } from '../endpoints/sip-text.ts';
 import type { Access } from '../middleboxes.ts';
 import type { Peer } from './peer.ts';
+import { admitRegistered, REGISTERS, registerSlowly } from './registrars.ts';
 
 /** A peer that limits OPTIONS ignores an address that has sent more than so many within this time. */
 const OPTIONS_LIMIT = { count: 20, withinMs: 30_000 };
+
+/** The calls that fill a small trunk. */
+const CHANNELS = 2;
 
 /** The status of a request that gets no response. */
 export const SILENCE = 0;
@@ -26,6 +30,8 @@ export interface Behaviour {
   readonly screen?: (request: SipText, pod: string) => Reaction | undefined;
   /** Whether the peer takes calls from this pod now. */
   readonly serves?: (pod: string) => boolean;
+  /** Whether a pod is registered at the peer now. */
+  readonly hasBindingOf?: (pod: string) => boolean;
   /** For how long a request waits unread. Later messages of its call wait behind it. */
   readonly delayMsOf?: (request: SipText) => number;
 }
@@ -40,6 +46,9 @@ export interface PeerHabit {
   readonly isSelective?: boolean;
   /** The peer sends its own calls only to those pods. */
   readonly callsOnlyThose?: boolean;
+  /** Those pods are the ones that have registered, and not those of its plan. */
+  readonly followsRegistration?: boolean;
+  readonly needsTcp?: boolean;
   /** The peer is a number of servers behind its address, a carrier with a server that only calls, or an account that shares a NAT. */
   readonly shape?: 'farm' | 'carrier' | 'device';
   /** The settings that its target needs. */
@@ -65,13 +74,10 @@ export const PEER_HABITS = {
       screen: (_request, pod) => (knownTo(peer)(pod) ? undefined : { status: 403 }),
     }),
   },
-  answersRegisteredPod: {
-    group: 'network',
-    isSelective: true,
-    callsOnlyThose: true,
-    target: { register: { address: 'pods@registrar.test', via: 'public' } },
-    begin: answerRegisteredPod,
-  },
+  answersRegisteredPod: onlyRegistered({ status: SILENCE }),
+  forbidsUnregistered: onlyRegistered({ status: 403 }),
+  failsUnregistered: onlyRegistered({ status: 500 }),
+  trustsRegisteredConnection: { ...onlyRegistered({ status: 403, needsConnection: true }), needsTcp: true },
   ignoresOptions: {
     group: 'network',
     target: { probe: undefined },
@@ -99,6 +105,8 @@ export const PEER_HABITS = {
   keepsFirstContact: { group: 'moves', begin: keepFirstContact },
 
   slowResponses: { group: 'requests', begin: respondSlowly },
+  registersSlowly: { group: 'requests', target: REGISTERS, begin: registerSlowly },
+  forbidsWhenFull: { group: 'requests', begin: forbidWhenFull },
   deniesOptions: {
     group: 'requests',
     begin: () => respondTo(({ method, toTag }) => method === 'OPTIONS' && toTag !== '', 481),
@@ -137,21 +145,27 @@ function challengeOtherPods(peer: Peer): Behaviour {
   };
 }
 
-function answerRegisteredPod(): Behaviour {
-  const podsByContact = new Map<string, string>();
-  const serves = (pod: string): boolean => [...podsByContact.values()].includes(pod);
-  const register = (request: SipText, pod: string): Reaction => {
-    for (const contact of request.all('Contact'))
-      if (contact.endsWith(';expires=0')) podsByContact.delete(uriIn(contact));
-      else podsByContact.set(uriIn(contact), pod);
-    const fields = [...podsByContact.keys()].map((uri): Field => ['Contact', `<${uri}>;expires=3600`]);
-    return { status: 200, fields };
-  };
+function onlyRegistered(refusal: { status: number; needsConnection?: boolean }): PeerHabit {
   return {
-    serves,
-    screen: (request, pod) => {
-      if (request.method === 'REGISTER') return register(request, pod);
-      return pod === BALANCER || serves(pod) ? undefined : { status: SILENCE };
+    group: 'network',
+    isSelective: true,
+    callsOnlyThose: true,
+    followsRegistration: true,
+    target: REGISTERS,
+    begin: (peer) => admitRegistered(peer, refusal, (pod) => pod === BALANCER),
+  };
+}
+
+/** A repeat of an INVITE gets the response of the first one. */
+function forbidWhenFull(peer: Peer): Behaviour {
+  const isRefused = new Map<string, boolean>();
+  return {
+    screen: ({ branch, call, isInitial }) => {
+      if (!isInitial) return undefined;
+      if (!isRefused.has(branch)) isRefused.set(branch, peer.liveDialogs.length >= CHANNELS);
+      if (!isRefused.get(branch)) return undefined;
+      peer.refusedCalls.add(call);
+      return { status: 403 };
     },
   };
 }

@@ -16,7 +16,7 @@ export interface PeerPlan {
   readonly isIdle?: boolean;
 }
 
-export function habitsIn({ habits }: PeerPlan): PeerHabit[] {
+export function habitsIn({ habits }: Pick<PeerPlan, 'habits'>): PeerHabit[] {
   return habits.map((name) => PEER_HABITS[name]);
 }
 

@@ -27,6 +27,8 @@ export class Peer {
   readonly agents: readonly Agent[];
   /** When it first failed to follow each call to another pod. */
   readonly stayedMs = new Map<string, number>();
+  /** The calls that it has refused for want of a channel. */
+  readonly refusedCalls = new Set<string>();
   readonly after: PhoneSurroundings['after'];
   readonly random: () => number;
   hasVanished = false;
@@ -71,6 +73,14 @@ export class Peer {
 
   serves(pod: string): boolean {
     return !this.hasVanished && this.#behaviours.every(({ serves }) => serves?.(pod) ?? true);
+  }
+
+  hasBindingOf(pod: string): boolean {
+    return this.#behaviours.some(({ hasBindingOf }) => hasBindingOf?.(pod));
+  }
+
+  processOf(pod: string): object {
+    return this.#run.proxy(pod);
   }
 
   dialogOf(request: SipText): PhoneDialog | undefined {

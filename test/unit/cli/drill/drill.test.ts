@@ -12,18 +12,22 @@ async function drill({
   callee = {},
   caller = {},
   pods = {},
+  registers = () => '',
   rehome = {},
   sends = ['requestTo', 'byeTo'],
 } = {}) {
   let isUp = true;
   const outcomes = [];
+  const moves = [];
   const call = {
     pod: 'edge-0',
     find: async () => (isUp ? { owner: call.pod } : undefined),
     listen: async () => [],
     outcomesAt: async (pod) => outcomes.filter((each) => each.pod === pod),
-    moveTo: async (pod) => {
+    whyUnregistered: async (pod) => registers(pod),
+    moveTo: async (pod, registrations) => {
       call.pod = pod;
+      moves.push([pod, ...registrations].join());
       const common = { pod, attempt: outcomes.length, result: 'followed', status: 200, sentThrough: '' };
       for (const leg of [0, 1])
         outcomes.push({ ...common, leg, byeTo: '', requestTo: '', ...(leg === 0 && rehome) });
@@ -68,7 +72,7 @@ async function drill({
     },
     show: () => undefined,
   }).run();
-  return { ...report, text: verdictText(report) };
+  return { ...report, moves, text: verdictText(report) };
 }
 
 describe('A drill', () => {
@@ -130,6 +134,29 @@ describe('A drill', () => {
     ];
     const result = await drill({ callee: { contact: '192.0.2.9:5060' }, pods: { 'edge-1': { contacts } } });
     expect(result.verdict).toBe(verdict);
+  });
+});
+
+describe('A drill with a carrier at which one pod registers', () => {
+  const caller = { registeredAt: 'carrier', pods: [] };
+
+  it('moves the registration with the call', async () => {
+    const { moves, steps, verdict } = await drill({ caller });
+    const results = steps.filter(({ step }) => step === 'register').map((step) => step.caller.result);
+    expect(moves.slice(0, 2)).toEqual(['edge-1,carrier', 'edge-2,carrier']);
+    expect([new Set(results), verdict]).toEqual([new Set(['passed']), 'passed']);
+  });
+
+  it('fails, and names the pod, if the registrar refuses one', async () => {
+    const { text, verdict } = await drill({ caller, registers: (pod) => (pod === 'edge-2' ? '403' : '') });
+    expect(verdict).toBe('failed');
+    expect(text).toContain('has not accepted the REGISTER of edge-2: 403');
+  });
+
+  it('leaves the registration where it is during an upgrade, and says so', async () => {
+    const { moves, text } = await drill({ caller, pods: { 'edge-1': { version: '0.7.0' } } });
+    expect(moves.slice(0, 2)).toEqual(['edge-1', 'edge-2']);
+    expect(text).toContain('Not tested: a move of the registration');
   });
 });
 

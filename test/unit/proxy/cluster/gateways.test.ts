@@ -7,6 +7,7 @@ const SITE_OF = { a: 'fra', b: 'ams', c: 'ams' };
 const gateways = new Gateways({
   leaving: { has: () => false },
   mesh: { pod: 'a', alivePods: () => ['c'], isAlive: (pod) => pod === 'c' },
+  registeredGateways: { accounts: new Map() },
   reach: { judged: new Set() },
   sites: {
     exist: true,

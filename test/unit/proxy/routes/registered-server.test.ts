@@ -60,8 +60,12 @@ function hear(pod: TestPod): TestPod {
 /** The server that a pod sends a new request to, and its Route. */
 function wayOf(pod: TestPod, method = 'INVITE'): [string, string[]] | undefined {
   pod.sent.length = 0;
+  const before = pod.mesh.sent.length;
   const text = requestText(method, 'sip:100@carrier.example', { branch: pod.runtime.random.hex(8) });
   pod.receive(text.replace('Call-ID: x', `Call-ID: ${pod.runtime.random.hex(8)}\r\nEvent: dialog`));
+  // The pod that has registered sends for the others.
+  for (const { message } of pod.mesh.sent.slice(before))
+    if (message.kind === 'emit') pod.pod.wire.send(message.flow, message.text);
   const [way] = [FIRST, SECOND].flatMap((address) =>
     pod.sentTo(address, method).map((request): [string, string[]] => [address, request.list(H.Route)]),
   );
@@ -156,12 +160,13 @@ describe('another pod', () => {
     expect(wayOf(other)).toEqual([FIRST, []]);
   });
 
-  test('that takes over the shard registers at the same server', () => {
+  test('that takes over the last shard registers at the same server', () => {
     const other = hear(newPod());
     other.mesh.lose(SHARD, 'b');
     other.pod.targetRegistrations.start();
     other.mesh.owners.set(SHARD, 'a');
     other.events.dispatch(takenOver([]));
+    other.clock.advance(400);
     expect([FIRST, SECOND].map((address) => other.sentTo(address, 'REGISTER').length)).toEqual([0, 1]);
   });
 
@@ -235,6 +240,7 @@ test('each next pod counts on if the registrar repeats its nonce', () => {
   const counts = [1, 2, 3].map(() => {
     owner = hear(newPod(undefined, { credentials }));
     owner.pod.targetRegistrations.start();
+    owner.clock.advance(400);
     answerRegister(FIRST, 401, [[H.WWWAuthenticate, 'Digest realm="r", nonce="same", qop="auth"']]);
     answerRegister(FIRST, 200);
     return /nc=(\w+)/.exec(owner.sentTo(FIRST, 'REGISTER').at(-1).text)?.[1];

@@ -224,12 +224,13 @@ describe('the owner of the shard', () => {
     expect(registers()).toHaveLength(1);
   });
 
-  test('leaves the registration to the next owner', () => {
+  test('leaves the registration to the next owner, and only asks for the bindings meanwhile', () => {
     accept();
     pod.mesh.owners.set(SHARD, 'b');
     pod.events.dispatch({ kind: 'lost', shard: SHARD, epoch: 10, owner: { pod: 'b', epoch: 10, boot: 'x' } });
+    expect(report()).toMatchObject([{ registered: true, handover: 'Pending' }]);
     pod.clock.advance(10 * MINUTE_MS);
-    expect(registers()).toHaveLength(1);
+    expect(registers().map((each) => each.has(H.Contact))).toEqual([true, false]);
     expect(report()).toEqual([]);
   });
 

@@ -10,7 +10,7 @@ import type { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
 import type { ProxyConfig, TargetAddress } from '../../../../src/schema/config/proxy-config.ts';
 import { buildResponse, H, parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { VirtualClock } from '../../kube/virtual-clock.ts';
-import { FakeMesh, fakeRuntime, loneReach, sitesOf, proxyConfig } from '../fakes.ts';
+import { FakeMesh, fakeRuntime, loneReach, withoutGateways, sitesOf, proxyConfig } from '../fakes.ts';
 
 const FIRST: TargetAddress = { address: '10.0.0.1', port: 5060, transport: 'UDP' };
 const SECOND: TargetAddress = { address: '10.0.0.2', port: 5060, transport: 'UDP' };
@@ -75,6 +75,7 @@ beforeEach(() => {
     mesh: new FakeMesh().view,
     paused,
     reach: loneReach(),
+    registeredGateways: withoutGateways().registered,
     runtime,
     sites: sitesOf(),
     targetHosts: new TargetHosts(new WatchedNames(runtime)),

@@ -90,8 +90,8 @@ function ways(method) {
   ];
 }
 
-function answer({ flow, text }) {
-  pod.receive(buildResponse(message(text), 200), flow);
+function answer({ flow, text }, status = 200) {
+  pod.receive(buildResponse(message(text), status), flow);
 }
 
 describe('a trunk that takes no connections, and whose pod has died,', () => {
@@ -234,6 +234,21 @@ describe('over UDP', () => {
     send(addCall('UDP'), 'BYE');
     expect(ways('BYE')).toEqual([`b UDP ${TRUNK}:5060`]);
   });
+
+  test.each([
+    ['481', 'INFO', [481], 'here'],
+    ['100 and 481', 'INVITE', [100, 481], 'here'],
+    ['100 and 200', 'INVITE', [100, 200], 'b'],
+  ])(
+    'after %s on a later path, other calls begin with the path that knows the dialog',
+    (_what, method, statuses, pod) => {
+      openAtOtherPod(flowFrom(5060, { transport: 'UDP' }));
+      send(addCall('UDP'), method, 1_200);
+      for (const status of statuses) answer(requests(method).at(-1), status);
+      send(addCall('UDP'), 'BYE');
+      expect(ways('BYE')).toEqual([`${pod} UDP ${TRUNK}:5060`]);
+    },
+  );
 
   test('a silent server is not confused with the one at the address in its target', () => {
     send(addCall('UDP', { remoteTarget: 'sip:gw@198.51.100.51', isDirect: false }), 'INFO', 30_000);

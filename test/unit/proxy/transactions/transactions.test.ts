@@ -14,9 +14,14 @@ let sent: string[] = [];
 let failSend: (() => void) | undefined;
 /** Where requests have failed. */
 let failures: string[] = [];
+let addresses: string[] = [];
+
+/** Where requests have gone, without repeats. */
+const receivers = (): string[] => [...new Set(addresses)];
 
 function newTransactions(): Transactions {
-  const send = (_flow: Flow, text: string, failed?: () => void): void => {
+  const send = (flow: Flow, text: string, failed?: () => void): void => {
+    addresses.push(flow.address);
     sent.push(text);
     failSend = failed;
   };
@@ -69,6 +74,7 @@ beforeEach(() => {
   sent = [];
   failSend = undefined;
   failures = [];
+  addresses = [];
 });
 
 describe('a request that was sent', () => {
@@ -155,9 +161,7 @@ describe('a request whose connection is refused', () => {
     const other: Flow = { ...FLOW, transport: 'TCP', address: '192.0.2.2', port: 5071 };
     expect(send(overTcp(), other)).toEqual([]);
     expect(sent).toEqual([overTcp(), overTcp()]);
-    expect(failures).toEqual([FLOW.address]);
-    failSend?.();
-    expect(failures).toEqual([FLOW.address, '192.0.2.2']);
+    expect([receivers(), failures]).toEqual([[FLOW.address, '192.0.2.2'], []]);
   });
 
   it('goes over UDP even if it is large', () => {
@@ -195,11 +199,11 @@ describe('a request to a server that stays silent', () => {
     (method) => {
       const { heard, transactions } = send(method);
       clock.advance(3_900);
-      expect(failures).toEqual([]);
+      expect(receivers()).toEqual([FLOW.address]);
       clock.advance(150);
-      expect(failures).toEqual([FLOW.address]);
+      expect(receivers()).toEqual([FLOW.address, '192.0.2.2']);
       clock.advance(4_050);
-      expect(failures).toEqual([FLOW.address, '192.0.2.2']);
+      expect(receivers()).toEqual([FLOW.address, '192.0.2.2', '192.0.2.3']);
       clock.advance(23_800);
       expect(heard).toEqual([]);
       clock.advance(500);
@@ -212,7 +216,7 @@ describe('a request to a server that stays silent', () => {
     const { transactions } = send(method);
     transactions.receiveResponse(parsed('SIP/2.0 100 Trying', method));
     clock.advance(31_000);
-    expect(failures).toEqual([]);
+    expect(receivers()).toEqual([FLOW.address]);
   });
 
   it('waits for the lease', () => {
@@ -222,7 +226,7 @@ describe('a request to a server that stays silent', () => {
     expect(sent).toHaveLength(1);
     leased = true;
     clock.advance(3_100);
-    expect(failures).toEqual([FLOW.address]);
+    expect(receivers()).toEqual([FLOW.address, '192.0.2.2']);
   });
 
   it('fails after 4 s if its sender has another address to try', () => {

@@ -104,6 +104,47 @@ describe('if a carrier admits only the present pods,', () => {
   });
 });
 
+describe('the pod that has registered at a carrier', () => {
+  /** Without a shard, the pod reports this state of the handover. */
+  function holding(cluster, handover) {
+    const pod = cluster.pod('edge-0');
+    const state = { handover };
+    Object.defineProperty(pod, 'targetRegistrations', {
+      get: () => {
+        const own = { target: 'carrier', registered: true, why: '' };
+        if (cluster.owned()['edge-0'].length > 0) return [own];
+        return state.handover ? [{ ...own, ...state }] : [];
+      },
+    });
+    return state;
+  }
+
+  test('holds up no eviction while it is in service', () => {
+    const cluster = withCalls();
+    holding(cluster, undefined);
+    cluster.run(1);
+    expect([waitsIn(cluster), drain(cluster, ['n1'], { cordons: false }).empty]).toEqual([[], true]);
+  });
+
+  test.each([
+    ['Pending', 'CallsMoving', 0],
+    ['Failed', 'OnlyPath', 1],
+  ])(
+    'stays without its calls while the handover is %s, and leaves after that',
+    (handover, reason, problems) => {
+      const cluster = withCalls({ drain: { callWait: '10s' } });
+      const state = holding(cluster, handover);
+      cluster.node('n1').unschedulable = true;
+      cluster.run(1);
+      expect(drain(cluster, ['n1'], { limitTicks: 40 }).empty).toBe(false);
+      expect([cluster.owned()['edge-0'], statusOf(cluster, 'edge-0').waitsFor]).toEqual([[], reason]);
+      expect(waitsIn(cluster)).toHaveLength(problems);
+      state.handover = undefined;
+      expect(drain(cluster, ['n1']).empty).toBe(true);
+    },
+  );
+});
+
 describe('a pod whose brake holds its calls', () => {
   test('is not evicted until drain.callWait is over, and then has to move them', () => {
     const cluster = withCalls({ drain: { callWait: '30s' } });
