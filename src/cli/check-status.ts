@@ -11,6 +11,7 @@ import { clusterSource, nameOfSource, type ClusterSource } from './find-pods.ts'
 import { problemListText } from './problems-text.ts';
 import { isNamed } from './show-reports.ts';
 import { explainedProblems, type Explained } from './status/explained-problems.ts';
+import { missingPods } from './status/pod-rows.ts';
 
 /** The exit codes that Nagios and the systems like it expect. */
 const CODES = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
@@ -61,10 +62,11 @@ async function verdictOf(
   if (worst) return { code: CODES[worst], problems, listed, summary: '' };
   if (reports.some((pod) => !pod.problems)) return unknown('pods of an earlier release list no problems');
   const ready = reports.filter((pod) => pod.ready).length;
+  const down = missingPods(reports, silent).filter(({ state }) => state === 'down').length;
   return {
     code: CODES.ok,
     problems,
     listed,
-    summary: `OK: no problems; ${ready} of ${reports.length} pods are ready\n`,
+    summary: `OK: no problems; ${ready} of ${reports.length + down} pods are ready\n`,
   };
 }

@@ -39,6 +39,8 @@ const EXPOSING: Kinds = [
   'PeerNotFollowing',
   'RosterDiffers',
 ];
+/** If these are critical, CDRs are being lost. */
+const OF_CDRS: Kinds = ['CdrsDropped', 'OutputFailing'];
 /** The first line names at most so many targets. */
 const MAX_NAMED = 2;
 
@@ -56,7 +58,7 @@ export function verdictOf(pods: readonly PodDetails[], entries: readonly Entry[]
   if (harm !== undefined)
     return { text: `${harm} Other calls work, ${gap ? 'but' : 'and'} ${protection}.`, tone: 'bad' };
   const text = `Calls work, ${gap ? 'but' : 'and'} ${protection}.`;
-  if (problems.some(({ kind }) => kind === 'CdrsDropped'))
+  if (problems.filter(isOf(OF_CDRS)).some(({ severity }) => severity === 'critical'))
     return { text: `CDRs are being lost. ${text}`, tone: 'bad' };
   return { text, tone: gap ? 'warn' : 'good' };
 }
@@ -79,7 +81,7 @@ function harmIn(problems: readonly Entry[]): string | undefined {
       ? `Target ${targets.join()} does not work.`
       : `Targets ${targets.join(' and ')} do not work.`;
   if (failing.length > 0) return 'Some calls fail.';
-  const isHarmless = isOf([...EXPOSING, 'CdrsDropped']);
+  const isHarmless = isOf([...EXPOSING, ...OF_CDRS]);
   return problems.some((each) => each.severity === 'critical' && !isHarmless(each))
     ? 'Some calls may fail.'
     : undefined;

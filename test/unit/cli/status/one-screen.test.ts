@@ -121,6 +121,9 @@ test('a planned replacement is one note', async () => {
     expect.stringMatching(/^NOTE: edge-0/),
     '',
   ]);
+  expect((await status(withoutFirst({ notes }), '--check'))[0]).toBe(
+    'OK: no problems; 2 of 3 pods are ready',
+  );
 });
 
 test('a dead carrier is one problem with its results', async () => {
@@ -164,6 +167,8 @@ test.each([
   ['CallsRefused', 'warning', /^Some calls fail\./],
   ['CallsRefused', 'note', /^Calls work, and/],
   ['CdrsDropped', 'critical', /^CDRs are being lost\. Calls work/],
+  ['OutputFailing', 'critical', /^CDRs are being lost\. Calls work/],
+  ['OutputFailing', 'warning', /^Calls work, and/],
   ['OfALaterRelease', 'critical', /^Some calls may fail\./],
   ['PathBroken', 'critical', /^Calls work, but not all are protected/],
   ['PathBroken', 'warning', /^Calls work, and/],
