@@ -300,7 +300,7 @@ export const PROBLEM_KINDS = {
     afterMs: SETTLING_MS,
   },
   TooFewDescriptors: {
-    severity: 'warning',
+    severity: 'critical',
     cost: 'Some endpoints cannot connect over TCP, TLS or WebSocket. Calls over UDP and over open connections go on.',
     action:
       'Raise the limit on open files, such as LimitNOFILE of the systemd unit, unless the log names the source of a flood.',
