@@ -2,6 +2,7 @@ import { CDR_RULES } from './rules/cdr-rules.ts';
 import { DIALOG_RULES } from './rules/dialog-rules.ts';
 import { HEALING_RULES } from './rules/healing-rules.ts';
 import { History, type CdrSummary, type Observations, type WireEntry } from './rules/history.ts';
+import { MEDIA_RULES } from './rules/media-rules.ts';
 import { SERVER_RULES } from './rules/server-rules.ts';
 import { SETUP_RULES } from './rules/setup-rules.ts';
 import { THIRD_PARTY_RULES } from './rules/third-party-rules.ts';
@@ -14,6 +15,7 @@ export const RULES = {
   ...DIALOG_RULES,
   ...SERVER_RULES,
   ...TRANSFER_RULES,
+  ...MEDIA_RULES,
   ...THIRD_PARTY_RULES,
   ...CDR_RULES,
   ...HEALING_RULES,

@@ -33,6 +33,8 @@ export interface Access {
   readonly respondsThrough?: string | undefined;
   /** The endpoint fails all open requests of a connection that ends. Otherwise it fails only those that it could not write. */
   readonly failsOpenRequests?: boolean;
+  /** An ICMP error from the host of a dead pod ends a transaction at once. */
+  readonly seesClosedPorts?: boolean;
   /** Is called when a connection of the endpoint has ended. */
   readonly onClosed?: (() => void) | undefined;
 }

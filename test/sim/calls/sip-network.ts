@@ -205,10 +205,16 @@ export class SipNetwork {
     const entry = { atMs: this.#network.nowMs, isSent: true, endpoint, pod, message };
     const fail = this.#reset.bind(this, entry);
     this.wire.push(entry);
-    if (flow) {
+    if (flow && !this.#getsIcmpError(entry)) {
       this.middleboxes.noteSent(flow, message, fail);
       this.#carry(entry, this.#arriveAlong.bind(this, flow, entry));
     } else this.#turnAway(entry, 1, fail);
+  }
+
+  #getsIcmpError({ endpoint, message, pod }: WireEntry): boolean {
+    if (message.isOverTcp || !this.#endpoints.get(endpoint)?.access?.seesClosedPorts) return false;
+    const loop = this.#proxyOf(podAt(pod))?.loop;
+    return loop?.hasEnded === true && !loop.isHostDown;
   }
 
   #arriveAlong(flow: SimFlow, entry: WireEntry): void {

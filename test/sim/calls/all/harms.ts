@@ -39,6 +39,7 @@ const KINDS = {
     'a call with consent goes on',
     'a transfer leaves exactly one other party',
     'a transferred call has a codec and the directions that its ends want',
+    'without holds, a call has the media that it began with',
     OUTLIVED,
   ],
   'wrong, missing or second CDR': [

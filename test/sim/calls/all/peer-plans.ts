@@ -6,7 +6,7 @@ import type { Scenario } from './scenario.ts';
 import { SITE_OF } from './setup.ts';
 
 /** The chance that a peer has a habit of each group. */
-const CHANCES: Record<PeerHabit['group'], number> = { network: 0.8, moves: 0.35, requests: 0.45 };
+const CHANCES: Record<PeerHabit['group'], number> = { network: 0.8, moves: 0.35, requests: 0.45, media: 0.5 };
 
 type Cluster = Pick<Scenario, 'pods' | 'seed' | 'traits'>;
 

@@ -305,6 +305,24 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     needs: ['farm'],
     shows: 'no call ends on the word of a third party',
   },
+  'an endpoint is offered the mirror of its own hold': {
+    edits: [['dialog/own-offer.ts', '!isHeldBy(record, leg)', 'true']],
+    faults: 'crash',
+    needs: ['remembersDirection'],
+    shows: 'left the call sendonly',
+  },
+  'the settings choose the profile of every offer': {
+    edits: [['proxy/media/engines/rtpengine-profiles.ts', "sdp === ''", 'true']],
+    faults: 'none',
+    needs: ['offersOtherProfile', 'relays'],
+    shows: 'left the call with RTP/AVP',
+  },
+  'a server that passes re-INVITEs on is re-homed by one': {
+    edits: [['rehoming/user-agents.ts', "['freeswitch', 'passesReinvitesOn'],", '']],
+    faults: 'crash',
+    needs: ['likeFreeSwitch'],
+    shows: 'in a coupled call',
+  },
   'the call file restores nothing': {
     edits: [['mesh/protocol/restore.ts', 'history }: SavedPart): void {', '$& return;']],
     needs: ['crashAll'],

@@ -1,6 +1,8 @@
 import type { Habits } from '../endpoints/phone-dialog.ts';
 import { addressIn, uriIn, type Field, type SipText } from '../endpoints/sip-text.ts';
 import type { Access } from '../middleboxes.ts';
+import type { SessionHabits } from '../servers/strict-session.ts';
+import { imitateFreeSwitch } from './freeswitch.ts';
 import type { Peer } from './peer.ts';
 import { admitRegistered, REGISTERS, registerSlowly } from './registrars.ts';
 
@@ -26,6 +28,7 @@ export interface Reaction {
 export interface Behaviour {
   readonly access?: Access;
   readonly userAgent?: Partial<Habits>;
+  readonly session?: SessionHabits;
   /** Sees each request of a pod first. Undefined leaves the request to the user agent. */
   readonly screen?: (request: SipText, pod: string) => Reaction | undefined;
   /** Whether the peer takes calls from this pod now. */
@@ -39,7 +42,7 @@ export interface Behaviour {
 /** A way in which a real peer is imperfect. */
 export interface PeerHabit {
   /** A random peer has at most one habit of each group. */
-  readonly group: 'network' | 'moves' | 'requests';
+  readonly group: 'network' | 'moves' | 'requests' | 'media';
   /** Random runs draw it so many times as often as other habits. */
   readonly weight?: number;
   /** The peer takes calls from only some pods. */
@@ -113,6 +116,10 @@ export const PEER_HABITS = {
   },
   likeLiveKit: { group: 'requests', begin: imitateLiveKit },
   likeAsterisk: { group: 'requests', begin: imitateAsterisk },
+
+  remembersDirection: { group: 'media', begin: () => ({ session: { remembersDirection: true } }) },
+  offersOtherProfile: { group: 'media', begin: () => ({ session: { profile: 'RTP/AVPF' } }) },
+  likeFreeSwitch: { group: 'media', begin: imitateFreeSwitch },
 } satisfies Record<string, PeerHabit>;
 
 export type HabitName = keyof typeof PEER_HABITS;

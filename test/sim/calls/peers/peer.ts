@@ -5,6 +5,7 @@ import type { Phones } from '../endpoints/phones.ts';
 import { writeResponse, type SipText } from '../endpoints/sip-text.ts';
 import type { Access } from '../middleboxes.ts';
 import { Agent } from '../servers/agent.ts';
+import { strictSessions, withHabits } from '../servers/strict-session.ts';
 import { podAt, SERVICE } from '../sip-network.ts';
 import { BALANCER, isProbe, SILENCE, type Behaviour, type Reaction } from './habits.ts';
 import {
@@ -117,8 +118,10 @@ export class Peer {
   #connect(address: string, habits: Partial<Habits>, access: Access): Agent {
     const { people, sip } = this.#run;
     const around = sip.surroundings(address);
+    const session = Object.assign({}, ...this.#behaviours.map((each) => each.session));
     const agent = new Agent(around, (call) => ({ ...people.planOf(call), consents: false }), {
       ...habits,
+      sessionOf: withHabits(habits.sessionOf ?? strictSessions(address), session),
       usesTcp: this.plan.usesTcp,
     });
     const read = (message: SipText, from: string, source: string): void => {

@@ -6,6 +6,10 @@ export function formatsIn(sdp: string): string[] {
   return /^m=audio \S+ \S+ ([\d ]+)/m.exec(sdp)?.[1].split(' ') ?? [];
 }
 
+export function profileIn(sdp: string): string | undefined {
+  return /^m=audio \S+ (\S+)/m.exec(sdp)?.[1];
+}
+
 /** Hosts differ in their ports, so that the judge can tell whose port an endpoint is told. */
 function portAt(host: string): number {
   return 4_000 + 2 * host.split('.').reduce((sum, part) => sum + Number(part), 0);
@@ -15,6 +19,11 @@ function portAt(host: string): number {
 export class StrictSession implements Session {
   /** The only address that it accepts in offers; '' for any. */
   boundTo = '';
+  /** That of its offers. It takes over that of each offer which it answers. */
+  profile = 'RTP/AVP';
+  /** After an offer of `recvonly`, its own offers are `sendonly`, until another offer comes. */
+  remembersDirection = false;
+  #wasOfferedRecvonly = false;
   readonly #tag: string;
   readonly #host: string;
   #holds = false;
@@ -30,7 +39,10 @@ export class StrictSession implements Session {
 
   offer(direction: 'sendonly' | 'sendrecv'): string {
     this.#holds = direction === 'sendonly';
-    return this.#describe(direction, this.#codecs);
+    return this.#describe(
+      this.remembersDirection && this.#wasOfferedRecvonly ? 'sendonly' : direction,
+      this.#codecs,
+    );
   }
 
   answer(offer: string): string | undefined {
@@ -40,12 +52,14 @@ export class StrictSession implements Session {
     const common =
       offer === '' ? this.#codecs : formatsIn(offer).filter((each) => this.#codecs.includes(each));
     if (common.length === 0) return undefined;
+    this.profile = profileIn(offer) ?? this.profile;
+    if (offer !== '') this.#wasOfferedRecvonly = /^a=recvonly/m.test(offer);
     if (sends) return this.#describe(receives ? 'sendrecv' : 'sendonly', common);
     return this.#describe(receives ? 'recvonly' : 'inactive', common);
   }
 
   #describe(direction: string, codecs: readonly string[]): string {
-    const summary = [direction, ...codecs].join();
+    const summary = [direction, this.profile, ...codecs].join();
     if (summary !== this.#last) this.#version++;
     this.#last = summary;
     const lines = [
@@ -54,7 +68,7 @@ export class StrictSession implements Session {
       's=-',
       `c=IN IP4 ${this.#host}`,
       't=0 0',
-      `m=audio ${portAt(this.#host)} RTP/AVP ${codecs.join(' ')}`,
+      `m=audio ${portAt(this.#host)} ${this.profile} ${codecs.join(' ')}`,
       `a=${direction}`,
     ];
     return lines.map((line) => `${line}\r\n`).join('');
@@ -68,5 +82,21 @@ export function strictSessions(address: string, codecs?: readonly string[]): (ta
     const session = sessions.get(tag) ?? new StrictSession(tag, address, codecs);
     sessions.set(tag, session);
     return session;
+  };
+}
+
+/** In what the sessions of user agents differ. */
+export type SessionHabits = Partial<Pick<StrictSession, 'profile' | 'remembersDirection'>>;
+
+/** The same sessions, each of which begins with these habits. */
+export function withHabits(
+  sessionOf: (tag: string) => Session,
+  habits: SessionHabits,
+): (tag: string) => Session {
+  const begun = new Set<string>();
+  return (tag) => {
+    if (!begun.has(tag)) Object.assign(sessionOf(tag), habits);
+    begun.add(tag);
+    return sessionOf(tag);
   };
 }
