@@ -1,5 +1,5 @@
 import { isEarlierVersion } from '../sip/index.ts';
-import { noteUsedVersion } from './continued-session.ts';
+import { countVersions, descriptionFor, noteUsedVersion } from './continued-session.ts';
 import { changesOf, replacementAt } from './either-leg.ts';
 import type { DialogRecord, EditableLeg, EditableRecord, LegIndex } from './record.ts';
 
@@ -59,7 +59,16 @@ export function mergeCarried(own: EditableRecord, carried: EditableRecord): Edit
   const stays = caller.callId === carried.legs[0].callId ? 0 : 1;
   const dropped = (isNewer ? own : carried).legs[stays].sdpSent;
   if (isEarlierVersion(merged.legs[stays].sdpSent, dropped)) noteUsedVersion(merged, stays, dropped);
+  if (isNewer) keepCounting(merged, own);
   return merged;
+}
+
+/** The owner has made offers of its own, whose versions are in none of its descriptions. */
+function keepCounting(merged: EditableRecord, own: DialogRecord): void {
+  if (own.continuedSession?.hasFirstEndpoints !== true) return;
+  countVersions(merged);
+  for (const leg of [0, 1] as const)
+    noteUsedVersion(merged, leg, descriptionFor(own, leg, own.legs[leg].sdpSent));
 }
 
 /** The owner may have inherited the transfer that the partitioned pod could not finish without a lease. */

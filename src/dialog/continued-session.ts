@@ -7,6 +7,7 @@ import {
   parseStreams,
   versionOf,
   withoutTypes,
+  withVersion,
 } from '../sip/index.ts';
 import { replacementAt } from './either-leg.ts';
 import { isHeldBy } from './holds.ts';
@@ -57,8 +58,8 @@ export function countVersions(record: EditableRecord): void {
   record.continuedSession ??= {
     payloadTypes: [],
     calleePayloadTypes: [],
-    callerVersion: record.replacement?.offeredVersion ?? '',
-    calleeVersion: record.callerReplacement?.offeredVersion ?? '',
+    callerVersion: record.replacement?.offeredVersion ?? record.legs[0].versionDuringHold,
+    calleeVersion: record.callerReplacement?.offeredVersion ?? record.legs[1].versionDuringHold,
     hasFirstEndpoints: true,
   };
 }
@@ -98,17 +99,27 @@ export function repeatedDescription(record: EditableRecord, index: LegIndex): st
   return leg.sdpSent;
 }
 
+/** Another offer is to go in place of a changed description that the endpoint has not got. It takes that version, so that none is skipped. */
+export function freeUnsentVersion({ continuedSession, legs }: EditableRecord, index: LegIndex): void {
+  const leg = legs[index];
+  const version = BigInt(versionOf(leg.sdpSent));
+  if (leg.isOfferDue && version > BigInt(continuedSession?.[versionKeyOf(index)] ?? ''))
+    leg.sdpSent = withVersion(leg.sdpSent, version - 1n);
+}
+
 /** Notes an offer that the endpoint of a leg has got: even if it refuses, no other description may have that version. */
 export function noteUsedVersion(record: EditableRecord, leg: LegIndex, offer: string): void {
   if (offer === '') return;
-  // The next offer of the pod to an endpoint that holds the call would have this version.
-  if (isHeldBy(record, leg) && !record.media && record.state === 'confirmed') countVersions(record);
   const { continuedSession, legs, media } = record;
   const replacement = replacementAt(record, otherLeg(leg));
-  if (continuedSession)
-    record.continuedSession = { ...continuedSession, [versionKeyOf(leg)]: versionOf(offer) };
-  else if (replacement) replacement.offeredVersion = versionOf(offer);
-  if (continuedSession || !media) return;
+  if (continuedSession) {
+    if (BigInt(versionOf(offer)) > BigInt(continuedSession[versionKeyOf(leg)]))
+      record.continuedSession = { ...continuedSession, [versionKeyOf(leg)]: versionOf(offer) };
+    return;
+  }
+  if (replacement) replacement.offeredVersion = versionOf(offer);
+  else if (isHeldBy(record, leg)) legs[leg].versionDuringHold = versionOf(offer);
+  if (!media) return;
   // With a relay the pod counts the versions, from that of the description in force.
   const { sdpSent } = legs[leg];
   const following = followingDescription(sdpSent, sdpSent, versionOf(offer));

@@ -98,6 +98,7 @@ export function emptyLeg(): EditableLeg {
     firstContact: '',
     sdpOriginal: '',
     isOfferDue: false,
+    versionDuringHold: '',
     target: '',
     server: undefined,
     serverName: '',

@@ -118,6 +118,8 @@ export interface Leg extends RecordPart {
   readonly sdpOriginal: string;
   /** The pod has changed `sdpSent`, and the endpoint has yet to accept that in a re-INVITE. */
   readonly isOfferDue: boolean;
+  /** Version of the last offer that the endpoint has got and perhaps refused while it held the call; '' for none. */
+  readonly versionDuringHold: string;
 
   /** Allow, Supported and User-Agent of the endpoint, '' when unknown. */
   readonly allow: string;

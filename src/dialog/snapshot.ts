@@ -189,6 +189,7 @@ const legFields: Fields<Stored<Leg>> = {
   aliveMs: [56, uint],
   isUnconfirmed: [57, flag],
   isOfferDue: [110, flag],
+  versionDuringHold: [111, text],
   lastInvite: [58, optional(struct<AcceptedInvite>({ cseq: [1, uint], atMs: [2, uint] }))],
 };
 

@@ -1,9 +1,9 @@
 import { buildCancel } from '../dialog/cancel.ts';
-import { repeatedDescription } from '../dialog/continued-session.ts';
+import { noteUsedVersion, repeatedDescription } from '../dialog/continued-session.ts';
 import { takeCSeq } from '../dialog/epoch-cseq.ts';
 import { withBranch, type Hop } from '../dialog/hop.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
-import { offerDuringHold } from '../dialog/own-offer.ts';
+import { offerDuringHold, skipMissedVersions } from '../dialog/own-offer.ts';
 import { otherLeg, type Leg, type LegIndex, type Subscription } from '../dialog/record.ts';
 import { refreshHeaders } from '../dialog/subscription.ts';
 import {
@@ -19,7 +19,7 @@ import {
 import { createBranch } from './branch.ts';
 import type { RehomeEffect } from './effect.ts';
 import { unansweredOffer } from './finish-inherited.ts';
-import type { LegProgress, RehomeJob } from './job.ts';
+import { mayLackDescriptions, type LegProgress, type RehomeJob } from './job.ts';
 import { ruleFor } from './method.ts';
 import { transactionLifeMs } from './policy.ts';
 
@@ -75,13 +75,17 @@ function takeOffer(job: RehomeJob, progress: LegProgress): string {
   if (progress.direction === 'wanted') progress.direction = 'asSent';
   progress.offered = method === 'INVITE' && !asksForOffer(job, progress) ? offerFor(job, leg) : '';
   if (progress.offered === '' || unansweredOffer(job, leg) !== undefined) return progress.offered;
+  // Only an answer may have shown the hold.
+  if (!record.continuedSession && mayLackDescriptions(job.owner)) skipMissedVersions(record);
   const wanted =
     progress.direction === 'mirrored' ? undefined : offerDuringHold(record, leg, progress.offered);
   if (wanted !== undefined) {
     progress.direction = 'wanted';
+    progress.offered = record.legs[leg].sdpSent;
     return wanted;
   }
   if (record.continuedSession) progress.offered = repeatedDescription(record, leg);
+  if (progress.direction === 'mirrored') noteUsedVersion(record, leg, progress.offered);
   return progress.offered;
 }
 

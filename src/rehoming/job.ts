@@ -1,5 +1,6 @@
 import { nextCSeq, takeOverRecord } from '../dialog/epoch-cseq.ts';
 import type { LegHop } from '../dialog/hop.ts';
+import { skipMissedVersions } from '../dialog/own-offer.ts';
 import type {
   AcceptedInvite,
   DialogRecord,
@@ -25,6 +26,8 @@ export interface NewOwner {
   isStale: boolean;
   /** The former owner has failed, and acknowledges no repeated 2xx. */
   hasFailed?: boolean;
+  /** The former owner has only fallen silent, and may have gone on with the call behind a network partition. */
+  mayBeAlive?: boolean;
   /** A leg that gets a request although it is home, because the pod has to refresh its session (RFC 4028 §10). */
   refresh?: LegIndex;
   /** Whether the call gets another media relay, or may need one: then one re-INVITE can tell an endpoint both. */
@@ -141,6 +144,7 @@ export function createJob(
       : [],
   );
   takeOverRecord(record, owner.epoch, owner.inSync);
+  if (mayLackDescriptions(owner)) skipMissedVersions(record);
   const away = legsAway(record, owner);
   const inherited = inheritedOf(record, policy, nowMs);
   return {
@@ -159,6 +163,11 @@ export function createJob(
     state: record.state === 'confirmed' ? 'active' : 'over',
     wakeAtMs: Infinity,
   };
+}
+
+/** Whether the endpoints may have got descriptions that the copy does not have. */
+export function mayLackDescriptions({ inSync, isStale, mayBeAlive }: NewOwner): boolean {
+  return mayBeAlive === true || !inSync || isStale;
 }
 
 /** The re-INVITE of an endpoint is copied before it leaves, but not a re-home or refresh of the pod's own. */

@@ -107,7 +107,7 @@ function onGo(job: RehomeJob, progress: LegProgress, context: JobContext): Rehom
   const request = sendAttempt(job, progress, context.nowMs, context.random);
   if (request === undefined) return [release(progress), ...refuse(job, progress, 0, context)];
   // The next owner must not give the version of that offer to another description.
-  const saves: RehomeEffect[] = progress.direction === 'wanted' ? [{ type: 'changed' }] : [];
+  const saves: RehomeEffect[] = progress.direction === 'asSent' ? [] : [{ type: 'changed' }];
   return [...saves, ...repeatLastAcks(job, progress.leg, context), request];
 }
 

@@ -87,6 +87,7 @@ export function switchServer(
   record.open = [];
   record.refers = [];
   other.secret = server.callerSecret;
+  other.isOfferDue ||= other.sdpSent !== server.leg.sdpReceived;
   other.sdpSent = server.leg.sdpReceived;
   if (!server.media) return;
   record.media = server.media;
@@ -129,6 +130,7 @@ export function switchBack(record: EditableRecord, leg: LegIndex): boolean {
   record.legs[leg] = former.leg;
   other.secret = former.callerSecret;
   other.sdpSent = callerSdp;
+  other.isOfferDue = false;
   if (former.media) {
     record.media = former.media;
     other.sdpReceived = former.leg.sdpSent;

@@ -59,6 +59,7 @@ export {
   nextDescription,
   versionOf,
   withNextVersion,
+  withVersion,
 } from './session-description.ts';
 export { formatSessionExpires, parseSessionExpires, type SessionExpires } from './session-expires.ts';
 export {

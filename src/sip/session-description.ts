@@ -31,9 +31,13 @@ export function followingDescription(sdp: string, last: string, usedVersion: str
 
 /** The same description with the next version, which makes its receiver answer anew. */
 export function withNextVersion(sdp: string): string {
+  return withVersion(sdp, BigInt(versionOf(sdp)) + 1n);
+}
+
+export function withVersion(sdp: string, version: bigint): string {
   return sdp.replace(
     ORIGIN_PARTS,
-    (_line, start: string, version: string, rest: string) => start + String(BigInt(version) + 1n) + rest,
+    (_line, start: string, _old, rest: string) => start + String(version) + rest,
   );
 }
 

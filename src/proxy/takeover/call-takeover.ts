@@ -299,7 +299,9 @@ export class CallTakeover {
       rehoming.policy.body === 'Inbound' ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
     call.slot.makeWay('rehome');
     const awaitsRelay = mediaMoves.mayNeedRelay(call, target, deadOwner !== undefined);
-    if (!rehoming.begin(call, { ...owner, awaitsRelay }, progress)) progress.settled(call, 'rehomed');
+    const mayBeAlive = mesh.bootOf(owned.previous) === deadOwner?.boot;
+    if (!rehoming.begin(call, { ...owner, awaitsRelay, mayBeAlive }, progress))
+      progress.settled(call, 'rehomed');
     this.#parts.operations.resume(call, isStale);
   }
 

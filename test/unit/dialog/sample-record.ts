@@ -51,6 +51,7 @@ const caller: Leg = {
   firstPeer: undefined,
   firstContact: '',
   isOfferDue: false,
+  versionDuringHold: '',
   aliases: '',
   aliveMs: 0,
   isUnconfirmed: false,

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { mergeCarried } from '../../../src/dialog/carried-record.ts';
 import { descriptionFor, fittedTo } from '../../../src/dialog/continued-session.ts';
 import type { DialogRecord } from '../../../src/dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../../src/dialog/snapshot.ts';
@@ -73,6 +74,29 @@ test('the versions go on rising at the next owner, and in the next description o
   const second = takenOver(takenOver(heldByCaller()), 5);
   expect(offers(second)[0]).toEqual(['sendrecv 10']);
   expect(descriptionFor(second.record, 0, ofCallee('recvonly'))).toBe(ofCallee('recvonly', 11));
+});
+
+test('the offer of another relay to an endpoint that holds skips no version', () => {
+  const before = heldByCaller();
+  const moved = ofCallee('recvonly', 9).replace('5000', '6000');
+  Object.assign(before.record.legs[0], { sdpSent: moved, isOfferDue: true });
+  const call = takenOver(before);
+  call.accept(0, ofCaller('sendonly'));
+  expect([offers(call)[0], call.job.legs[0].phase]).toEqual([['sendrecv 9'], 'home']);
+  expect(versionOf(descriptionFor(call.record, 0, moved))).toBe('10');
+});
+
+test('versions that a silent owner may have used are skipped, and stay so when it is back', () => {
+  const carried = { ...heldByCaller().record, negotiatedMs: 1 };
+  const call = new RehomedCall(heldByCaller().record, { mayBeAlive: true }).begin();
+  expect(offers(call)).toEqual([['sendrecv 1009'], ['sendonly 1003']]);
+  const merged = mergeCarried(call.job.record, carried);
+  expect(Number(versionOf(descriptionFor(merged, 0, ofCallee('sendrecv', 9))))).toBeGreaterThan(1009);
+});
+
+test('a call without a hold keeps its versions after a silent owner', () => {
+  const call = new RehomedCall(answeredCall().record, { mayBeAlive: true }).begin();
+  expect([offers(call), call.record.continuedSession]).toEqual([[['sendrecv 7'], ['sendrecv 1']], undefined]);
 });
 
 test('the answer to an offer that the pod has asked for has a higher version than its own last offer', () => {
