@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { PeerWorld } from './peers/peer-world.ts';
 
-describe('Trace 190: FreeSWITCH passes re-INVITEs on between two calls, and their pod dies', () => {
+describe('Trace 178: FreeSWITCH passes re-INVITEs on between two calls, and their pod dies', () => {
   it('both calls go on, and FreeSWITCH gets no re-INVITE', async () => {
     const run = await PeerWorld.with([{ id: 1, habits: ['likeFreeSwitch'] }]);
     const [peer] = run.peers;
@@ -21,12 +21,12 @@ describe('Trace 190: FreeSWITCH passes re-INVITEs on between two calls, and thei
   });
 });
 
-describe('Trace 191: a call is on hold when A dies, and is resumed', () => {
+describe('Trace 179: a call is on hold when A dies, and is resumed', () => {
   it.each([[['callee']], [['caller']], [['callee', 'caller']], [['caller', 'callee']]])(
-    'after holds by %j, both ends hear each other, although the callee remembers directions',
+    'after holds by %j, both ends hear each other, although they remember directions',
     async (holders) => {
-      const run = await PeerWorld.with([{ id: 1, habits: ['remembersDirection'] }]);
-      const call = run.callTo(run.peers[0], 'A');
+      const run = await PeerWorld.with([1, 2].map((id) => ({ id, habits: ['remembersDirection'] })));
+      const call = run.callFrom(run.peers[0], 'A', run.peers[1]);
       const offer = async (direction: 'sendonly' | 'sendrecv'): Promise<void> => {
         for (const side of holders) {
           await run.run(1_000);
