@@ -8,7 +8,7 @@ import { SIPJS_HANDLER } from './manual.ts';
 const BUILT = join(ROOT, 'node_modules/.cache/stacks');
 const SOURCES = join(ROOT, 'test/interop/drivers');
 
-export type Command = 'bye' | 'call' | 'options';
+export type Command = 'bye' | 'call' | 'hold' | 'options' | 'resume';
 export type StackEvent = 'ended' | 'ready' | 'registered' | 'up';
 
 /** The arguments of a driver. */

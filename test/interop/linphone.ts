@@ -13,7 +13,7 @@ export function linphone(account: Account, folder: string): Driver {
     command: ['stdbuf', '-oL', 'linphonec', '-a', '-d', '5', '-c', join(home, 'rc')],
     env: { HOME: home },
     firstLine: 'soundcard use files',
-    lines: { call: `call sip:${user}@${server};transport=${transport}`, bye: 'terminate' },
+    lines: { call: `call sip:${user}@${server};transport=${transport}`, bye: 'terminate', hold: 'pause' },
     events: {
       registered: /to \[?LinphoneRegistrationOk/,
       up: /to LinphoneCallConnected/,

@@ -6,6 +6,7 @@ import { pause, until } from '../../workbench/until.ts';
 import { untilReplicated } from '../sipp/replication.ts';
 import { Balancer } from './balancer.ts';
 import { Endpoint, type Role } from './endpoint.ts';
+import { holdBy, resumeBy, type Holder, type HoldFault } from './holds.ts';
 import { createHosts, INTERNAL_ADDRESS, PBX, PODS, unplug } from './hosts.ts';
 import { KINDS } from './kinds.ts';
 import type { Failure } from './manual.ts';
@@ -24,9 +25,11 @@ export interface Scene {
   readonly isReloaded?: true;
   /** The PBX holds each call just as the pod goes. */
   readonly pbxHolds?: true;
+  /** This side holds each call before the failure, and resumes it after the quiet time. */
+  readonly heldBy?: Holder;
 }
 
-export type Outcome = 'BYE arrived' | 'BYE lost' | 'dropped' | 'hold failed' | 'next call failed';
+export type Outcome = 'BYE arrived' | 'BYE lost' | 'dropped' | 'hold failed' | 'next call failed' | HoldFault;
 
 export interface Report {
   readonly calls: { kind: string; role: Role; outcome: Outcome }[];
@@ -85,6 +88,8 @@ async function endCall(endpoint: Endpoint): Promise<Outcome> {
   const call = atPbx(endpoint);
   if (call.state === 'ended' || endpoint.count('ended') > 0) return 'dropped';
   if (failedHolds.has(call)) return 'hold failed';
+  const fault = scene.heldBy && (await resumeBy(scene.heldBy, endpoint, call));
+  if (fault) return fault;
   if (endpoint.role === scene.hangsUp) endpoint.perform('bye');
   else void call.bye();
   try {
@@ -109,6 +114,7 @@ const balancer = new Balancer(folder, scene.hasNodePorts === true);
 await balancer.useFirstPod();
 // One at a time, since starting all stacks at once would stall the pods.
 for (const endpoint of all) await beginCall(endpoint);
+if (scene.heldBy) await Promise.all(endpoints.map((each) => holdBy(scene.heldBy, each, atPbx(each))));
 await balancer.useAllPods();
 await untilReplicated(pods);
 if (scene.isReloaded) await balancer.reload();

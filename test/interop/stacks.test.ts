@@ -23,6 +23,25 @@ runs.each(FAILURES)('behind one address, after a %s', (failure) => {
   );
 });
 
+runs('behind one address, through a kill,', () => {
+  test.each(['stack', 'PBX'])(
+    'a hold by the %s lasts, and its resume brings both directions back',
+    async (heldBy) => {
+      const kinds = [
+        'PJSIP, UDP',
+        'Sofia-SIP, TCP',
+        'diago, UDP',
+        'linphone, TCP',
+        'JsSIP, WSS',
+        'SIP.js, WSS, with the handler below',
+      ];
+      const scene = { kinds, failure: 'kill', quietMs: 15_000, hangsUp: 'callee', heldBy };
+      expect(await deviationsIn(`held by the ${heldBy}`, scene)).toEqual([]);
+    },
+    SCENE_MS,
+  );
+});
+
 runs('with HAProxy in front of node ports', () => {
   test('phones and trunks over TCP keep their calls when a node is lost', async () => {
     const kinds = ['Sofia-SIP, TCP', 'trunk, TCP', 'trunk, TCP, accepts no connections'];

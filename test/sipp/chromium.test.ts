@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
+import { directionOf } from '../../workbench/phones/phone-sdp.ts';
 import { Voice } from '../../workbench/phones/voice.ts';
 import { relayOf, startRelays, useRelays, type MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
@@ -8,6 +9,7 @@ import { nightlyTest } from '../nightly.ts';
 import { Fleet } from './fleet.ts';
 import { relaysThere } from './media-relay.ts';
 import { testNetwork } from './network.ts';
+import { untilReplicated } from './replication.ts';
 import { findChromium, WebPage } from './web-page.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -110,6 +112,30 @@ async function callFromPage(path: string): Promise<WebCall> {
       const relay = relayOf(phone, relays);
       await Promise.all([pod?.kill(), relay?.kill()]);
       await until(() => relayOf(phone, relays) !== relay, WITHIN_MS, 'another relay');
+      await bothHear();
+      await hangUp();
+      expect(phone.ledger.errors).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  nightlyTest.each(['page', 'phone'] as const)(
+    'hear each other after a hold by the %s, a kill of their pod, and a resume',
+    async (side) => {
+      const { fleet, page, phone } = call;
+      const holder = { page, phone }[side];
+      const isHeld = (): boolean => directionOf(phone.sdp.current()) !== 'sendrecv';
+      await bothHear();
+      await holder.hold();
+      await until(isHeld, WITHIN_MS, 'the hold');
+      await untilReplicated(fleet.pods);
+      const before = phone.ledger.reinvites().length;
+      await fleet.pods.find(({ place }) => hostPort(place.internal) === phone.farContact).kill();
+      const isBack = (): boolean => phone.ledger.reinvites().length >= before + 2;
+      await until(isBack, WITHIN_MS, 'the re-INVITEs of the next pod and of the page');
+      expect(isHeld()).toBe(true);
+      await holder.resume();
+      await until(() => !isHeld(), WITHIN_MS, 'the resume');
       await bothHear();
       await hangUp();
       expect(phone.ledger.errors).toEqual([]);

@@ -131,6 +131,14 @@ export class WebPage {
     await this.#page.evaluate('renew()');
   }
 
+  async hold(): Promise<void> {
+    await this.#page.evaluate('session.hold()');
+  }
+
+  async resume(): Promise<void> {
+    await until(() => this.#page.evaluate('session.unhold()'), WITHIN_MS, 'the page to be free to resume');
+  }
+
   async hangUp(): Promise<void> {
     await this.#page.evaluate('session.terminate()');
   }

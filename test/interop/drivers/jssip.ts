@@ -7,9 +7,10 @@ const NO_DEVICES = { mediaConstraints: { audio: false, video: false } };
 class RTCPeerConnection extends EventTarget {
   iceGatheringState = 'complete';
   localDescription: object | undefined;
+  #offer = '';
   createOffer = async () => ({ type: 'offer', sdp: newSdp() });
-  createAnswer = async () => ({ type: 'answer', sdp: newSdp() });
-  setRemoteDescription = async () => undefined;
+  createAnswer = async () => ({ type: 'answer', sdp: newSdp(this.#offer) });
+  setRemoteDescription = async ({ sdp }) => void (this.#offer = sdp);
   getSenders = () => [];
   close = ignore;
 
@@ -25,9 +26,16 @@ const { expires, password, uri, url } = account;
 const sockets = [new JsSIP.WebSocketInterface(url)];
 const phone = new JsSIP.UA({ sockets, uri, password, register_expires: expires });
 phone.on('registered', report('registered'));
+let call;
 phone.on('newRTCSession', ({ originator, session }) => {
+  call = session;
   session.on('confirmed', report('up')).on('ended', report('ended')).on('failed', report('ended'));
   if (originator === 'remote') session.answer(NO_DEVICES);
 });
 phone.start();
-await obey({ call: () => phone.call(uri, NO_DEVICES), bye: () => phone.terminateSessions() });
+await obey({
+  call: () => phone.call(uri, NO_DEVICES),
+  bye: () => phone.terminateSessions(),
+  hold: () => call.hold(),
+  resume: () => call.unhold(),
+});

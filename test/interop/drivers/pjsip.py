@@ -73,6 +73,12 @@ def perform(command, account):
     if command == 'call':
         calls.append(Call(account))
         calls[-1].makeCall(f'sip:{user}@{server}{suffix}', audio_only())
+    elif command == 'hold':
+        calls[-1].setHold(audio_only())
+    elif command == 'resume':
+        options = audio_only()
+        options.opt.flag |= pj.PJSUA_CALL_UNHOLD
+        calls[-1].reinvite(options)
     elif command == 'bye':
         calls[-1].hangup(audio_only())
     else:

@@ -5,7 +5,10 @@ import { account, ignore, newSdp, obey, report } from './page.ts';
 
 const { Web } = await import(process.env['SIPJS']);
 
+/** Like the library's own handler, it applies the option `hold` to offers and answers. */
 function newMedia(): object {
+  let offer = '';
+  let isOffering = false;
   const media = {
     localMediaStream: {},
     remoteMediaStream: {},
@@ -13,8 +16,14 @@ function newMedia(): object {
     enableReceiverTracks: ignore,
     enableSenderTracks: ignore,
     hasDescription: () => true,
-    getDescription: async () => ({ body: newSdp(), contentType: 'application/sdp' }),
-    setDescription: async () => undefined,
+    getDescription: async (options) => {
+      const body = newSdp(offer, options?.hold);
+      [isOffering, offer] = [offer === '', ''];
+      return { body, contentType: 'application/sdp' };
+    },
+    setDescription: async (sdp: string) => {
+      [isOffering, offer] = [false, isOffering ? '' : sdp];
+    },
   };
   return Object.setPrototypeOf(media, Web.SessionDescriptionHandler.prototype);
 }
@@ -38,4 +47,9 @@ const phone = new Web.SimpleUser(url, {
 compileFunction(process.env['PAGE_SCRIPT'] ?? '', ['simpleUser'])(phone);
 await phone.connect();
 await phone.register();
-await obey({ call: () => phone.call(uri), bye: () => phone.hangup() });
+await obey({
+  call: () => phone.call(uri),
+  bye: () => phone.hangup(),
+  hold: () => phone.hold(),
+  resume: () => phone.unhold(),
+});

@@ -49,6 +49,10 @@ static void perform(nua_t *nua, const char *command) {
   } else if (strcmp(command, "options\n") == 0) {
     nua_handle_t *handle = nua_handle(nua, NULL, SIPTAG_TO_STR(to), TAG_END());
     nua_options(handle, NUTAG_URL(TEXT("sip:%s;transport=%s", server, transport)), TAG_END());
+  } else if (strcmp(command, "hold\n") == 0) {
+    nua_invite(call, SOATAG_HOLD("*"), TAG_END());
+  } else if (strcmp(command, "resume\n") == 0) {
+    nua_invite(call, SOATAG_HOLD(NULL), TAG_END());
   } else if (strcmp(command, "bye\n") == 0) {
     nua_bye(call, TAG_END());
   }

@@ -19,9 +19,11 @@ import (
 type session interface {
 	Context() context.Context
 	Hangup(context.Context) error
+	Hold(context.Context) error
+	Unhold(context.Context) error
 }
 
-var hangUps = make(chan struct{})
+var commands = make(chan string)
 
 func check(err error) {
 	if err != nil {
@@ -32,12 +34,19 @@ func check(err error) {
 // talk returns when either side has hung up.
 func talk(call session) {
 	fmt.Println("@up")
-	select {
-	case <-hangUps:
-		log.Println("hung up:", call.Hangup(context.Background()))
-	case <-call.Context().Done():
+	defer fmt.Println("@ended")
+	for {
+		select {
+		case command := <-commands:
+			actions := map[string]func(context.Context) error{"bye": call.Hangup, "hold": call.Hold, "resume": call.Unhold}
+			log.Println(command, actions[command](context.Background()))
+			if command == "bye" {
+				return
+			}
+		case <-call.Context().Done():
+			return
+		}
 	}
-	fmt.Println("@ended")
 }
 
 func answer(call *diago.DialogServerSession) {
@@ -82,8 +91,8 @@ func main() {
 			call, _, err := phone.Invite(context.Background(), uri, options)
 			check(err)
 			go talk(call)
-		case "bye":
-			hangUps <- struct{}{}
+		case "bye", "hold", "resume":
+			commands <- input.Text()
 		}
 	}
 }
