@@ -4,12 +4,10 @@ listeners:
   - { name: secure, port: 5061, transports: [TLS], endpoints: { media: SRTP } }
 routes:
   - { from: outside, to: openai, via: secure, media: relays }
-  - { from: secure, match: { requestUri: '+1*' }, to: trunk, via: outside, media: relays } # where transfers may go
 targets:
   - name: openai
     addresses: ['sip.api.openai.com;transport=tls']
     requestHost: Own
-    transfers: Handle
     rewrite:
       requestUri: { user: proj_example, removeParameters: ['*'], setParameters: [transport=tls] }
       to: { user: proj_example, removeParameters: ['*'] }

@@ -1,5 +1,7 @@
 # What docs/configure/recipes/pbx-farm.md adds to the config files of "rehome init".
 # docs/start/static-mode.md#using-a-recipe says how to add it.
+listeners:
+  - { name: inside, endpoints: { reach: Source } } # for a PBX that puts its public address into Contact
 targets:
   - name: servers # has the addresses of --servers
     balance: LeastCalls

@@ -11,7 +11,7 @@ targets:
     sources: [192.76.120.10, 64.16.250.10] # both addresses of the region
     credentials: { directory: /etc/rehome/trunk } # has the files username and password
     requestHost: Own
-    callsPerSecond: 50
+    clusterCallsPerSecond: 20
     rewrite:
       requestUri: { format: E164 }
       to: { format: E164 }

@@ -107,7 +107,7 @@ nightlyTest(
 );
 
 nightlyTest(
-  'with the recipe for OpenAI, calls survive a kill and a drain, and can be transferred',
+  'with the recipe for OpenAI, calls survive a kill and a drain, and the carrier gets their transfers',
   async () => {
     const relay = new MediaRelay(scene.at(31, 2223));
     scene.closing.push(() => relay.kill());
@@ -127,9 +127,10 @@ nightlyTest(
       scene.call(carrier, place.public, [platform], { uri: 'sip:+14155550100@edge.acme.test;user=phone' });
     await scene.playFailures([inbound]);
 
-    const [, agent] = await inbound(scene.sparedPod);
+    const [caller, agent] = await inbound(scene.sparedPod);
     expect(requestsAt(agent, 'INVITE')[0]).toContain('\r\nX-Called-Number: +14155550100\r\n');
-    await transfer(agent, carrier);
+    await agent.request('REFER', { headers: [[H.ReferTo, 'tel:+12125550177']] });
+    expect(requestsAt(caller, 'REFER')[0]).toMatch(/\r\nRefer-To: .*\+12125550177/);
   },
   TIMEOUT_MS,
 );
