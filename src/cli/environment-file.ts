@@ -20,7 +20,7 @@ export function environmentBeside(configFile: string): {
     return { variables: {}, problems };
   }
   // Like systemd, skip each line that assigns nothing.
-  const lines = text.value.split('\n').map((line) => line.trim());
+  const lines = text.value.split(/[\r\n]/).map((line) => line.trim());
   const assignments = lines.filter((line) => /^(?:export\s+)?\w+\s*=/.test(line));
   return { variables: parseEnv(assignments.join('\n')), problems: [] };
 }

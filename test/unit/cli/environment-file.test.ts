@@ -17,6 +17,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 test.each([
   'POD_NAME=edge-1\nPOD_IP=10.0.0.12',
+  'POD_NAME=edge-1\rPOD_IP=10.0.0.12\r',
   '\ufeffPOD_NAME=edge-1\r\nPOD_IP=10.0.0.12\r\n',
   "; it's the second machine\n\n POD_NAME = \"edge-1\"\n# POD_IP=10.0.0.11\nPOD_IP='10.0.0.12' \n",
 ])('a config gets its variables from the file %j beside it', (text) => {
