@@ -58,20 +58,23 @@ table ip rehome {
 }
 RULES
   echo 1 >/proc/sys/net/ipv4/ip_forward
-  echo "UDP goes to $1"
+  echo "loaded the rules"
+  applied=
 }
 
-applied=$(ready_pods) || true
-[[ -n $applied ]] || applied=$(tr , '\n' <<<"$pods" | as_map)
-load_rules "$applied"
+# Until HAProxy answers, all pods count as ready.
+map=$(ready_pods) || true
+[[ -n $map ]] || map=$(tr , '\n' <<<"$pods" | as_map)
+load_rules "$map"
 while sleep 0.5; do
   # A reload of the firewall may have removed all rules.
-  nft list chain ip rehome to_pods >/dev/null 2>&1 || load_rules "$applied"
+  nft list chain ip rehome to_pods >/dev/null 2>&1 || load_rules "$map"
   ready=$(ready_pods) || continue
   if [[ -z $ready || $ready == "$applied" ]]; then continue; fi
-  nft "flush chain ip rehome to_pods; add rule ip rehome to_pods ip daddr set jhash ip saddr . udp sport mod $ready"
-  echo "UDP goes to $ready"
-  applied=$ready
+  map=$ready
+  nft "flush chain ip rehome to_pods; add rule ip rehome to_pods ip daddr set jhash ip saddr . udp sport mod $map" || continue
+  echo "UDP goes to $map"
+  applied=$map
 done
 `;
 
