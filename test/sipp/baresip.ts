@@ -47,6 +47,8 @@ export class Baresip {
   readonly #folder: string;
   readonly #child: ChildProcess;
   #output = '';
+  /** Its standard output alone. The status line on the other stream may come in the middle of a message. */
+  #trace = '';
 
   private constructor(at: SocketAddress, control: SocketAddress, folder: string, command: readonly string[]) {
     this.at = at;
@@ -59,6 +61,9 @@ export class Baresip {
         this.#output += String(piece);
       });
     }
+    this.#child.stdout.on('data', (piece) => {
+      this.#trace += String(piece);
+    });
   }
 
   /** Starts the phone at an address of its own. */
@@ -91,7 +96,7 @@ export class Baresip {
       waveOf(() => voice),
     );
     const entry = nat ? ['ip', 'netns', 'exec', nat.namespace] : [];
-    const command = [...entry, 'baresip', '-s', '-n', at.address, '-f', folder];
+    const command = [...entry, 'stdbuf', '-o0', 'baresip', '-s', '-n', at.address, '-f', folder];
     const phone = new Baresip(at, { ...control, address: nat?.router ?? at.address }, folder, command);
     await until(() => phone.#output.includes('baresip is ready'), WITHIN_MS, 'baresip');
     return phone;
@@ -124,7 +129,7 @@ export class Baresip {
 
   /** Its messages, oldest first. */
   get messages(): TracedMessage[] {
-    return [...this.#output.matchAll(TRACED)].flatMap(([, source, text = '']) => {
+    return [...this.#trace.matchAll(TRACED)].flatMap(([, source, text = '']) => {
       const message = parseMessage(text);
       const way = source === this.at.address ? 'sent' : 'received';
       return message instanceof SipMessage ? [{ way, message }] : [];
