@@ -30,17 +30,26 @@ export interface Client {
   readonly isAdmin: boolean;
 }
 
-/** `given` is the token of the request, and the others are those of the pod. */
+/** How a pod recognises the clients that have access. */
+export interface AccessRules {
+  /** Gives access to the private pages from elsewhere. */
+  readonly token?: string | undefined;
+  /** The same, and allows to end calls. */
+  readonly adminToken?: string | undefined;
+  /** The pod has the network of a Kubernetes node, so a client at its own address may be any program on that node. */
+  readonly sharesNode?: boolean;
+}
+
+/** `given` is the token of the request. */
 export function clientOf(
   request: IncomingMessage,
   given: string | null,
-  token: string | undefined,
-  adminToken?: string,
+  { adminToken, sharesNode = false, token }: AccessRules,
 ): Client {
   const { localAddress, remoteAddress = '' } = request.socket;
   const isOnMachine = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
   const isPassedOn = isForwarded(request);
-  const isLocal = isOnMachine && !isPassedOn;
+  const isLocal = isOnMachine && !isPassedOn && !sharesNode;
   const has = (secret?: string): boolean =>
     given !== null && secret !== undefined && areEqualSecrets(given, secret);
   const hasToken = has(token) || has(adminToken);

@@ -34,7 +34,7 @@ import { readDialogFilter } from '../calls/dialog-filter.ts';
 import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
 import type { HangUps } from '../steering/hang-ups.ts';
 import type { OrderDesk, OrderRefusal } from '../steering/order-desk.ts';
-import { clientOf, refusalOf, type Client, type Protection } from './access.ts';
+import { clientOf, refusalOf, type AccessRules, type Client, type Protection } from './access.ts';
 import { skipProxyHeader } from './balancer-connections.ts';
 import type { PagedFilter } from './call-reports.ts';
 import type { DrainResponse } from './drain-requests.ts';
@@ -88,10 +88,7 @@ interface Page extends Protection {
 
 /** The HTTP server of a pod: health, metrics, the pages under /debug, the log level, orders, and drains of servers. */
 export class AdminServer {
-  /** Gives access to the private pages from elsewhere. */
-  token: string | undefined;
-  /** The same, and allows to end calls. */
-  adminToken: string | undefined;
+  access: AccessRules = {};
   readonly #server: Server;
   readonly #pages: ReadonlyMap<string, Page>;
   readonly #source: AdminSource;
@@ -143,7 +140,7 @@ export class AdminServer {
   }
 
   async #answer(page: Page, request: IncomingMessage, { searchParams }: URL): Promise<Answer> {
-    const client = clientOf(request, searchParams.get('token'), this.token, this.adminToken);
+    const client = clientOf(request, searchParams.get('token'), this.access);
     const refusal = refusalOf(page, client);
     if (refusal !== undefined) {
       this.#source.limitReached('http_forbidden', request.socket.remoteAddress ?? '');

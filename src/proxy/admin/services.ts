@@ -84,9 +84,10 @@ export function buildAdmin(
     limitReached: limitReports.add.bind(limitReports),
   };
   const server = new AdminServer(source, runtime.log);
-  live.follow(['http'], ({ http }) => {
-    server.token = http.token;
-    server.adminToken = http.adminToken;
+  const { HOST_IP, POD_IP } = process.env;
+  const sharesNode = config.managed && HOST_IP !== undefined && HOST_IP === POD_IP;
+  live.follow(['http'], ({ http: { adminToken, token } }) => {
+    server.access = { adminToken, sharesNode, token };
   });
   return { readiness, reports, server };
 }

@@ -4,10 +4,11 @@ import { clientOf, refusalOf } from '../../../../src/proxy/admin/access.ts';
 
 const POD = '10.0.0.7';
 const NODE = { 'accept-language': '*', 'sec-fetch-mode': 'cors', 'user-agent': 'node' };
+const TOKENS = { token: 'secret', adminToken: 'admin' };
 
 const from = (remoteAddress, headers = {}) => ({ headers, socket: { localAddress: POD, remoteAddress } });
 const mayUse = (page, headers, given = null) =>
-  refusalOf(page, clientOf(from(POD, headers), given, 'secret')) === undefined;
+  refusalOf(page, clientOf(from(POD, headers), given, TOKENS)) === undefined;
 
 test.each([
   ['127.0.0.1', null, true],
@@ -20,7 +21,7 @@ test.each([
   ['10.0.0.8', 'secret', true],
   [undefined, null, false],
 ])('a client at %s with the token %s has access: %s', (remoteAddress, given, expected) => {
-  expect(clientOf(from(remoteAddress), given, 'secret').hasAccess).toBe(expected);
+  expect(clientOf(from(remoteAddress), given, TOKENS).hasAccess).toBe(expected);
 });
 
 test.each([
@@ -36,7 +37,7 @@ test.each([
   'x-envoy-external-address',
 ])('a request with the header %s is not local, but its token counts', (name) => {
   const rights = (given: string | null): boolean[] => {
-    const client = clientOf(from('127.0.0.1', { [name]: '' }), given, 'secret', 'admin');
+    const client = clientOf(from('127.0.0.1', { [name]: '' }), given, TOKENS);
     const pages = [{ isPrivate: true }, { isPrivate: true, endsCalls: true }, {}];
     return [...pages.map((page) => refusalOf(page, client) === undefined), client.hasAccess, client.isAdmin];
   };
@@ -51,11 +52,11 @@ test.each([
   ['1.1', { connection: 'close' }, true],
   ['1.1', NODE, true],
 ])('a request of HTTP/%s with %j from the machine may end calls: %s', (httpVersion, headers, expected) => {
-  expect(clientOf({ ...from(POD, headers), httpVersion }, null, 'secret', 'admin').isAdmin).toBe(expected);
+  expect(clientOf({ ...from(POD, headers), httpVersion }, null, TOKENS).isAdmin).toBe(expected);
 });
 
 test('without a token, nobody has access from elsewhere', () => {
-  expect(refusalOf({ isPrivate: true }, clientOf(from('10.0.0.8', NODE), '', undefined))).toContain('token');
+  expect(refusalOf({ isPrivate: true }, clientOf(from('10.0.0.8', NODE), '', {}))).toContain('token');
 });
 
 test.each([
@@ -97,3 +98,14 @@ test('a browser shows a private page under an address, localhost or the name of 
   const hosts = [POD, `${POD}:9090`, '[::1]', '[::1]:9090', 'LocalHost:9090', `${hostname()}:9090`];
   expect(hosts.filter((host) => !mayUse({ isPrivate: true }, { host, 'accept-language': 'de' }))).toEqual([]);
 });
+
+test.each([
+  [null, false],
+  ['secret', true],
+])(
+  'a program on the node of a pod with hostNetwork, with the token %s, has access: %s',
+  (given, hasAccess) => {
+    const client = clientOf(from(POD), given, { ...TOKENS, sharesNode: true });
+    expect(client).toMatchObject({ hasAccess, isAdmin: false });
+  },
+);

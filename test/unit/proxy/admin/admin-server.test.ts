@@ -109,7 +109,7 @@ describe('AdminServer', () => {
     });
 
     test.each(HEADERS)('each private page needs the token after a PROXY header %s', async (_name, header) => {
-      server.token = 'secret';
+      server.access = { token: 'secret' };
       const requests = [request('/debug/status', ''), request('/debug/status', '')];
       expect(await statusesOf(header, ...requests, request('/debug/status?token=secret'))).toEqual([
         403, 403, 200,
