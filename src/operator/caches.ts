@@ -167,7 +167,8 @@ export class Caches {
     const isOfFormer = ({ metadata }: KubeObject): boolean => isControlledByOther(metadata, uid);
     const own = <T extends KubeObject>(object: T | undefined): T | undefined =>
       object === undefined || isOfFormer(object) ? undefined : object;
-    const near = this.#pods.list().filter((pod) => pod.metadata.namespace === namespace);
+    const allPods = this.#pods.list();
+    const near = allPods.filter((pod) => pod.metadata.namespace === namespace);
     const isOwn = (pod: Pod): boolean => labelOf(pod) === name && !isOfFormer(pod);
     const others = near.filter((pod) => !isOwn(pod)).map(({ metadata }) => metadata.name);
     return {
@@ -175,6 +176,7 @@ export class Caches {
       policy: this.#parts.policy,
       shards: this.shardsOf(key).filter((shard) => !isOfFormer(shard)),
       pods: near.filter(isOwn),
+      allPods,
       takenNames: others.filter((pod) => isNamedAfter(pod, name)),
       ...this.#nodes.visible(),
       configMap: own(this.#configMaps.get({ namespace, name: `${name}-proxy` })),

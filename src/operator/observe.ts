@@ -60,6 +60,8 @@ export interface ClusterObjects {
   pods: readonly Pod[];
   /** Names of pods that do not belong to the cluster. */
   takenNames?: readonly string[];
+  /** The pods of all SipClusters. */
+  allPods?: readonly Pod[];
   nodes: readonly Node[];
   /** Why the operator cannot read nodes; undefined if it can. */
   nodesHidden?: string;
@@ -94,6 +96,7 @@ export function observe(
     services: observeServices(objects),
     ...(objects.serviceWarnings && { serviceWarnings: objects.serviceWarnings }),
     takenNames: [...(objects.takenNames ?? [])],
+    ...(objects.allPods && { udpHostPorts: udpHostPortsOf(objects.allPods) }),
     nodes: objects.nodes.map((node) => {
       const renewedAtMs = objects.nodesRenewedAtMs?.get(node.metadata.name);
       return { ...observeNode(node), ...(renewedAtMs === undefined ? {} : { renewedAtMs }) };
@@ -101,6 +104,15 @@ export function observe(
     ...(objects.nodesHidden === undefined ? {} : { nodesHidden: objects.nodesHidden }),
     operator,
   });
+}
+
+/** Kubernetes gives each port of a pod with `hostNetwork` a `hostPort`. */
+function udpHostPortsOf(pods: readonly Pod[]): number[] {
+  const ports = pods
+    .flatMap(({ spec }) => spec.containers)
+    .flatMap(({ ports: own = [] }) => own)
+    .filter(({ hostIP, protocol }) => protocol === 'UDP' && hostIP === undefined);
+  return [...new Set(ports.flatMap(({ hostPort }) => hostPort ?? []))];
 }
 
 function observeServices({ cluster, serviceOf }: ClusterObjects): Record<string, ObservedService> {

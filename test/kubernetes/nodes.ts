@@ -40,6 +40,12 @@ export async function doToNode(command: NodeCommand, node: string): Promise<void
   await mustRun('bash', ['-c', line], { timeoutMs: COMMAND_MS });
 }
 
+/** Runs a line of the shell on a node, and resolves to its output. */
+export function runOnNode(node: string, script: string): Promise<string> {
+  const line = `${readSettings().node.exec.replaceAll('{}', node)} sh -c "$0"`;
+  return mustRun('bash', ['-c', line, script], { timeoutMs: COMMAND_MS });
+}
+
 /** Waits until the Ready condition of a node has this status. */
 export async function nodeReady(node: string, ready: boolean): Promise<void> {
   const waited = ready ? 'condition=Ready' : 'condition=Ready=Unknown';

@@ -13,7 +13,7 @@ export interface Settings {
   /** Command that loads one into the cluster; {} is the archive. */
   load: string;
   /**
-   * Commands that power a node off and on, and that cut, narrow and restore its link; {} is the name of the node. '' skips the tests
+   * Commands that power a node off and on, that cut, narrow and restore its link, and that run a program on it; {} is the name of the node. '' skips the tests
    * that need the command.
    */
   node: Readonly<Record<NodeCommand, string>>;
@@ -22,7 +22,7 @@ export interface Settings {
 }
 
 /** What a command can do to a node. */
-export type NodeCommand = 'kill' | 'start' | 'cut' | 'heal' | 'lowerMtu' | 'restoreMtu';
+export type NodeCommand = 'kill' | 'start' | 'cut' | 'heal' | 'lowerMtu' | 'restoreMtu' | 'exec';
 
 /** The settings of this process. Throws if a variable without a default is missing. */
 export function readSettings(
@@ -47,6 +47,7 @@ export function readSettings(
       heal: text('REHOME_E2E_NODE_HEAL'),
       lowerMtu: text('REHOME_E2E_NODE_LOWER_MTU'),
       restoreMtu: text('REHOME_E2E_NODE_RESTORE_MTU'),
+      exec: text('REHOME_E2E_NODE_EXEC'),
     },
     kubectl: text('REHOME_E2E_KUBECTL', 'kubectl'),
     helm: text('REHOME_E2E_HELM', 'helm'),

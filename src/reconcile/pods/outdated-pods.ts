@@ -4,6 +4,7 @@ import { unknownFields } from '../../schema/reports/understanding.ts';
 import type { Observed } from '../views/observed.ts';
 import { STAND_IN } from '../config/config-map.ts';
 import { settingsOfPods } from '../config/pod-settings.ts';
+import { peerPorts } from '../network/peer-ports.ts';
 import { podObject } from './pod-template.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
@@ -59,7 +60,7 @@ export function newPod(
   const { metadata } = observed.cluster;
   const configPrefix = asStandIn ? STAND_IN : '';
   const owner = { metadata, spec, pods, templateHash: templateLabel(pods, spec), configPrefix };
-  const pod = podObject(owner, name, avoided);
+  const pod = podObject({ ...owner, peerPorts: peerPorts(spec, observed, name) }, name, avoided);
   const annotations = {
     ...pod.metadata.annotations,
     [ANNOTATIONS.restartHash.key]: configPrefix + restartHash(spec),

@@ -1,5 +1,6 @@
 import type {
   V1Container,
+  V1ContainerPort,
   V1EnvVar,
   V1Pod,
   V1PodSecurityContext,
@@ -60,6 +61,8 @@ interface Owner {
   pods?: readonly PodView[];
   /** Precedes the key of the pod's config in the ConfigMap. */
   configPrefix?: string;
+  /** See `peerPorts`. */
+  peerPorts?: readonly V1ContainerPort[];
 }
 
 /** The manifest of a pod; it must not run on the nodes in `avoided`. */
@@ -168,7 +171,8 @@ function awayFrom(
 }
 
 /** `offset` is added to all ports of the pod. */
-function container({ configPrefix = '', spec }: Owner, name: string, offset: number): Json<V1Container> {
+function container(owner: Owner, name: string, offset: number): Json<V1Container> {
+  const { configPrefix = '', peerPorts = [], spec } = owner;
   const httpPort = HTTP_PORT + offset;
   const { podTemplate } = spec;
   const { imagePullPolicy } = podTemplate;
@@ -180,7 +184,7 @@ function container({ configPrefix = '', spec }: Owner, name: string, offset: num
     command: ['rehome'],
     args: ['proxy', '--config', `${CONFIG_DIRECTORY}/${configPrefix}${configKeyOf(spec, name)}`],
     env: environment(spec, offset),
-    ports: containerPorts(spec, offset),
+    ports: [...containerPorts(spec, offset), ...peerPorts],
     resources: podResources(podTemplate),
     securityContext: containerSecurity(podTemplate),
     startupProbe: { ...isAlive, ...STARTUP },

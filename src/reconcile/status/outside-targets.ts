@@ -1,17 +1,15 @@
 import { isIPv4, isIPv6 } from '../../common/ip-address.ts';
-import { networkBits } from '../../common/network-bits.ts';
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import { OWN_SERVICE } from '../../schema/config/contact-settings.ts';
 import type { ClusterTarget } from '../../schema/resources/sip-cluster.ts';
 import { listenersByTarget } from '../../schema/routing/called-targets.ts';
+import { isAmong, isHostName, mayNameService } from '../network/inner-addresses.ts';
 import { ownServices } from '../network/services.ts';
 import type { World } from '../views/world.ts';
 import { problemOfOperator } from './operator-problem.ts';
 
 /** The largest ranges of cluster IPs that Kubernetes has long allowed. The operator cannot read the actual range. */
 const SERVICE_PREFIX = { 4: 12, 6: 108 };
-/** The search domains of a pod may complete these to the name of a Service. */
-const INNER_NAME = /^[^.]+(?:\.[^.]+)?$|\.(?:svc|pod)(?:\.|$)/i;
 
 /** A problem for each target whose servers get a cluster IP in Contact, although they run outside Kubernetes. */
 export function outsideTargetProblems(world: World): ClusterProblem[] {
@@ -33,14 +31,13 @@ function addressesWithClusterIp({ addresses, contact, name }: ClusterTarget, { s
 
 /** False for any address that may be inside, and for all IP addresses while the operator cannot read nodes. */
 function isOutside(address: string, world: World): boolean {
-  if (!isIPv4(address) && !isIPv6(address)) return !INNER_NAME.test(address);
+  if (isHostName(address)) return !mayNameService(address);
   const { nodes } = world.observed;
   const ofServices = ownServices(world)
     .map(({ spec }) => spec.clusterIP ?? '')
     .filter((each) => isIPv4(each) || isIPv6(each))
     .map((each) => `${each}/${SERVICE_PREFIX[isIPv4(each) ? 4 : 6]}`);
   if (nodes.length === 0 || ofServices.length === 0) return false;
-  const bits = networkBits(address);
   const inner = [...ofServices, ...nodes.flatMap(({ networks = [] }) => networks)];
-  return !inner.some((network) => bits.startsWith(networkBits(network)));
+  return !isAmong(inner, address);
 }

@@ -15,6 +15,8 @@ export interface Observed {
   pods: ObservedPod[];
   /** Names that a new pod cannot have, because other pods of the namespace have them. */
   takenNames?: string[];
+  /** The UDP ports that pods of any SipCluster have at all addresses of their nodes. */
+  udpHostPorts?: number[];
   /** Pods that the API server rejected at the last attempt, and why. */
   rejectedPods?: { name: string; why: string }[];
   /** Other objects that the API server rejected at the last attempt, such as `Service edge`, and why. */

@@ -27,7 +27,10 @@ export function demandsOf(manifest: KubeObject): Pick<SimPod, 'affinity' | 'host
   const hostPorts = containers
     .flatMap(({ ports = [] }) => ports)
     .filter(({ hostPort }) => hostNetwork || hostPort !== undefined)
-    .map(({ containerPort, protocol = 'TCP' }) => `${containerPort}/${protocol}`);
+    .map(
+      ({ containerPort, hostIP = '', protocol = 'TCP' }) =>
+        `${hostIP}${hostIP && ':'}${containerPort}/${protocol}`,
+    );
   return { affinity: affinity as Affinity, hostPorts, nodeSelector };
 }
 

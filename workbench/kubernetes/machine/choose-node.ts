@@ -82,9 +82,9 @@ function portReason(pod: Pod, _node: Node, there: readonly Pod[]): string | unde
 
 function nodePorts({ spec }: Pod): string[] {
   const ports = spec.containers.flatMap((container) => container.ports ?? []);
-  return ports.flatMap(({ containerPort, hostPort, protocol = 'TCP' }) => {
+  return ports.flatMap(({ containerPort, hostIP = '', hostPort, protocol = 'TCP' }) => {
     const port = spec.hostNetwork === true ? containerPort : hostPort;
-    return port === undefined ? [] : [`${port}/${protocol}`];
+    return port === undefined ? [] : [`${hostIP}:${port}/${protocol}`];
   });
 }
 
