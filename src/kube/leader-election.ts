@@ -1,4 +1,5 @@
 import type { Clock } from '../runtime/clock.ts';
+import { OPERATOR_LABELS } from '../schema/resources/recommended-labels.ts';
 import { ignoring, type KubeApi, type ObjectRef } from './api.ts';
 import { LEASES } from './kinds.ts';
 import { microTime, type KubeLease } from './objects.ts';
@@ -185,7 +186,7 @@ export class LeaderElection {
         ? await api.create(LEASES, {
             apiVersion: apiVersionOf(LEASES),
             kind: 'Lease',
-            metadata: { ...lease },
+            metadata: { ...lease, labels: OPERATOR_LABELS },
             spec,
           })
         : await api.patch(LEASES, lease, [

@@ -1,5 +1,6 @@
 import { LABELS } from '../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta, OwnerReference } from '../schema/resources/object-type.ts';
+import { proxyLabels } from '../schema/resources/recommended-labels.ts';
 import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 
 /** The cluster as one of several owners of an object, which Kubernetes deletes with the last of them. */
@@ -7,12 +8,19 @@ export function ownerReference({ name, uid = '' }: ObjectMeta): OwnerReference {
   return { apiVersion: API_VERSION, kind: 'SipCluster', name, uid };
 }
 
-/** Metadata of an object that Kubernetes deletes with the cluster. */
-export function ownedMetadata(cluster: ObjectMeta, name: string): ObjectMeta {
+/**
+ * Metadata of an object that Kubernetes deletes with the cluster. The user's `labels` take precedence over the recommended ones, on
+ * which the user's own selectors may depend.
+ */
+export function ownedMetadata(
+  cluster: ObjectMeta,
+  name: string,
+  labels: Readonly<Record<string, string>> = {},
+): ObjectMeta {
   return {
     name,
     ...(cluster.namespace === undefined ? {} : { namespace: cluster.namespace }),
-    labels: { [LABELS.cluster.key]: cluster.name },
+    labels: { ...proxyLabels(cluster.name), ...labels, [LABELS.cluster.key]: cluster.name },
     ownerReferences: [{ ...ownerReference(cluster), controller: true, blockOwnerDeletion: true }],
   };
 }

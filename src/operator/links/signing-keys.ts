@@ -9,6 +9,7 @@ import type { Secret } from '../../kube/objects.ts';
 import { controlAuthorization, type SigningKey } from '../../mesh/node/control-signature.ts';
 import { createdAtMs, newKeyId } from '../../reconcile/config/key-id.ts';
 import { keyData } from '../steps/key-secret.ts';
+import { OPERATOR_LABELS } from '../../schema/resources/recommended-labels.ts';
 
 /** Name of the Secret in the namespace of the operator, and the entry with one "id key" per line, the newest first. */
 const SECRET_NAME = 'rehome-operator';
@@ -74,7 +75,8 @@ export class SigningKeys {
     } catch (error) {
       if (!failedWith(error, 'NotFound')) throw error;
       const data = { [ENTRY]: keyData([newLine(this.#parts.wallMs())]) };
-      return api.create(SECRETS, { apiVersion: 'v1', kind: 'Secret', metadata: ref, type: 'Opaque', data });
+      const metadata = { ...ref, labels: OPERATOR_LABELS };
+      return api.create(SECRETS, { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data });
     }
   }
 

@@ -10,6 +10,7 @@ import type { KeyRingName, ObservedCluster } from '../../reconcile/views/observe
 import { ownerReference } from '../../reconcile/owner.ts';
 import type { StepOf } from '../../reconcile/step.ts';
 import type { StepContext } from './step-context.ts';
+import { proxyLabels } from '../../schema/resources/recommended-labels.ts';
 
 const SECRET_BYTES = 32;
 
@@ -99,7 +100,7 @@ function writeSecret(
       kind: 'Secret',
       type: 'Opaque',
       data,
-      metadata: { ...ref, ownerReferences: owners },
+      metadata: { ...ref, labels: proxyLabels(), ownerReferences: owners },
     });
   return api.patch(SECRETS, ref, [
     { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },

@@ -90,11 +90,10 @@ function sipService(world: World, name: string, exposure: Exposure, fields: Json
       ...(nodePort !== undefined && { nodePort }),
     }));
   });
-  const owned = ownedMetadata(cluster, name);
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: { ...owned, labels: { ...labels, ...owned.labels }, annotations: { ...annotations } },
+    metadata: { ...ownedMetadata(cluster, name, labels), annotations: { ...annotations } },
     spec: {
       ...fields,
       selector: podsOf(cluster),

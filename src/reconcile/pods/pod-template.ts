@@ -73,7 +73,7 @@ export function podObject(
 ): Resource<'Pod', V1Pod, 'spec'> {
   const { metadata, spec } = owner;
   const cluster = metadata.name;
-  const owned = ownedMetadata(metadata, name);
+  const owned = ownedMetadata(metadata, name, spec.podTemplate.labels);
   const { volumes, volumeMounts } = podVolumes(cluster, spec);
   return {
     apiVersion: 'v1',
@@ -81,7 +81,6 @@ export function podObject(
     metadata: {
       ...owned,
       labels: {
-        ...spec.podTemplate.labels,
         ...owned.labels,
         [LABELS.pod.key]: name,
         [LABELS.templateHash.key]: owner.templateHash,
