@@ -8,6 +8,7 @@ on:
       - .github/workflows/release.yml
       - Dockerfile
       - bin/rehome
+      - 'deploy/**'
       - 'helm/**'
       - package-lock.json
       - 'scripts/bundle*.mjs'

@@ -13,6 +13,7 @@ import { errorsPage } from './errors-page.ts';
 import { folderPicture } from './folder-picture.ts';
 import { promiseLimitsPage } from './harm-tables.ts';
 import { limitsPage } from './limits-page.ts';
+import { MANIFEST_FILES } from './manifest.ts';
 import { metricsPage } from './metrics-page.ts';
 import { reasonsPage } from './reasons-page.ts';
 import { RECIPE_PAGES } from './recipe-pages.ts';
@@ -41,6 +42,7 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
   ...RECIPE_PAGES,
   ...BALANCER_FILES,
   ...CHART_FILES,
+  ...MANIFEST_FILES,
   'ARCHITECTURE.md': () =>
     readFile('ARCHITECTURE.md').replace(
       PICTURE,

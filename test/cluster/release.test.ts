@@ -12,6 +12,7 @@ const { version } = JSON.parse(readFile('package.json')) as { version: string };
 const FILES = [
   'SHA256SUMS',
   'crds.yaml',
+  'install.yaml',
   'kustomize',
   `kustomize-${version}.tgz`,
   `rehome-cluster-${version}.tgz`,
@@ -44,7 +45,7 @@ describe('a release', () => {
 
   test('has a kustomize base with the same objects as the plain manifest', async () => {
     const built = objectsIn(await outputOf(runTool(KUBECTL, ['kustomize', join(folder, 'kustomize')])));
-    const plain = objectsIn(await outputOf(runTool('cat', [join(folder, 'rehome-operator.yaml')])));
+    const plain = objectsIn(await outputOf(runTool('cat', [join(folder, 'install.yaml')])));
     const namesOf = (objects: typeof built): string[] =>
       objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`).sort();
     expect(namesOf(built)).toEqual(namesOf(plain));

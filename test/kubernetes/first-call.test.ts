@@ -69,7 +69,7 @@ describe('the commands of the tutorial', () => {
   test.each(['Helm', 'kubectl'])(
     'place a first call after an install with %s, and it survives a kill of its pod',
     async (tool) => {
-      const kubectlInstall = (blocksOf(INSTALL, 'With kubectl').at(-1) ?? '').replace(
+      const kubectlInstall = (blocksOf(INSTALL, 'With rendered charts').at(-1) ?? '').replace(
         /^kubectl create namespace .*$/m,
         '',
       );

@@ -29,38 +29,37 @@ const entries = readdirSync(`${ROOT}examples`, { withFileTypes: true });
 const namesIf = (folders: boolean): string[] =>
   entries.filter((entry) => entry.isDirectory() === folders).map(({ name }) => name);
 
-// The files of the recipes, the sites and the voice agent have tests of their own.
-describe.each(namesIf(true).filter((folder) => !['recipes', 'sites', 'voice-agent'].includes(folder)))(
-  'examples/%s',
-  (folder) => {
-    const configs = filesOf(folder).map(configOf);
+// The files of the recipes, the sites, Kustomize and the voice agent have tests of their own.
+describe.each(
+  namesIf(true).filter((folder) => !['kustomize', 'recipes', 'sites', 'voice-agent'].includes(folder)),
+)('examples/%s', (folder) => {
+  const configs = filesOf(folder).map(configOf);
 
-    test('has a file for each member of its roster', () => {
-      expect(configs.map(({ pod }) => pod).sort()).toEqual(
-        configs[0]?.roster.members.map(({ pod }) => pod).sort(),
-      );
-    });
+  test('has a file for each member of its roster', () => {
+    expect(configs.map(({ pod }) => pod).sort()).toEqual(
+      configs[0]?.roster.members.map(({ pod }) => pod).sort(),
+    );
+  });
 
-    test('describes the same cluster in all files', () => {
-      for (const { cluster, roster, shards, mesh } of configs)
-        expect({ cluster, roster, shards, keys: mesh.keys }).toEqual({
-          cluster: configs[0]?.cluster,
-          roster: configs[0]?.roster,
-          shards: configs[0]?.shards,
-          keys: configs[0]?.mesh.keys,
-        });
-    });
+  test('describes the same cluster in all files', () => {
+    for (const { cluster, roster, shards, mesh } of configs)
+      expect({ cluster, roster, shards, keys: mesh.keys }).toEqual({
+        cluster: configs[0]?.cluster,
+        roster: configs[0]?.roster,
+        shards: configs[0]?.shards,
+        keys: configs[0]?.mesh.keys,
+      });
+  });
 
-    test('gives each pod its own sockets and its own folder', () => {
-      const sockets = configs.flatMap(({ listeners, http, mesh }) => [
-        ...listeners.map(({ bind, port }) => `${bind} ${port}`),
-        ...[http.bind, mesh.bind].map(({ address, port }) => `${address} ${port}`),
-      ]);
-      expect(new Set(sockets).size).toBe(sockets.length);
-      expect(new Set(configs.map(({ dataDir }) => dataDir)).size).toBe(configs.length);
-    });
-  },
-);
+  test('gives each pod its own sockets and its own folder', () => {
+    const sockets = configs.flatMap(({ listeners, http, mesh }) => [
+      ...listeners.map(({ bind, port }) => `${bind} ${port}`),
+      ...[http.bind, mesh.bind].map(({ address, port }) => `${address} ${port}`),
+    ]);
+    expect(new Set(sockets).size).toBe(sockets.length);
+    expect(new Set(configs.map(({ dataDir }) => dataDir)).size).toBe(configs.length);
+  });
+});
 
 const POD_ENVIRONMENT = {
   POD_NAME: 'edge-0',

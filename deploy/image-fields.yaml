@@ -1,0 +1,3 @@
+# By itself, `images` of Kustomize changes only containers. This extends it to the proxies of SipClusters.
+images:
+  - { group: sip.rehome.dev, kind: SipCluster, path: spec/image }
