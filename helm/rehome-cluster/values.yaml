@@ -17,7 +17,7 @@ image:
 
 # -- `spec` of the SipCluster without `image`. docs/reference/crds.md and `kubectl explain sipcluster.spec` describe all fields.
 spec:
-  # -- Number of pods.
+  # -- Number of pods. It is ignored with `autoscaling.enabled`.
   replicas: 3
   # -- Number of shards. Calls move between pods by shard. The number can only grow.
   shards: 12
@@ -34,6 +34,26 @@ spec:
   routes: []
   # -- Targets of the routes, such as `[{ name: media, addresses: ['10.20.0.5:5060'] }]`.
   targets: []
+
+autoscaling:
+  # -- Create a HorizontalPodAutoscaler, and leave the number of pods to it. See docs/operate/autoscaling.md.
+  enabled: false
+  # -- Least number of pods. Three keep a quorum when one is lost.
+  minReplicas: 3
+  # -- Greatest number of pods, at most `spec.shards`.
+  maxReplicas: 6
+  # -- Average CPU use to aim at, in percent of the request. The default leaves room for the loss of one of three pods. 0 turns this target off.
+  targetCPUUtilizationPercentage: 60
+  # -- Average number of calls per pod to aim at. It needs an adapter that serves the metric `rehome_dialogs`. 0 turns this target off.
+  targetCallsPerPod: 0
+  # -- `behavior` of the autoscaler. The default waits out the load of a failover, and shrinks slowly.
+  behavior:
+    scaleUp:
+      stabilizationWindowSeconds: 120
+      policies: [{ type: Pods, value: 2, periodSeconds: 60 }]
+    scaleDown:
+      stabilizationWindowSeconds: 900
+      policies: [{ type: Pods, value: 1, periodSeconds: 300 }]
 
 # -- Additional DialogShards by name, such as `premium-0: { group: premium }`.
 dialogShards: {}

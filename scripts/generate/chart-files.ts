@@ -46,6 +46,7 @@ function clusterChartSchema(): string {
         required: ['listeners'],
         description: 'spec of the SipCluster.',
       },
+      autoscaling: autoscalingSchema(spec['replicas']),
       dialogShards: {
         type: 'object',
         description: 'Additional DialogShards by name.',
@@ -68,6 +69,20 @@ function clusterChartSchema(): string {
     required: ['spec'],
   };
   return `${JSON.stringify(schema, undefined, 2)}\n`;
+}
+
+function autoscalingSchema(replicas: ValuesSchema | undefined): ValuesSchema {
+  // A single pod has no failover.
+  const pods = { type: 'integer', minimum: 2, maximum: replicas?.['maximum'] };
+  const target = { type: 'integer', minimum: 0 };
+  return closed({
+    enabled: { type: 'boolean' },
+    minReplicas: pods,
+    maxReplicas: pods,
+    targetCPUUtilizationPercentage: target,
+    targetCallsPerPod: target,
+    behavior: { type: 'object' },
+  });
 }
 
 function mediaRelaysSchema(): ValuesSchema {

@@ -32,6 +32,8 @@ export interface ClusterOptions {
   podSecurity?: 'restricted' | 'privileged';
   /** Values of its chart for media relays. */
   mediaRelays?: Record<string, unknown>;
+  /** Values of its chart for the autoscaler. */
+  autoscaling?: Record<string, unknown>;
 }
 
 /** A SipCluster from the charts in a namespace of its own, with phones beside it. */
@@ -68,6 +70,7 @@ export class E2eCluster {
     const values = {
       image: imageParts(readSettings().image),
       mediaRelays,
+      autoscaling: options.autoscaling ?? {},
       spec: {
         replicas,
         shards,

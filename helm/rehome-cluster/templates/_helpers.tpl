@@ -72,9 +72,12 @@ app.kubernetes.io/component: voter
 {{- toYaml $config }}
 {{- end }}
 
-{{/* `spec` of the SipCluster, with the media relays of the chart as a target. */}}
+{{/* `spec` of the SipCluster, with the media relays of the chart as a target, and without what an autoscaler sets. */}}
 {{- define "rehome-cluster.spec" -}}
 {{- $spec := .Values.spec }}
+{{- if (.Values.autoscaling).enabled }}
+{{- $spec = omit $spec "replicas" }}
+{{- end }}
 {{- with .Values.mediaRelays }}
 {{- if .enabled }}
 {{- $service := dict "name" (include "rehome-cluster.mediaRelays" $) "port" "ng" }}
