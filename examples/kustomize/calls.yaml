@@ -10,16 +10,15 @@ kind: SipCluster
 metadata: { name: calls, namespace: telephony }
 spec:
   image: rehome   # replaced by `images` in kustomization.yaml
+  hostNetwork: true
   listeners:
     - name: public
       port: 5060
       sources: [192.0.2.0/24]
-      hostPort: true
       advertise: { from: HostIP }   # NodeExternalIP on cloud nodes with public addresses
     - name: internal
       port: 5070
       sources: [10.0.0.0/24]
-      hostPort: true
       advertise: { from: HostIP }
   targets:
     - { name: carrier, addresses: [192.0.2.10] }
