@@ -64,13 +64,19 @@ export async function startMetricsAdapter(cluster: E2eCluster, onRead: () => Pro
     },
   );
   authority.remove();
-  await kubectlWait(AVAILABLE_WITHIN_SECONDS, `apiservice/${API_SERVICE}`, '--for=condition=Available');
-  return async () => {
-    // No namespace can be deleted while an APIService does not answer.
-    await kubectl('delete', 'apiservice', API_SERVICE);
+  const stop = async () => {
     server.close();
     server.closeAllConnections();
+    // No namespace can be deleted while an APIService does not answer.
+    await kubectl('delete', 'apiservice', API_SERVICE);
   };
+  try {
+    await kubectlWait(AVAILABLE_WITHIN_SECONDS, `apiservice/${API_SERVICE}`, '--for=condition=Available');
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return stop;
 }
 
 /** For each pod that answers, the sum of its series that have the labels of the request. */
