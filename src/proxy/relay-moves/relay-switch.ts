@@ -115,9 +115,10 @@ export class RelaySwitches {
     const edit = (changed: EditableRecord): void => {
       const [caller, callee] = changed.legs;
       for (const leg of changed.legs) leg.sdpOriginal ||= leg.sdpReceived;
+      const known = [caller.sdpSent, callee.sdpSent];
       caller.sdpSent = callee.sdpReceived = descriptionFor(record, 0, asOffer(forCaller));
       callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
-      for (const leg of legs) changed.legs[leg].isOfferDue = true;
+      for (const leg of legs) changed.legs[leg].isOfferDue ||= changed.legs[leg].sdpSent !== known[leg];
       changed.media = relays.sessionAt(target, relay);
       // An endpoint that has refused a move has nothing left to accept after the return.
       for (const leg of BOTH_LEGS.filter((each) => !legs.includes(each)).map((each) => changed.legs[each]))
