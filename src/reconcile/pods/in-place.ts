@@ -1,4 +1,5 @@
 import { isLost } from '../views/evidence.ts';
+import { mayGetRoom } from './failed-successor.ts';
 import { fitsNode, isSelected } from './node-fit.ts';
 import { isUnschedulable, timeOf, type PodView } from '../views/pod-view.ts';
 import { inRemovalOrder } from './removal-order.ts';
@@ -18,7 +19,7 @@ export type InPlace = { reason: string } & (
   | { state: 'due'; pod: PodView }
   | { state: 'waiting'; untilMs: number }
   /** It does not go on until someone changes the spec or the nodes. */
-  | { state: 'blocked' }
+  | { state: 'blocked'; hasGivenUp?: true }
 );
 
 /** Returns why a pod cannot be drained before its successor runs; undefined if it can. */
@@ -40,6 +41,7 @@ export function planInPlace(world: World, staying: readonly PodView[], ask: Ask)
   if (first === undefined || placed.length > replicas) return undefined;
   const successor = staying.find((pod) => isUnschedulable(pod) && !world.outdated.has(pod));
   if (successor === undefined && rollout.maxSurge > 0) return undefined;
+  if (!mayGetRoom(successor, world)) return givenUp(world);
   const leaving = world.pods.find((pod) => !pod.dead && !isLost(pod, world) && !staying.includes(pod));
   if (leaving !== undefined) return waiting(`no further pod is replaced while ${leaving.name} is drained`);
   if (placed.length < replicas) return waiting(`the next pod is replaced when ${replicas} pods run`);
@@ -102,4 +104,10 @@ function nodeWaitEndsAtMs({ createdAtMs }: PodView, world: World): number {
 
 function waiting(reason: string): InPlace {
   return { state: 'waiting', untilMs: Infinity, reason };
+}
+
+function givenUp({ spec }: World): InPlace {
+  const what = `a new pod with the image ${spec.image} has failed and given up its place (see its Event PodDeleted)`;
+  const reason = `${what}; correct the spec, or remove the cause and run rehome restart`;
+  return { state: 'blocked', hasGivenUp: true, reason };
 }

@@ -4,6 +4,7 @@ import { presentPods, isLost } from '../views/evidence.ts';
 import { dialogsOn, type World } from '../views/world.ts';
 import { newPod, type PodOptions } from './outdated-pods.ts';
 import { countedPods } from './departures.ts';
+import { mayGetRoom } from './failed-successor.ts';
 import { defaultRequests } from './pod-resources.ts';
 import { faultyPods, standInSpec } from './rollout-trial.ts';
 import type { PodView } from '../views/pod-view.ts';
@@ -75,16 +76,28 @@ function podsWhileHalted(world: PlacementView): Creation {
   const capacity = countedPods(world, world.draining);
   const failed = world.pods.filter((pod) => hasFailedOnStart(pod, world));
   const fresh = [...capacity, ...failed].filter((pod) => !world.outdated.has(pod));
-  const isAdditional = fresh.length <= 1 && fresh[0]?.object.unschedulable !== 'NoRoom';
+  const awaitsRoom = fresh[0]?.object.unschedulable === 'NoRoom' && mayGetRoom(fresh[0], world);
+  const isAdditional = fresh.length <= 1 && !awaitsRoom;
   const desired = replicas + (isAdditional ? rollout.maxSurge : 0);
   const room = desired + rollout.maxSurge - podsInTheWay(world);
   const count = Math.max(0, Math.min(desired - capacity.length - failed.length, room));
   return {
-    count,
-    standIns: fresh.length === 0 ? count - 1 : count,
+    ...(fresh.length === 0 ? withoutNewPod(world, capacity, count) : { count, standIns: count }),
     reason: 'the rollout is halted',
     replaced: deadPods(world),
   };
+}
+
+/** The new pod comes last, so that it cannot take the node of a good one. A rejection by Kubernetes may pass, so that pod is tried again. */
+function withoutNewPod(
+  world: World,
+  old: readonly PodView[],
+  missing: number,
+): Pick<Creation, 'count' | 'standIns'> {
+  if ((world.observed.rejectedPods ?? []).length > 0) return { count: missing, standIns: missing - 1 };
+  const standIns = Math.min(missing, Math.max(0, world.spec.replicas - old.length));
+  const isNodeAwaited = old.some(({ node, object }) => node === '' && object.unschedulable !== 'NoMatch');
+  return { count: standIns > 0 || isNodeAwaited ? standIns : Math.min(missing, 1), standIns };
 }
 
 /** Without surge, names, host ports and addresses are free only when the object of the previous pod is gone. */

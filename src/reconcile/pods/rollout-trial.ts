@@ -104,7 +104,8 @@ function hasFailedStart(world: World): boolean {
   return fresh.some(hasFailed) || (world.observed.rejectedPods ?? []).some(({ why }) => !isOverQuota(why));
 }
 
-function isBroken(pod: PodView, world: World): boolean {
+/** Whether a pod has been unready on its node for longer than a start takes. */
+export function isBroken(pod: PodView, world: World): boolean {
   const isDrained = formerStatusOf(pod, world)?.wasReady === true;
   return !pod.ready && !isDrained && pod.node !== '' && world.nowMs >= brokenAtMs(pod);
 }

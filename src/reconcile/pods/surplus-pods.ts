@@ -1,6 +1,7 @@
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { shardsOn, type World } from '../views/world.ts';
 import { countedPods, type Departures, type MoveReason } from './departures.ts';
+import { whyGivesWay } from './failed-successor.ts';
 import { planInPlace, type InPlace } from './in-place.ts';
 import { inRemovalOrder } from './removal-order.ts';
 import { standInSpec, successors } from './rollout-trial.ts';
@@ -24,12 +25,23 @@ export function removeSurplus(world: World, departures: Departures): InPlace | u
 /** During a rollout, the pods that have never served and that nothing waits for. */
 function needlessPods(world: World, counted: readonly PodView[]): Map<string, MoveReason> {
   if (!counted.some((pod) => world.outdated.has(pod))) return new Map();
-  return standInSpec(world) ? furtherFailures(world, counted) : withoutNode(world, counted);
+  if (standInSpec(world) === undefined) return withoutNode(world, counted);
+  return new Map([...furtherFailures(world, counted), ...spareStandIns(world, counted)]);
 }
 
-/** One new pod is enough to show when the rollout can go on. Pods with the last good template take the place of the others. */
+/** The old pods without a node that exceed `replicas`, as after the drain of a node was called off. */
+function spareStandIns(world: World, counted: readonly PodView[]): [string, MoveReason][] {
+  const old = counted.filter((pod) => world.outdated.has(pod));
+  const spare = old.filter(isUnschedulable).slice(0, Math.max(0, old.length - world.spec.replicas));
+  return spare.map((pod) => [pod.name, scaledIn(world, pod)]);
+}
+
+/** One new pod is enough to show when the rollout can go on. Pods with the last good template take the place of the others, and its own if they lack room. */
 function furtherFailures(world: World, counted: readonly PodView[]): Map<string, MoveReason> {
   const fresh = successors(world).filter((pod) => counted.includes(pod));
+  const [only] = fresh.length === 1 ? fresh : [];
+  const reason = only && whyGivesWay(only, world, counted);
+  if (only && reason !== undefined) return new Map([[only.name, { cause: 'ScaleIn', reason }]]);
   const failed = fresh.filter((pod) => !pod.ready && shardsOn(pod, world) === 0);
   return new Map(
     inRemovalOrder(world, failed)

@@ -23,7 +23,8 @@ export function rolloutFinding(world: PlacementView): Finding {
     ...(faults.length > 0 ? faults : delays(world)),
   ].join('; ');
   if (world.nowMs >= progressDeadlineAtMs(world)) return unmet('RolloutStuck', message);
-  return unmet(faults.length > 0 ? 'RolloutHalted' : 'RollingOut', message);
+  const hasGivenUp = world.inPlace?.state === 'blocked' && world.inPlace.hasGivenUp === true;
+  return unmet(faults.length > 0 || hasGivenUp ? 'RolloutHalted' : 'RollingOut', message);
 }
 
 function delays(world: PlacementView): string[] {

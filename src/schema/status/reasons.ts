@@ -227,7 +227,8 @@ export const CONDITION_REASONS = {
   },
   RolloutHalted: {
     meaning: 'A new pod has a problem that the old pods do not have. The remaining pods are not touched.',
-    action: 'Fix the problem, or restore the previous spec. The rollout then goes on by itself.',
+    action:
+      'Fix the problem, or restore the previous spec. The rollout then goes on by itself, unless the message asks for `rehome restart`.',
   },
   RolloutStuck: {
     meaning:

@@ -16,7 +16,10 @@ function stuck(maxSurge: number, rounds = 100): SimulatedCluster {
   for (const shard of cluster.ownership.values()) shard.dialogs = 10;
   eventCounts(cluster);
   cluster.change({ image: 'rehome:2' });
-  cluster.breaks = { trouble: 'its image rehome:2 cannot be pulled', failed: false };
+  cluster.onCreate = (pod) => {
+    if (pod.manifest.spec.containers[0].image === 'rehome:2')
+      pod.broken = { trouble: 'its image rehome:2 cannot be pulled', failed: false };
+  };
   cluster.run(rounds, checkPlan);
   return cluster;
 }
@@ -30,14 +33,17 @@ function listeners(pods: number): object[] {
 
 describe.each([1, 0])('an image that does not start (surge %i)', (maxSurge) => {
   it('stops the rollout at the first pod, and the reason is reported', () => {
-    const cluster = stuck(maxSurge);
+    const cluster = stuck(maxSurge, 50);
     expect(cluster.pods.filter((pod) => pod.ready)).toHaveLength(maxSurge === 1 ? 3 : 2);
-    expect(cluster.pods.filter((pod) => !pod.ready)).toHaveLength(1);
-    expect(condition(cluster, 'UpToDate')).toMatchObject({ status: 'False', reason: 'RolloutStuck' });
+    expect(cluster.status?.pods.filter(({ ready }) => !ready)).toMatchObject([
+      { reason: 'its image rehome:2 cannot be pulled' },
+    ]);
     expect(condition(cluster, 'UpToDate')?.message).toContain('its image rehome:2 cannot be pulled');
+    cluster.run(50, checkPlan);
+    expect(cluster.pods.filter((pod) => pod.ready)).toHaveLength(3);
+    expect(condition(cluster, 'UpToDate')).toMatchObject({ status: 'False', reason: 'RolloutStuck' });
+    expect(condition(cluster, 'UpToDate')?.message).toContain('image rehome:2');
     expect(eventCounts(cluster)['RolloutStuck']).toBe(1);
-    const { reason } = cluster.status?.pods.find(({ ready }) => !ready) ?? {};
-    expect(reason).toBe('its image rehome:2 cannot be pulled');
   });
 
   it('is listed as a problem before the rollout counts as stuck', () => {
@@ -52,7 +58,6 @@ describe.each([1, 0])('an image that does not start (surge %i)', (maxSurge) => {
   it('can be replaced by the previous one at once, without touching another pod', () => {
     const cluster = stuck(maxSurge);
     const serving = cluster.pods.filter((pod) => pod.ready).map(({ metadata }) => metadata.uid);
-    cluster.breaks = undefined;
     cluster.change({ image: 'rehome:1' });
     cluster.settle(60, checkPlan);
     expect(condition(cluster, 'UpToDate')?.status).toBe('True');
@@ -65,7 +70,6 @@ describe.each([1, 0])('an image that does not start (surge %i)', (maxSurge) => {
 
   it('can be replaced by a third one', () => {
     const cluster = stuck(maxSurge);
-    cluster.breaks = undefined;
     cluster.change({ image: 'rehome:3' });
     cluster.settle(300, checkPlan);
     expect(condition(cluster, 'UpToDate')?.status).toBe('True');

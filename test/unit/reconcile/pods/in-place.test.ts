@@ -147,12 +147,12 @@ describe('a rollout without a node for an additional pod', () => {
     };
     cluster.change({ image: 'rehome:2', rollout: { progressDeadline: '1m' } });
     cluster.run(200, checkPlan);
-    expect(readyNames(cluster)).toEqual(['edge-0', 'edge-1']);
-    // A pod with the last good template waits for a node.
+    expect(readyNames(cluster)).toEqual(['edge-0', 'edge-1', expect.any(String)]);
+    // A pod with the last good template has taken the node, and the next new pod waits for a free one.
     expect(cluster.pods.filter(({ node }) => node === '')).toHaveLength(1);
     expect(upToDate(cluster)?.reason).toBe('RolloutStuck');
     cluster.change({ image: undefined });
-    expect(finish(cluster)).toBe(2);
+    expect(finish(cluster)).toBe(3);
     expectNoLoss(cluster);
   });
 
