@@ -27,8 +27,12 @@ export function addressState(
     : { addresses };
 }
 
-/** Why a pod is drained because of its address; undefined if it is not. Some pod always stays ready. */
-export function addressDrain(pod: PodView, world: World): string | undefined {
+/** Why a pod should be drained because of its address; undefined if it should not, or if it is the turn of a pod in `draining`. */
+export function addressDrain(
+  pod: PodView,
+  world: World,
+  draining: Pick<ReadonlySet<string>, 'has'>,
+): string | undefined {
   const loss = lossOf(pod, world);
   const change = changeOf(pod, world);
   if (loss === undefined && change === undefined) return undefined;
@@ -36,7 +40,7 @@ export function addressDrain(pod: PodView, world: World): string | undefined {
     (other) => other.ready && other.report?.status.ready === true && lossOf(other, world) === undefined,
   );
   if (loss !== undefined) return takers.length > 0 ? `${pod.name} has lost its address: ${loss}` : undefined;
-  const isNext = world.pods.find((each) => changeOf(each, world) !== undefined) === pod;
+  const isNext = !world.pods.some((each) => draining.has(each.name) && changeOf(each, world) !== undefined);
   const isFree = !pod.ready && shardsOn(pod, world) === 0;
   return isFree || (isNext && takers.length > 0)
     ? `${pod.name} changes its address ${change ?? ''}`

@@ -75,9 +75,11 @@ function isOnCordonedNode(pod: PodView, world: World, departures: Departures): M
   return { cause: 'NodeCordoned', reason: `node ${pod.node} of ${pod.name} ${why}` };
 }
 
-function hasOtherAddress(pod: PodView, world: World): MoveReason | undefined {
-  const reason = addressDrain(pod, world);
-  return reason === undefined ? undefined : { cause: 'AddressChanged', reason };
+/** Like a cordoned pod, it goes on voting, and comes back. */
+function hasOtherAddress(pod: PodView, world: World, departures: Departures): MoveReason | undefined {
+  const reason = addressDrain(pod, world, departures.draining);
+  if (reason === undefined || departures.ask(pod, 'cordon') !== undefined) return undefined;
+  return { cause: 'AddressChanged', reason };
 }
 
 /** Only if pod and kubelet agree, or the kubelet insists; if the pod owns shards; and if another pod can take them. */

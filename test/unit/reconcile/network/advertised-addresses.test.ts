@@ -120,6 +120,29 @@ describe('an address that changes', () => {
     expect(advertised(cluster)).toEqual(cluster.pods.map(() => '198.51.100.7 5060'));
   });
 
+  it('waits while its pod is the only one that reaches a target, and holds up no other pod', () => {
+    const cluster = publicCluster();
+    const missedBy = cluster.pods.slice(1).map(memberOf);
+    cluster.pod('edge-0').scarceTargets = () => [{ target: 'carrier', missedBy }];
+    address(cluster, ['198.51.100.0'], ['198.51.100.1']);
+    expect(cluster.status?.pods[0]).toMatchObject({ phase: 'Ready', waitsFor: 'OnlyPath', shards: 2 });
+    expect(advertised(cluster).slice(0, 2)).toEqual(['203.0.113.0 5060', '198.51.100.1 5060']);
+    delete cluster.pod('edge-0').scarceTargets;
+    cluster.settle();
+    expect(advertised(cluster)[0]).toBe('198.51.100.0 5060');
+  });
+
+  it('does not drain the last pod beside the drain of a node', () => {
+    const cluster = publicCluster({}, { replicas: 2 });
+    cluster.node(cluster.pod('edge-0').node).unschedulable = true;
+    cluster.run(1);
+    cluster.node(cluster.pod('edge-1').node).externalAddresses = ['198.51.100.7'];
+    cluster.run(40, () => {
+      expect(cluster.pods.some(({ ready }) => ready)).toBe(true);
+    });
+    expect(advertised(cluster)).toContain('198.51.100.7 5060');
+  });
+
   it('to one that is not reserved drains the pod until it has a reserved one', () => {
     const cluster = publicCluster({ reservedAddresses: ['203.0.113.0/24'] });
     address(cluster, ['198.51.100.7']);
