@@ -82,9 +82,13 @@ function rolloutEvents({ about, after, before, condition }: Change): Step[] {
     if (upToDate?.reason === reason && former?.reason !== reason)
       return [eventStep(about, reason, upToDate.message)];
   if (was === 0 && is > 0) return [eventStep(about, 'RolloutStarted', `${is} pods have an older template`)];
-  return was > 0 && is === 0
+  return hasBecomeTrue(former, upToDate)
     ? [eventStep(about, 'RolloutFinished', 'all pods have the current template')]
     : [];
+}
+
+function hasBecomeTrue(was: Condition | undefined, is: Condition | undefined): boolean {
+  return was?.status === 'False' && is?.status === 'True';
 }
 
 function quorumEvents({ about, condition }: Change): Step[] {

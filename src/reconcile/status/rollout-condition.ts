@@ -7,14 +7,14 @@ import { faultyPods, isHalted, oldPods, trialDueTimes, watchedPods } from '../po
 import type { PlacementView } from '../shards/assignment.ts';
 import { isInMinority } from '../sites/site-reports.ts';
 import { progressDeadlineAtMs } from './rollout-progress.ts';
-import { met, unmet, type Finding } from './status.ts';
+import { conditionIn, met, unmet, type Finding } from './status.ts';
 import { whyUnsettled } from '../views/settled.ts';
 import type { World } from '../views/world.ts';
 
 /** Whether all pods have the current template, and what delays the rollout. */
 export function rolloutFinding(world: PlacementView): Finding {
   const old = oldPods(world);
-  if (old.length === 0 && !isHalted(world)) return met('all pods have the current template');
+  if (old.length === 0 && !isHalted(world)) return finishedFinding(world);
   const faults = faultyPods(world).map(
     ({ pod, problem }) => `the rollout is halted, because ${pod.name} has a new problem: ${problem.what}`,
   );
@@ -25,6 +25,16 @@ export function rolloutFinding(world: PlacementView): Finding {
   if (world.nowMs >= progressDeadlineAtMs(world)) return unmet('RolloutStuck', message);
   const hasGivenUp = world.inPlace?.state === 'blocked' && world.inPlace.hasGivenUp === true;
   return unmet(faults.length > 0 || hasGivenUp ? 'RolloutHalted' : 'RollingOut', message);
+}
+
+/** Without a spare node, the last new pod starts only after the last old one is gone. A pod that is missing later begins no rollout. */
+function finishedFinding(world: PlacementView): Finding {
+  const { observed, spec } = world;
+  const wasRolling = conditionIn(observed.cluster.status?.conditions, 'UpToDate')?.status === 'False';
+  const started = presentPods(world).filter(({ ready, report }) => ready || report !== undefined).length;
+  if (!wasRolling || started >= spec.replicas) return met('all pods have the current template');
+  const counted = `${started} of ${spec.replicas} pods have started with the current template`;
+  return unmet('RollingOut', [counted, ...delays(world)].join('; '));
 }
 
 function delays(world: PlacementView): string[] {

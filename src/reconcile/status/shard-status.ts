@@ -4,6 +4,7 @@ import type { DialogShardStatus, PendingMove } from '../../schema/resources/dial
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { Assignment } from '../shards/assignment.ts';
 import { lastMove } from './last-move.ts';
+import { listed } from './listed.ts';
 import { isActing } from '../views/lease-gap.ts';
 import { countedDialogs, shardLoss } from './lost-calls.ts';
 import { isInTransit, pendingMove, unsettled, type Decisions } from '../shards/moves.ts';
@@ -32,7 +33,7 @@ export function shardStatus(world: Decisions, assignment: Assignment): ShardStat
   const pending =
     pendingMove(world, assignment) ?? (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
   const findings = {
-    Owned: ownedFinding(shard, world),
+    Owned: withUnknownPods(ownedFinding(shard, world), shard, world),
     Protected: protectedFinding(shard, possibleStandbys(world)),
   };
   return defined({
@@ -126,6 +127,16 @@ function ownedFinding(shard: ShardView, world: World): Finding {
     return undecided('OwnerSilent', `${owner.name} does not answer the operator`);
   if (!isActing(shard, world)) return unmet('LeaseLost', `${owner.name} cannot reach a quorum`);
   return met(`${owner.name} is the owner`);
+}
+
+/** A preferred pod may exist later, so its name is no reason to ignore the shard. */
+function withUnknownPods(owned: Finding, { spec }: ShardView, { pods }: World): Finding {
+  const unknown = spec.preferredPods.filter((preferred) => pods.every(({ name }) => name !== preferred));
+  if (unknown.length === 0) return owned;
+  return {
+    ...owned,
+    message: `${owned.message}; preferredPods names pods that do not exist: ${listed(unknown)}`,
+  };
 }
 
 function remoteFinding(pod: string, { site, isHeard }: NonNullable<ShardView['remote']>): Finding {

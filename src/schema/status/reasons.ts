@@ -44,7 +44,7 @@ export const CLUSTER_CONDITIONS = {
     action: 'If False: check the nodes of the pods in the message, and the network between the pods.',
   },
   UpToDate: {
-    meaning: 'All pods have the current image and template.',
+    meaning: 'All pods have the current image and template, and the last pod of the rollout has started.',
     action: 'If False: see the reason. Outdated pods keep working.',
   },
   Applied: {
@@ -107,7 +107,8 @@ export const CLUSTER_CONDITIONS = {
 /** Conditions of a DialogShard. */
 export const SHARD_CONDITIONS = {
   Owned: {
-    meaning: 'A living pod owns the shard and holds its lease.',
+    meaning:
+      'A living pod owns the shard and holds its lease. The message also names the `preferredPods` that do not exist.',
     action: 'If False: calls of the shard are only relayed. See the condition Quorum of the SipCluster.',
   },
   Protected: {

@@ -108,6 +108,16 @@ describe('a rollout without a node for an additional pod', () => {
     });
   });
 
+  it('is up to date only when its last pod has started, and writes no Warning Event', () => {
+    const cluster = withPendingPod();
+    for (let tick = 0; tick < LIMIT_TICKS && upToDate(cluster)?.status !== 'True'; tick++) cluster.run(1);
+    expect(cluster.pods.map(({ startsIn }) => startsIn)).toEqual([0, 0, 0]);
+    expect(cluster.events.filter(({ eventType }) => eventType === 'Warning')).toEqual([]);
+    cluster.kill(cluster.podNames[0]);
+    cluster.run(2);
+    expect([upToDate(cluster)?.status, eventCounts(cluster)['RolloutFinished']]).toEqual(['True', 1]);
+  });
+
   it('keeps a single pod until it has no calls', () => {
     const cluster = full(1);
     cluster.change({ image: 'rehome:2' });

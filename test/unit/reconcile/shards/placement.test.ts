@@ -59,6 +59,9 @@ describe('the owner of a shard', () => {
     shard.written = { clusterRef: 'edge', preferredPods: ['edge-9', 'edge-2', 'edge-1'] };
     cluster.settle(300, checkPlan);
     expect(cluster.owned()['edge-2']).toContain('edge-00');
+    expect(shard.status?.conditions[0]?.message).toBe(
+      'edge-2 is the owner; preferredPods names pods that do not exist: edge-9',
+    );
   });
 
   it('is chosen so that each group of shards is spread evenly', () => {
