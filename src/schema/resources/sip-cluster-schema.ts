@@ -323,7 +323,7 @@ export const sipClusterSchema = object({
       },
       callWaitMs: {
         schema: duration(0, DAY_MS),
-        doc: 'How long calls that cannot move keep their pod from being evicted. On a node that is drained, they then move even if their peer drops them. Keep it at least 3 minutes below the drain timeout of your provider. Default: 10m.',
+        doc: 'How long calls that cannot move keep their pod from being evicted, unless the eviction comes before the operator has seen the cordon, as it usually does with `kubectl drain`. On a node that is drained, they then move even if their peer drops them. Keep it at least 3 minutes below the drain timeout of your provider. Default: 10m.',
         optional: true,
       },
     }),
