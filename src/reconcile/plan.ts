@@ -1,7 +1,5 @@
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
-import { publishedDueTimes } from './network/address-changes.ts';
 import { budgetSteps } from './pods/evictions.ts';
-import { leaveDueTimes } from './pods/leave-facts.ts';
 import type { ConditionView } from './status/cluster-conditions.ts';
 import { clusterEvents, rosterEvents } from './status/cluster-events.ts';
 import { objectSteps } from './cluster-objects.ts';
@@ -12,31 +10,26 @@ import {
   rejectedClusterStatus,
   type ClusterStatus,
 } from './status/cluster-status.ts';
-import { outageDeadlineAtMs } from './status/progress-conditions.ts';
-import { rolloutDueTimes } from './status/rollout-condition.ts';
-import { disagreementDueTimes, lostDueTimes, orphanedVoters, orphansDueAtMs } from './views/evidence.ts';
 import { withoutForeign } from './views/foreign-objects.ts';
 import type { Assignment } from './shards/assignment.ts';
 import { podsBehindRouting, withFormerRouting, type OldPod } from './config/held-routing.ts';
-import { keySteps, rotationDueTimes } from './config/key-rotation.ts';
-import { lossesDueAtMs } from './status/lost-calls.ts';
-import { podsToDrain, unreadyDueTimes } from './pods/pods-to-drain.ts';
-import { planMoves, settledDueTimes, type Decisions } from './shards/moves.ts';
-import { gapDueTimes } from './views/lease-gap.ts';
+import { keySteps } from './config/key-rotation.ts';
+import { podsToDrain } from './pods/pods-to-drain.ts';
+import { planMoves, type Decisions } from './shards/moves.ts';
 import type { Observed } from './views/observed.ts';
+import { PlanClock } from './plan-clock.ts';
 import { planOwners, findCandidates } from './shards/placement.ts';
-import { creationSteps, failedDueTimes } from './pods/pod-creation.ts';
-import { deletionDueTimes, deletionSteps } from './pods/pod-deletion.ts';
+import { creationSteps } from './pods/pod-creation.ts';
+import { deletionSteps } from './pods/pod-deletion.ts';
 import { planStates } from './config/pod-state.ts';
 import { rejectionPlan } from './shards/ignored-shards.ts';
-import { planRelocation, relocationDueTimes, relocationSteps } from './pods/relocation.ts';
+import { planRelocation, relocationSteps } from './pods/relocation.ts';
 import { planRoster, storeSteps } from './shards/rosters.ts';
-import { planEndpoints } from './network/service-endpoints.ts';
+import { endpointSteps } from './network/service-endpoints.ts';
 import { shardEvents } from './status/shard-events.ts';
 import { shardStatus, decideShardWrite } from './status/shard-status.ts';
-import { siteDueTimes } from './sites/site-conditions.ts';
 import { placeStandbys } from './shards/standbys.ts';
-import { clusterSubject, earliest, eventStep, type Plan, type Step } from './step.ts';
+import { clusterSubject, eventStep, type Plan, type Step } from './step.ts';
 import { specInForce, viewWorld, type World } from './views/world.ts';
 
 /**
@@ -51,14 +44,16 @@ export function plan(observed: Observed, nowMs: number): Plan {
     return statusOnly(observed, deletingStatus(observed, nowMs), nowMs);
   const wanted = specInForce(observed.cluster);
   if (wanted === undefined) return statusOnly(observed, rejectedClusterStatus(observed, nowMs), nowMs);
-  const withWanted = viewWorld(observed, wanted, nowMs);
+  const clock = new PlanClock(nowMs);
+  const withWanted = viewWorld(observed, wanted, clock);
   const behind = podsBehindRouting(withWanted);
   const inForce = behind.length === 0 ? wanted : withFormerRouting(withWanted, wanted);
-  const world = inForce === wanted ? withWanted : viewWorld(observed, inForce, nowMs);
+  const world = inForce === wanted ? withWanted : viewWorld(observed, inForce, clock);
   const stillBehind = world === withWanted ? behind : podsBehindRouting(world);
   const old = { behind, stillBehind };
   const paused = metadata.annotations?.[ANNOTATIONS.paused.key];
-  return paused === undefined ? act(world, old) : watch(world, old, paused);
+  const { steps, againAtMs } = paused === undefined ? act(world, old) : watch(world, old, paused);
+  return { steps, againAtMs: Math.min(againAtMs, clock.nextDeadlineMs) };
 }
 
 /** Pods of earlier releases. */
@@ -80,10 +75,9 @@ function act(seen: World, { behind, stillBehind }: OldPods): Plan {
   const relocation = planRelocation(world);
   const states = planStates({ ...world, placements: placeStandbys(world), behind: stillBehind });
   const status = statusPlan({ ...world, relocation, delivery: { behind, served: states.served } });
-  const endpoints = planEndpoints(world);
   const steps = [
     // New calls fail until these steps are done.
-    ...endpoints.steps,
+    ...endpointSteps(world),
     ...keySteps(world),
     ...objectSteps(world),
     ...storeSteps(rosterPlan, world),
@@ -97,30 +91,7 @@ function act(seen: World, { behind, stillBehind }: OldPods): Plan {
     ...arrivedSteps(world),
     ...deletionSteps({ ...world, target }),
   ];
-  const dues = [endpoints.againAtMs, rosterPlan.againAtMs, status.againAtMs, ...dueTimes(world)];
-  return { steps: withoutForeign(steps, world), againAtMs: earliest(world.nowMs, dues) };
-}
-
-/** When the passing of time alone changes what is concluded from the observed state. */
-function dueTimes(world: Decisions): number[] {
-  return [
-    ...deletionDueTimes(world),
-    ...settledDueTimes(world),
-    ...rotationDueTimes(world),
-    ...unreadyDueTimes(world),
-    ...disagreementDueTimes(world),
-    ...lostDueTimes(world),
-    ...leaveDueTimes(world),
-    outageDeadlineAtMs(world),
-    ...gapDueTimes(world),
-    lossesDueAtMs(world),
-    ...failedDueTimes(world),
-    ...rolloutDueTimes(world),
-    ...relocationDueTimes(world),
-    ...publishedDueTimes(world),
-    ...siteDueTimes(world),
-    orphanedVoters(world).length > 0 ? orphansDueAtMs(world) : Infinity,
-  ];
+  return { steps: withoutForeign(steps, world), againAtMs: status.againAtMs };
 }
 
 /** While the operator is paused: only statuses, and the settings of running pods. */
@@ -132,7 +103,7 @@ function watch(world: World, { behind, stillBehind }: OldPods, paused: string): 
   const placements = world.shards.map((shard) => ({ shard, owner: undefined, standbys: [] }));
   const states = planStates({ ...decisions, draining: new Map(), placements, behind: stillBehind });
   const { steps, againAtMs } = statusPlan({ ...decisions, delivery: { behind, served: states.served } });
-  return { steps: [...steps, ...states.steps], againAtMs: earliest(world.nowMs, [againAtMs]) };
+  return { steps: [...steps, ...states.steps], againAtMs };
 }
 
 function statusOnly(observed: Observed, status: ClusterStatus, nowMs: number): Plan {

@@ -12,6 +12,7 @@ import { keysIn } from '../../src/operator/steps/key-secret.ts';
 import { readVoteRecord, voteRecordName } from '../../src/operator/vote/vote-objects.ts';
 import { KEY_RINGS, KEY_SECRET } from '../../src/reconcile/config/key-secret.ts';
 import { targetsOfPods } from '../../src/reconcile/config/target-addresses.ts';
+import { PlanClock } from '../../src/reconcile/plan-clock.ts';
 import { specInForce, viewWorld } from '../../src/reconcile/views/world.ts';
 import { unknownFields } from '../../src/schema/reports/understanding.ts';
 import type { ClusterRecording } from './local-cluster.ts';
@@ -68,7 +69,7 @@ describe.each(releasesWith('messages.json'))('a running cluster of %s keeps', (r
   test('its routes and targets under the next operator', () => {
     const { objects } = recorded<ClusterRecording>(release, 'cluster.json');
     const [observed] = observeFiles([stored<SipCluster>(release, 'SipCluster')], { objects, reports: [] });
-    const world = viewWorld(observed, specInForce(observed.cluster), 0);
+    const world = viewWorld(observed, specInForce(observed.cluster), new PlanClock(0));
     expect(unknownFields({}, { routes: world.spec.routes, targets: targetsOfPods(world) })).toEqual([]);
   });
 

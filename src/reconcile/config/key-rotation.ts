@@ -42,11 +42,6 @@ export function removedKeySteps(cluster: string, keys: ObservedCluster['keys'] =
   });
 }
 
-/** When the next key of each ring is due. */
-export function rotationDueTimes(world: World): number[] {
-  return KEY_RINGS.map((ring) => dueAtMs(world, world.observed.cluster.keys?.[ring] ?? []));
-}
-
 /** Whether the operator created all of these keys. It never changes those of users. */
 function areOwn(ids: Ids): boolean {
   return ids.length > 0 && ids.every((id) => createdAtMs(id) !== undefined);
@@ -72,7 +67,7 @@ function rotation(world: World, ring: KeyRingName, ids: Ids): Change | undefined
     const to = ids.filter((id) => !idle.includes(id));
     return { to, reason: `removing unused key ${idle.join(', ')} of the ${ring}` };
   }
-  if (world.nowMs < dueAtMs(world, ids)) return undefined;
+  if (!world.clock.hasReached(dueAtMs(world, ids))) return undefined;
   const fresh = newKeyId(world.nowMs, newest);
   return {
     to: [...ids, fresh],

@@ -15,7 +15,9 @@ export function addressState(
   pod: PodView,
   draining: Pick<ReadonlySet<string>, 'has'>,
 ): Pick<ControlState, 'addresses' | 'changeAddresses'> {
-  const addresses = world.nowMs < publishedAtMs(pod, world) ? undefined : assignedAddresses(world, pod);
+  const addresses = world.clock.hasReached(publishedAtMs(pod, world))
+    ? assignedAddresses(world, pod)
+    : undefined;
   if (addresses === undefined) return {};
   if (changeOf(pod, world) === undefined) return { addresses };
   const isDrained = draining.has(pod.name) && shardsOn(pod, world) === 0;
@@ -52,14 +54,9 @@ export function addressWait(pod: PodView, world: World): string | undefined {
   if (isOpen(pod)) return undefined;
   const missing = missingAddress(world, pod);
   if (missing !== undefined) return `it has no address to advertise: ${missing}`;
-  return world.nowMs < publishedAtMs(pod, world)
-    ? 'it waits for dns.lag, so that its name leads to it'
-    : undefined;
-}
-
-/** When pods have waited for DNS. */
-export function publishedDueTimes(world: World): number[] {
-  return world.pods.map((pod) => publishedAtMs(pod, world));
+  return world.clock.hasReached(publishedAtMs(pod, world))
+    ? undefined
+    : 'it waits for dns.lag, so that its name leads to it';
 }
 
 /** `status.pods[].advertised`. Pods that do not report their addresses have those of the spec that they started with. */

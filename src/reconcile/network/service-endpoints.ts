@@ -1,9 +1,10 @@
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
-import { establishedAtMs, isEstablished } from '../views/evidence.ts';
+import { PlanClock } from '../plan-clock.ts';
+import { isEstablished } from '../views/evidence.ts';
 import type { Observed } from '../views/observed.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { hearsVoters, isInMinority } from '../sites/site-reports.ts';
-import { earliest, type Plan, type Step } from '../step.ts';
+import { type Plan, type Step } from '../step.ts';
 import { specInForce, viewWorld, type World } from '../views/world.ts';
 
 /** Reason in the condition Ready of a pod that the operator has taken out of its Services. */
@@ -19,20 +20,13 @@ const LEAST_OUT_MS = 2000;
  * Takes pods that the mesh considers dead out of their Services, and puts them back when it hears them again. Both steps write the
  * condition Ready, which a living kubelet overwrites with its own view (decision 0018).
  */
-export function planEndpoints(world: World): Plan {
+export function endpointSteps(world: World): Step[] {
   const suspects = world.pods.filter((pod) => pod.object.ready && reporters(pod, false, world).length > 0);
   const takenOut = world.pods.filter(({ object }) => object.takenOut === true);
-  const dues = [
-    ...(suspects.length > 0 ? world.pods.filter((pod) => pod.ready).map(establishedAtMs) : []),
-    ...takenOut.map(returnsAtMs),
+  return [
+    ...removalSteps(suspects, world),
+    ...takenOut.filter((pod) => mayReturn(pod, world)).map(returnStep),
   ];
-  return {
-    steps: [
-      ...removalSteps(suspects, world),
-      ...takenOut.filter((pod) => mayReturn(pod, world)).map(returnStep),
-    ],
-    againAtMs: earliest(world.nowMs, dues),
-  };
 }
 
 /** The whole plan of an operator that is not the leader, whose node may be the one that has died. */
@@ -41,7 +35,9 @@ export function planAsFollower(observed: Observed, nowMs: number): Plan {
   const inForce = specInForce(observed.cluster);
   const isLeftAlone = deletionTimestamp !== undefined || annotations?.[ANNOTATIONS.paused.key] !== undefined;
   if (inForce === undefined || isLeftAlone) return { steps: [], againAtMs: Infinity };
-  return planEndpoints(viewWorld(observed, inForce, nowMs));
+  const clock = new PlanClock(nowMs);
+  const steps = endpointSteps(viewWorld(observed, inForce, clock));
+  return { steps, againAtMs: clock.nextDeadlineMs };
 }
 
 /** A pod is taken out only on the word of one that stays in, so the Service keeps an endpoint. */
@@ -84,7 +80,7 @@ function reporters(pod: PodView, alive: boolean, { pods }: World): PodView[] {
 
 /** A link fails only after its poll has timed out, so reports from before the removal prove nothing. */
 function mayReturn(pod: PodView, world: World): boolean {
-  if (world.nowMs < returnsAtMs(pod) || pod.dead || !pod.reachable) return false;
+  if (!world.clock.hasReached(returnsAtMs(pod)) || pod.dead || !pod.reachable) return false;
   if (pod.report?.status.ready !== true || isOnUnreadyNode(pod, world)) return false;
   const hearing = reporters(pod, true, world).filter(
     ({ object }) => object.reportedAtMs >= pod.object.readySinceMs,

@@ -38,7 +38,7 @@ function failureOf(pod: PodView, world: World): string | undefined {
   const trouble = troubleOf(pod);
   if (trouble !== undefined) return trouble;
   const isNodeDrained = oldPods(world).some((each) => drainReason(each, world) !== undefined);
-  if (!isNodeDrained && world.nowMs < progressDeadlineAtMs(world)) return undefined;
+  if (!isNodeDrained && !world.clock.hasReached(progressDeadlineAtMs(world))) return undefined;
   return faultyPods(world).find((faulty) => faulty.pod === pod)?.problem.what;
 }
 

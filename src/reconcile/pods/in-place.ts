@@ -17,7 +17,7 @@ const MAX_NODE_WAIT_MS = 300_000;
 /** The next step of a rollout in which an old pod must leave before its successor can start. */
 export type InPlace = { reason: string } & (
   | { state: 'due'; pod: PodView }
-  | { state: 'waiting'; untilMs: number }
+  | { state: 'waiting' }
   /** It does not go on until someone changes the spec or the nodes. */
   | { state: 'blocked'; hasGivenUp?: true }
 );
@@ -60,10 +60,10 @@ function makeRoom(world: World, old: readonly PodView[], successor: PodView, ask
     return { state: 'blocked', reason: `${successor.name} would not fit the node of an old pod either` };
   const untilMs = nodeWaitEndsAtMs(successor, world);
   // An unready pod takes no calls, so nothing is gained by keeping it.
-  if (pod.ready && world.nowMs < untilMs) {
+  if (pod.ready && !world.clock.hasReached(untilMs)) {
     const seconds = Math.round((untilMs - successor.createdAtMs) / 1000);
     const reason = `${pod.name} is replaced in place unless ${successor.name} gets a node within ${seconds} s`;
-    return { state: 'waiting', untilMs, reason };
+    return waiting(reason);
   }
   const detail = `, and is replaced in place because no node has room for ${successor.name}`;
   return firstToLeave([pod, ...others], ask, detail);
@@ -103,7 +103,7 @@ function nodeWaitEndsAtMs({ createdAtMs }: PodView, world: World): number {
 }
 
 function waiting(reason: string): InPlace {
-  return { state: 'waiting', untilMs: Infinity, reason };
+  return { state: 'waiting', reason };
 }
 
 function givenUp({ spec }: World): InPlace {

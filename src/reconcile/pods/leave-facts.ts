@@ -70,7 +70,7 @@ export function serviceOf(pod: PodView, world: World): 'faltering' | 'serving' |
   const { cause, ready = false, wasReady = ready } = formerStatusOf(pod, world) ?? {};
   if (!wasReady || pod.terminating) return 'unready';
   if (pod.reachable && (isVoluntary(cause) || isComingBack(pod, world))) return 'serving';
-  return world.nowMs < pod.object.readySinceMs + FALTERING_MS ? 'faltering' : 'unready';
+  return world.clock.hasReached(pod.object.readySinceMs + FALTERING_MS) ? 'unready' : 'faltering';
 }
 
 /** Whether a pod has yet to learn that its drain is over, or its kubelet that it is ready. */
@@ -86,7 +86,7 @@ export function keptCalls(pod: PodView, world: World): KeptCalls {
     exist: dialogsOn(pod, world) > 0 || (shardsOn(pod, world) > 0 && (pod.report?.ringing ?? 0) > 0),
     lackReplicas: isReplicated && (!pod.ready || hasStuckStream(pod)) && hasUncopiedCalls(pod, world),
     whyHeld: rehoming.brake === false ? undefined : whyHeld(pod),
-    areOverdue: world.nowMs >= callDeadlineAtMs(pod, world),
+    areOverdue: world.clock.hasReached(callDeadlineAtMs(pod, world)),
   };
 }
 
@@ -102,16 +102,6 @@ function callDeadlineAtMs(pod: PodView, world: World): number {
   return since === undefined
     ? Infinity
     : timeOf(since) + (world.spec.drain.callWaitMs ?? DEFAULT_CALL_WAIT_MS);
-}
-
-/** When the passing of time alone changes these facts. */
-export function leaveDueTimes(world: World): number[] {
-  const hasSuccessors = world.pods.some((pod) => needsSuccessorFirst(pod, world));
-  return world.pods.flatMap((pod) => [
-    callDeadlineAtMs(pod, world),
-    formerStatusOf(pod, world)?.wasReady === true ? pod.object.readySinceMs + FALTERING_MS : Infinity,
-    hasSuccessors && !pod.ready ? pod.startedAtMs + LOCAL_SUCCESSOR_MS : Infinity,
-  ]);
 }
 
 function ownState(pod: PodView, departure: Departure, world: World): LeaveFacts['state'] {
@@ -182,6 +172,8 @@ const hasOtherSite = memoised(({ pods, spec: { sites } }: World): boolean => {
 function isSuccessorComing(pod: PodView, world: World): boolean {
   if (!needsSuccessorFirst(pod, world) || (world.observed.rejectedPods ?? []).length > 0) return false;
   const isStarting = (other: PodView): boolean =>
-    other.node === '' ? !isUnschedulable(other) : world.nowMs < other.startedAtMs + LOCAL_SUCCESSOR_MS;
+    other.node === ''
+      ? !isUnschedulable(other)
+      : !world.clock.hasReached(other.startedAtMs + LOCAL_SUCCESSOR_MS);
   return world.pods.every((other) => other === pod || other.dead || other.terminating || isStarting(other));
 }

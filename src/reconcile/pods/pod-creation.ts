@@ -129,15 +129,9 @@ function deadPods(world: World): string[] {
 const FAILED_START_PAUSE_MS = 10_000;
 
 /** Whether a pod failed right after its creation. */
-export function hasFailedOnStart({ object, createdAtMs }: PodView, { nowMs }: World): boolean {
-  const ageMs = nowMs - createdAtMs;
-  return object.phase === 'Failed' && ageMs >= 0 && ageMs < FAILED_START_PAUSE_MS;
-}
-
-/** When these pods are replaced. */
-export function failedDueTimes(world: World): number[] {
-  const failed = world.pods.filter((pod) => hasFailedOnStart(pod, world));
-  return failed.map((pod) => pod.createdAtMs + FAILED_START_PAUSE_MS);
+export function hasFailedOnStart({ object, createdAtMs }: PodView, { clock }: World): boolean {
+  if (object.phase !== 'Failed' || !clock.hasReached(createdAtMs)) return false;
+  return !clock.hasReached(createdAtMs + FAILED_START_PAUSE_MS);
 }
 
 /** Number of ordinals to try after those in use. */

@@ -51,11 +51,6 @@ export function deletionSteps(world: DeletionView): Step[] {
   });
 }
 
-/** When handovers time out. */
-export function deletionDueTimes({ moves, nowMs }: Decisions): number[] {
-  return moves.map((move) => (requestedSinceMs(move) ?? nowMs) + HANDOVER_TIMEOUT_MS);
-}
-
 /** No kubelet will confirm the end of a lost pod, so a quota counts it until its object is removed. Its calls have moved by then. */
 function takesRoomOfSuccessor(pod: PodView, world: DeletionView): boolean {
   const isQuotaFull = world.observed.rejectedPods?.some(({ why }) => isOverQuota(why)) === true;
@@ -128,12 +123,12 @@ function isIdleAndAlone(pod: PodView, world: World): boolean {
   return world.pods.every((each) => each === pod || each.dead || !each.ready) && dialogsOn(pod, world) === 0;
 }
 
-function isLate(move: Move, { nowMs }: World): boolean {
+function isLate(move: Move, { clock }: World): boolean {
   const since = requestedSinceMs(move);
   const isBraked =
     move.shard.resource.status?.pendingMove?.brakeState !== undefined ||
     move.from.report?.refusedHandOvers.some(({ brakeState }) => brakeState !== undefined) === true;
-  return move.requested && !isBraked && since !== undefined && nowMs - since >= HANDOVER_TIMEOUT_MS;
+  return move.requested && !isBraked && since !== undefined && clock.hasReached(since + HANDOVER_TIMEOUT_MS);
 }
 
 /** Every shard with a copy on this pod must have a complete copy on a pod that stays. */

@@ -90,7 +90,8 @@ function isUnready(pod: PodView, world: World): MoveReason | undefined {
   // Such a pod serves its shards well, and a handover may need the very vote that it cannot give.
   if (report.status.reason.startsWith(CANNOT_VOTE)) return undefined;
   if (report.status.ready && !isUnreadyForKubelet(pod, world)) return undefined;
-  if (!(world.nowMs - object.readySinceMs >= unreadyAfterMs) || wasCordoned(pod, world)) return undefined;
+  if (!world.clock.hasReached(object.readySinceMs + unreadyAfterMs) || wasCordoned(pod, world))
+    return undefined;
   const canTake = world.pods.some(
     (other) => other !== pod && other.ready && !other.terminating && !other.dead,
   );
@@ -112,11 +113,4 @@ function wasCordoned(pod: PodView, world: World): boolean {
 
 function ownsShards(pod: PodView, { shards }: World): boolean {
   return shards.some((shard) => shard.owner === pod);
-}
-
-/** When pods have been unready for too long. */
-export function unreadyDueTimes({ pods, spec }: World): number[] {
-  return pods
-    .filter((pod) => !pod.dead && !pod.ready && pod.reachable)
-    .map((pod) => pod.object.readySinceMs + spec.failover.unreadyAfterMs);
 }

@@ -5,7 +5,7 @@ import { presentPods } from '../views/evidence.ts';
 import { fitsNode } from './node-fit.ts';
 import { creationStep, freeNames } from './pod-creation.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
-import { REPLACEMENT_TIMEOUT_MS, replacementPod, sharedNode } from './shared-node.ts';
+import { replacementPod, sharedNode } from './shared-node.ts';
 import { clusterSubject, eventStep, type Step } from '../step.ts';
 import type { World } from '../views/world.ts';
 
@@ -28,9 +28,10 @@ export interface Relocation {
  * surplus is removed from the fullest node. Each relocation makes the distribution more even, so that pods do not move back and forth.
  */
 export function planRelocation(world: PlacementView): Relocation | undefined {
-  const { observed, spec, nowMs } = world;
+  const { observed, spec, clock } = world;
   const { roster } = observed.cluster.status ?? {};
-  if (spec.rollout.maxSurge === 0 || nowMs < retryDueAtMs(world) || !isAtRest(world)) return undefined;
+  if (spec.rollout.maxSurge === 0 || !clock.hasReached(retryDueAtMs(world)) || !isAtRest(world))
+    return undefined;
   const shared = sharedNode(world, roster);
   const [pod] = freeNames(world, 1);
   if (shared === undefined || pod === undefined) return undefined;
@@ -72,11 +73,6 @@ export function relocationStatus(
   const hasSucceeded = replacement?.ready === true && replacement.node !== status?.relocation?.node;
   const isOver = hasSucceeded || sharedNode(world, status?.roster) === undefined;
   return isOver && !hasSurplus ? undefined : status?.relocation;
-}
-
-/** When a relocation has to be checked again. */
-export function relocationDueTimes(world: World): number[] {
-  return [(replacementPod(world)?.createdAtMs ?? Infinity) + REPLACEMENT_TIMEOUT_MS, retryDueAtMs(world)];
 }
 
 function retryDueAtMs({ observed }: World): number {

@@ -47,7 +47,7 @@ export function faultyPods(world: World): FaultyPod[] {
 /** The new pods that are ready, but whose problems may not be known yet. */
 export function watchedPods(world: World): PodView[] {
   const ready = successors(world).filter((pod) => pod.ready);
-  const isTried = ready.some(({ object }) => world.nowMs >= object.readySinceMs + TRIAL_MS);
+  const isTried = ready.some(({ object }) => world.clock.hasReached(object.readySinceMs + TRIAL_MS));
   // An operator that has just started has no reports.
   const working = oldPods(world).filter((pod) => pod.ready || pod.report !== undefined);
   const isComparable = working.length === 0 || working.some(({ report }) => report !== undefined);
@@ -84,7 +84,7 @@ export function standInSpec(world: World): SipClusterSpec | undefined {
  */
 export function isRecovering(pod: PodView, world: World, isInPlace: boolean): boolean {
   if (pod.ready || formerStatusOf(pod, world)?.cause === 'TemplateChanged') return false;
-  const isRecent = world.nowMs < pod.object.readySinceMs + RECOVERY_MS;
+  const isRecent = !world.clock.hasReached(pod.object.readySinceMs + RECOVERY_MS);
   if (isHalted(world)) return isRecent || isStandIn(pod);
   const watched = watchedPods(world);
   return isInPlace && isRecent && successors(world).some((each) => !each.ready || watched.includes(each));
@@ -107,7 +107,7 @@ function hasFailedStart(world: World): boolean {
 /** Whether a pod has been unready on its node for longer than a start takes. */
 export function isBroken(pod: PodView, world: World): boolean {
   const isDrained = formerStatusOf(pod, world)?.wasReady === true;
-  return !pod.ready && !isDrained && pod.node !== '' && world.nowMs >= brokenAtMs(pod);
+  return !pod.ready && !isDrained && pod.node !== '' && world.clock.hasReached(brokenAtMs(pod));
 }
 
 function brokenAtMs({ object, startedAtMs }: PodView): number {
@@ -135,15 +135,6 @@ function acceptedProblems(world: World): string[] {
   const isAccepted = ({ object }: PodView): boolean =>
     object.metadata.annotations?.[ANNOTATIONS.acceptProblems.key] !== undefined;
   return haltingKeys(successors(world).filter(isAccepted).flatMap(problemsOf));
-}
-
-/** When a trial ends, or an unready pod counts as broken. */
-export function trialDueTimes(world: World): number[] {
-  const unready = world.outdated.size === 0 ? [] : world.pods.filter(({ dead, ready }) => !ready && !dead);
-  return [
-    ...watchedPods(world).map(({ object }) => object.readySinceMs + TRIAL_MS),
-    ...unready.flatMap((pod) => [pod.object.readySinceMs + RECOVERY_MS, brokenAtMs(pod)]),
-  ];
 }
 
 /** The living pods with an older template. */

@@ -34,7 +34,7 @@ function onlyNode(world: World): SharedNode | undefined {
 }
 
 /** A new pod on another node has this long to become ready. After that, the node is taken to have no room. */
-export const REPLACEMENT_TIMEOUT_MS = 60_000;
+const REPLACEMENT_TIMEOUT_MS = 60_000;
 
 /** The pod that was created to replace one on a shared node; undefined if there is none. */
 export function replacementPod({ pods, observed, outdated }: World): PodView | undefined {
@@ -45,5 +45,5 @@ export function replacementPod({ pods, observed, outdated }: World): PodView | u
 /** Whether that pod is still starting, so that it must not be removed as surplus. */
 export function isReplacementStarting(world: World): boolean {
   const pod = replacementPod(world);
-  return pod !== undefined && !pod.ready && world.nowMs - pod.createdAtMs < REPLACEMENT_TIMEOUT_MS;
+  return pod !== undefined && !pod.ready && !world.clock.hasReached(pod.createdAtMs + REPLACEMENT_TIMEOUT_MS);
 }

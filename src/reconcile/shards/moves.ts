@@ -3,6 +3,7 @@ import { memoised } from '../../common/memoised.ts';
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import type { RosterStatus } from '../../schema/status/cluster-status-schema.ts';
+import type { PlanClock } from '../plan-clock.ts';
 import { whyUnsettled } from '../views/settled.ts';
 import type { Assignment, PlacementView } from './assignment.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
@@ -52,44 +53,37 @@ export function planMoves(world: PlacementView, assignments: readonly Assignment
   return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];
 }
 
-/** When unfinished moves stop delaying a rebalance. */
-export function settledDueTimes(world: World): number[] {
-  return unsettled(world).map(({ takeover, resource }) =>
-    takeover === undefined ? transitEndsAtMs({ resource }) : takeover.startedAtMs + REHOMING_TIMEOUT_MS,
-  );
-}
-
 /** Shards whose last takeover is still re-homing calls, or has not been reported yet. */
-export const unsettled = memoised(({ nowMs, shards }: World): readonly ShardView[] =>
-  shards.filter((shard) => isRehoming(shard, nowMs) || isInTransit(shard, nowMs)),
+export const unsettled = memoised(({ clock, shards }: World): readonly ShardView[] =>
+  shards.filter((shard) => isRehoming(shard, clock) || isInTransit(shard, clock)),
 );
 
 /** Whether a shard has left its old owner, and the new one has not reported the takeover yet. */
-export function isInTransit({ remote, owner, takeover, resource }: ShardView, nowMs: number): boolean {
+export function isInTransit({ remote, owner, takeover, resource }: ShardView, clock: PlanClock): boolean {
   const pending = resource.status?.pendingMove;
   if (pending === undefined || pending.refused !== undefined || remote !== undefined) return false;
   const hasArrived = owner?.name === pending.to && owner.name !== pending.from;
   const hasLeft = owner === undefined || (hasArrived && takeover === undefined);
-  return hasLeft && nowMs - timeOf(pending.requestedAt) < TRANSIT_TIMEOUT_MS;
+  return hasLeft && !isOverdue(pending, clock);
 }
 
 /** Whether a move was requested a moment ago, and both of its pods answer. */
-export function isBeingHandedOver(shard: ShardView, { pods, nowMs }: World): boolean {
+export function isBeingHandedOver(shard: ShardView, { clock, pods }: World): boolean {
   const pending = shard.resource.status?.pendingMove;
-  if (pending === undefined || pending.refused !== undefined || nowMs >= transitEndsAtMs(shard)) return false;
+  if (pending === undefined || pending.refused !== undefined || isOverdue(pending, clock)) return false;
   return [pending.from, pending.to].every((name) =>
     pods.some((pod) => pod.name === name && pod.reachable && !pod.dead),
   );
 }
 
-/** When the requested move of a shard should have taken place. */
-export function transitEndsAtMs({ resource }: Pick<ShardView, 'resource'>): number {
-  return timeOf(resource.status?.pendingMove?.requestedAt) + TRANSIT_TIMEOUT_MS;
+/** Whether a requested move should have taken place by now. */
+function isOverdue({ requestedAt }: PendingMove, clock: PlanClock): boolean {
+  return clock.hasReached(timeOf(requestedAt) + TRANSIT_TIMEOUT_MS);
 }
 
-function isRehoming({ takeover }: ShardView, nowMs: number): boolean {
+function isRehoming({ takeover }: ShardView, clock: PlanClock): boolean {
   if (takeover === undefined || takeover.durationMs !== undefined) return false;
-  return nowMs - takeover.startedAtMs < REHOMING_TIMEOUT_MS;
+  return !clock.hasReached(takeover.startedAtMs + REHOMING_TIMEOUT_MS);
 }
 
 function moveOf({ shard, owner: to, move }: Assignment, { receivers }: PlacementView): Move | undefined {

@@ -28,26 +28,24 @@ export interface RosterPlan {
   store: { kind: 'issued' | 'reset' | 'adopted'; reason: string } | undefined;
   /** The desired members, which the roster reaches in steps of one voter. */
   target: RosterMember[];
-  againAtMs: number;
 }
 
 /** Decides whether the roster changes now (protocol §7). */
 export function planRoster(world: World, draining: ReadonlyMap<string, MoveReason>): RosterPlan {
   // Sites have fixed voters. Two operators could each reset them (protocol §11).
-  if (world.spec.sites !== undefined)
-    return { roster: undefined, store: undefined, target: [], againAtMs: Infinity };
+  if (world.spec.sites !== undefined) return { roster: undefined, store: undefined, target: [] };
   const present = world.observed.cluster.status?.roster;
   if (present === undefined) return firstRoster(world, undefined, 'the first roster');
   const giveUp = reasonToReset(world, present);
   if (giveUp !== undefined) return firstRoster(world, present, giveUp);
   const target = targetMembers(world, draining, present.members);
-  const idle: RosterPlan = { roster: present, store: undefined, target, againAtMs: Infinity };
+  const idle: RosterPlan = { roster: present, store: undefined, target };
   const since = adoptedSinceMs(present);
   if (since === undefined) return recordAdoption(world, idle, present);
   const next = changeOne(world, present, target);
   if (next === undefined) return idle;
   const dueAtMs = since + world.spec.failover.suspectAfterMs;
-  if (world.nowMs < dueAtMs) return { ...idle, againAtMs: dueAtMs };
+  if (!world.clock.hasReached(dueAtMs)) return idle;
   return {
     ...idle,
     roster: defined({
@@ -129,12 +127,11 @@ function firstRoster(world: World, former: RosterStatus | undefined, reason: str
     roster: former,
     store: undefined,
     target: voters.map(memberOf),
-    againAtMs: Infinity,
   };
   if (voters.length === 0) return idle;
   const allAreThere = voters.length >= world.spec.replicas && voters.length === waiting.length;
   const dueAtMs = Math.max(...waiting.map((pod) => pod.createdAtMs)) + JOIN_TIMEOUT_MS;
-  if (!allAreThere && world.nowMs < dueAtMs) return { ...idle, againAtMs: dueAtMs };
+  if (!allAreThere && !world.clock.hasReached(dueAtMs)) return idle;
   const members = voters.map(memberOf);
   const number = highestNumber(world, former) + 1;
   const isFirst = former === undefined && number === 1;

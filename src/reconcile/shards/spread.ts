@@ -2,6 +2,7 @@ import { sortedBy, type Rank } from '../../common/order.ts';
 import { Tally } from '../../common/tally.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { Assignment, PlacementView } from './assignment.ts';
+import type { PlanClock } from '../plan-clock.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
 
@@ -61,7 +62,7 @@ export class Spread {
     const { eligible, receivers, draining } = this.#world;
     const mustMoveNow = shard.owner !== undefined && draining.has(shard.owner.name);
     const pods = mustMoveNow ? receivers : eligible;
-    const isLate = mustMoveNow && isHeldUp(shard, this.#world.nowMs);
+    const isLate = mustMoveNow && isHeldUp(shard, this.#world.clock);
     return sortedBy(pods, (pod) => {
       const hasCopy = shard.standbysInSync.includes(pod.member);
       const isDestination = shard.resource.status?.pendingMove?.to === pod.name;
@@ -90,9 +91,9 @@ export class Spread {
 }
 
 /** Whether the new owner has lacked a complete copy for too long. */
-function isHeldUp({ resource, standbysInSync }: ShardView, nowMs: number): boolean {
+function isHeldUp({ resource, standbysInSync }: ShardView, clock: PlanClock): boolean {
   const pending = resource.status?.pendingMove;
-  if (pending === undefined || nowMs - timeOf(pending.requestedAt) < SYNC_TIMEOUT_MS) return false;
+  if (pending === undefined || !clock.hasReached(timeOf(pending.requestedAt) + SYNC_TIMEOUT_MS)) return false;
   return !standbysInSync.some((member) => podNameOf(member) === pending.to);
 }
 

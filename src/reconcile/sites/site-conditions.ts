@@ -1,9 +1,8 @@
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { ClusterSites } from '../../schema/resources/cluster-sites.ts';
-import { establishedAtMs, isEstablished } from '../views/evidence.ts';
+import { isEstablished } from '../views/evidence.ts';
 import { listed } from '../status/listed.ts';
 import { timeOf } from '../views/pod-view.ts';
-import { fillEndsAtMs } from './site-readiness.ts';
 import { answering, hearsVoters, knownMembers, votersHeardBy } from './site-reports.ts';
 import { remoteCopies, siteStatuses } from './site-status.ts';
 import {
@@ -50,18 +49,6 @@ export function votersFinding(world: World, { voters }: ClusterSites): Finding {
   );
 }
 
-/** When the passing of time alone changes these conditions. */
-export function siteDueTimes({ observed, pods, spec }: World): number[] {
-  if (spec.sites === undefined) return [];
-  const { status } = observed.cluster;
-  const copies = conditionIn(status?.conditions, 'RemoteCopies');
-  return [
-    ...pods.filter(({ ready }) => ready).map(establishedAtMs),
-    fillEndsAtMs(status),
-    copies?.status === 'Unknown' ? timeOf(copies.lastTransitionTime) + COPY_LIMIT_MS : Infinity,
-  ];
-}
-
 /** A pod that has just started hears nobody yet, so it only confirms a condition that is False already. */
 function canTell(world: World, type: ConditionType): boolean {
   const wasFalse = conditionIn(world.observed.cluster.status?.conditions, type)?.status === 'False';
@@ -93,7 +80,8 @@ function copiesFinding(world: World, { remoteCopies: wanted }: ClusterSites): Fi
   const before = conditionIn(world.observed.cluster.status?.conditions, 'RemoteCopies');
   const isLate =
     before?.status === 'False' ||
-    (before?.status === 'Unknown' && world.nowMs >= timeOf(before.lastTransitionTime) + COPY_LIMIT_MS);
+    (before?.status === 'Unknown' &&
+      world.clock.hasReached(timeOf(before.lastTransitionTime) + COPY_LIMIT_MS));
   const message = `no complete replica in another site: ${listed(uncopied)}`;
   return { status: isLate ? 'False' : 'Unknown', reason: 'RemoteCopyMissing', message };
 }

@@ -1,5 +1,6 @@
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
+import type { PlanClock } from '../plan-clock.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import { conditionIn } from '../status/status.ts';
 
@@ -13,17 +14,17 @@ const FILL_LAG_MS = 15_000;
 export function withSiteReadiness(
   pod: PodView,
   status: SipClusterStatus | undefined,
-  nowMs: number,
+  clock: PlanClock,
 ): PodView {
   const { dead, ready, reachable, report, terminating } = pod;
   if (ready || dead || terminating || !reachable || report === undefined) return pod;
   const wasReady = status?.pods.some((each) => each.uid === pod.uid && each.ready) === true;
-  const isFilling = wasReady && report.status.ready && nowMs < fillEndsAtMs(status);
+  const isFilling = wasReady && report.status.ready && !clock.hasReached(fillEndsAtMs(status));
   return isFilling || report.status.reason.startsWith(SITE_DRAINED) ? { ...pod, ready: true } : pod;
 }
 
 /** When the kubelet decides again which pods are ready; Infinity during a drain. */
-export function fillEndsAtMs(status: SipClusterStatus | undefined): number {
+function fillEndsAtMs(status: SipClusterStatus | undefined): number {
   const drained = conditionIn(status?.conditions, 'SiteDrained');
   if (drained === undefined) return -Infinity;
   return drained.status === 'False' ? timeOf(drained.lastTransitionTime) + FILL_LAG_MS : Infinity;

@@ -68,9 +68,11 @@ export function statusProblems(
 }
 
 /** Whoever has a single node has chosen to do without failover. */
-function isLastingSharedNode({ kind, since }: ClusterProblem, { nowMs, observed }: PlacementView): boolean {
+function isLastingSharedNode({ kind, since }: ClusterProblem, { clock, observed }: PlacementView): boolean {
   return (
-    kind === 'NodeHasMajority' && observed.nodes.length > 1 && nowMs - Date.parse(since) >= SHARED_NODE_MS
+    kind === 'NodeHasMajority' &&
+    observed.nodes.length > 1 &&
+    clock.hasReached(Date.parse(since) + SHARED_NODE_MS)
   );
 }
 

@@ -39,7 +39,7 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
   const pods = podStatuses(world);
   const findings = clusterFindings(world);
   const problems = statusProblems(world, Object.values(findings));
-  const progress = progressFindings(findings, nowMs >= outageDeadlineAtMs(world));
+  const progress = progressFindings(findings, world.clock.hasReached(outageDeadlineAtMs(world)));
   const all = { Healthy: healthyFinding(problems), ...findings, ...progress };
   const conditions = conditionsOf(all, before?.conditions, generation, nowMs);
   const phase = phaseOf(conditions, before?.phase);

@@ -11,7 +11,7 @@ const ONE_LOSS_MS = 60_000;
  * does so in the write that first lists the problem.
  */
 export function endedCalls(
-  { nowMs, observed }: World,
+  { clock, nowMs, observed }: World,
   problems: readonly ClusterProblem[],
 ): CallsLostStatus | undefined {
   const { callsEnded: before, problems: listed = [] } = observed.cluster.status ?? {};
@@ -19,6 +19,6 @@ export function endedCalls(
     kind === 'CallsEnded' && !listed.some((each) => each.kind === kind && each.subject === subject);
   const added = sumOf(problems.filter(isNew), ({ count = 0 }) => count);
   if (added === 0) return before;
-  const carried = before && nowMs - Date.parse(before.at) < ONE_LOSS_MS ? before.last : 0;
+  const carried = before && !clock.hasReached(Date.parse(before.at) + ONE_LOSS_MS) ? before.last : 0;
   return { total: (before?.total ?? 0) + added, last: carried + added, at: new Date(nowMs).toISOString() };
 }

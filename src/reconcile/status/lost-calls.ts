@@ -38,7 +38,7 @@ export function clusterLosses(world: World): CallsLostStatus | undefined {
 }
 
 /** When losses are counted even if shards still have no owner; Infinity if there are none. */
-export function lossesDueAtMs(world: World): number {
+function lossesDueAtMs(world: World): number {
   return Math.min(Infinity, ...uncountedLosses(world).map(({ at }) => timeOf(at) + GATHER_MS));
 }
 
@@ -71,7 +71,7 @@ function isRecorded({ epoch, ownerReport, resource }: ShardView): boolean {
 }
 
 function isGathering(world: World): boolean {
-  return world.nowMs < lossesDueAtMs(world) && world.shards.some(mayHaveLost);
+  return !world.clock.hasReached(lossesDueAtMs(world)) && world.shards.some(mayHaveLost);
 }
 
 /** Whether a shard had calls, and its status does not say yet what became of them. */

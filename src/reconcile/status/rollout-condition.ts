@@ -3,7 +3,7 @@ import { addressWait } from '../network/address-changes.ts';
 import { presentPods } from '../views/evidence.ts';
 import { rejectionText } from './pod-status.ts';
 import { isUnschedulable, troubleOf, type PodView } from '../views/pod-view.ts';
-import { faultyPods, isHalted, oldPods, trialDueTimes, watchedPods } from '../pods/rollout-trial.ts';
+import { faultyPods, isHalted, oldPods, watchedPods } from '../pods/rollout-trial.ts';
 import type { PlacementView } from '../shards/assignment.ts';
 import { isInMinority } from '../sites/site-reports.ts';
 import { progressDeadlineAtMs } from './rollout-progress.ts';
@@ -22,7 +22,7 @@ export function rolloutFinding(world: PlacementView): Finding {
     `${old.length} of ${presentPods(world).length} pods have an older template`,
     ...(faults.length > 0 ? faults : delays(world)),
   ].join('; ');
-  if (world.nowMs >= progressDeadlineAtMs(world)) return unmet('RolloutStuck', message);
+  if (world.clock.hasReached(progressDeadlineAtMs(world))) return unmet('RolloutStuck', message);
   const hasGivenUp = world.inPlace?.state === 'blocked' && world.inPlace.hasGivenUp === true;
   return unmet(faults.length > 0 || hasGivenUp ? 'RolloutHalted' : 'RollingOut', message);
 }
@@ -66,13 +66,6 @@ export function failingRollout(world: PlacementView): Finding | undefined {
   const misfit = inPlace?.state === 'blocked' ? inPlace.reason : undefined;
   const causes = [...troubles, misfit, rejectionText(world)].filter((cause) => cause !== undefined);
   return causes.length === 0 ? undefined : unmet('RolloutStuck', causes.join('; '));
-}
-
-/** When new pods have waited long enough for a node or have passed their trial, and when the rollout counts as stuck. */
-export function rolloutDueTimes(world: PlacementView): number[] {
-  const { inPlace } = world;
-  const dues = [progressDeadlineAtMs(world), ...trialDueTimes(world)];
-  return inPlace?.state === 'waiting' ? [...dues, inPlace.untilMs] : dues;
 }
 
 function startingPods({ pods, outdated }: World): PodView[] {

@@ -31,7 +31,7 @@ export function shardStatus(world: Decisions, assignment: Assignment): ShardStat
   const { generation = 0 } = metadata;
   // A move stays in the status until the new owner reports the takeover. Then its cause is copied to `lastMove`.
   const pending =
-    pendingMove(world, assignment) ?? (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
+    pendingMove(world, assignment) ?? (isInTransit(shard, world.clock) ? status?.pendingMove : undefined);
   const findings = {
     Owned: withUnknownPods(ownedFinding(shard, world), shard, world),
     Protected: protectedFinding(shard, possibleStandbys(world)),

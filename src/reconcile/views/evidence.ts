@@ -53,13 +53,8 @@ function isUnknownToMesh({ member, report }: PodView, world: World): boolean {
 }
 
 /** Whether a pod has been ready for long enough to know the others. */
-export function isEstablished(pod: PodView, { nowMs }: World): boolean {
-  return pod.ready && !pod.dead && nowMs >= establishedAtMs(pod);
-}
-
-/** When a ready pod counts as established. */
-export function establishedAtMs({ object }: PodView): number {
-  return object.readySinceMs + ESTABLISHED_MS;
+export function isEstablished(pod: PodView, { clock }: World): boolean {
+  return pod.ready && !pod.dead && clock.hasReached(pod.object.readySinceMs + ESTABLISHED_MS);
 }
 
 /** What Kubernetes, the mesh and the pod itself report differently about a pod; undefined if they agree. */
@@ -92,37 +87,23 @@ const DISAGREEMENTS: readonly { holds: (pod: PodView, world: World) => boolean; 
   },
 ];
 
-/** When unreachable pods can count as lost. */
-export function lostDueTimes(world: World): number[] {
-  return world.pods
-    .filter((pod) => !pod.dead && !pod.reachable)
-    .flatMap((pod) => [leaseEndsAtMs(nodeOf(pod, world)), deletionOverdueAtMs(pod)]);
-}
-
 /** Whether the kubelet has reported a pod as unready for too long to be a delay, although the pod reports itself as ready. */
 export function isUnreadyForKubelet(pod: PodView, world: World): boolean {
   if (!isReadyOnlyForItself(pod, world) || nodeOf(pod, world)?.ready === false) return false;
-  return world.nowMs - pod.object.readySinceMs >= KUBELET_WINS_MS;
+  return world.clock.hasReached(pod.object.readySinceMs + KUBELET_WINS_MS);
 }
 
-/** When disagreements about the readiness of pods have to be checked again. */
-export function disagreementDueTimes({ pods }: World): number[] {
-  return pods
-    .filter((pod) => !pod.dead && !pod.ready && pod.reachable && pod.object.readySinceMs > 0)
-    .flatMap(({ object }) => [READINESS_LAG_MS, KUBELET_WINS_MS].map((ms) => object.readySinceMs + ms));
-}
-
-function isReadyOnlyForItself(pod: PodView, { nowMs }: World): boolean {
+function isReadyOnlyForItself(pod: PodView, { clock }: World): boolean {
   if (pod.ready || !pod.reachable || pod.terminating || pod.report?.status.ready !== true) return false;
   const { readySinceMs, takenOut = false } = pod.object;
-  return !takenOut && readySinceMs > 0 && nowMs - readySinceMs >= READINESS_LAG_MS;
+  return !takenOut && readySinceMs > 0 && clock.hasReached(readySinceMs + READINESS_LAG_MS);
 }
 
 /** By the health of the node, its Lease, or a deletion that is overdue. The operator may have no permission to read the first two. */
 function isKubeletSilent(pod: PodView, world: World): boolean {
   const node = nodeOf(pod, world);
   if (node?.ready === false || isNodeGone(pod, world)) return true;
-  return world.nowMs >= Math.min(leaseEndsAtMs(node), deletionOverdueAtMs(pod));
+  return world.clock.hasReached(Math.min(leaseEndsAtMs(node), deletionOverdueAtMs(pod)));
 }
 
 function leaseEndsAtMs(node: ObservedNode | undefined): number {
@@ -161,12 +142,11 @@ export function orphanedVoters(world: World): string[] {
 
 /** `Unknown` at first, and `False` when it lasts. */
 export function orphanStatus(world: World): Finding['status'] {
-  const dueAtMs = orphansDueAtMs(world);
-  return dueAtMs > world.nowMs ? 'Unknown' : 'False';
+  return world.clock.hasReached(orphansDueAtMs(world)) ? 'False' : 'Unknown';
 }
 
 /** When orphaned voters are reported. */
-export function orphansDueAtMs({ observed, nowMs }: World): number {
+function orphansDueAtMs({ observed, nowMs }: World): number {
   const before = conditionIn(observed.cluster.status?.conditions, 'EvidenceAgrees');
   if (before === undefined || before.status === 'True') return nowMs + ORPHAN_DELAY_MS;
   return before.status === 'False' ? nowMs : timeOf(before.lastTransitionTime) + ORPHAN_DELAY_MS;

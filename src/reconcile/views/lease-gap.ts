@@ -1,4 +1,4 @@
-import { isBeingHandedOver, transitEndsAtMs } from '../shards/moves.ts';
+import { isBeingHandedOver } from '../shards/moves.ts';
 import { timeOf } from './pod-view.ts';
 import type { ShardView } from './shard-view.ts';
 import { hearsVoters, isLeavingSite } from '../sites/site-reports.ts';
@@ -19,22 +19,13 @@ export function isActing(shard: ShardView, world: World): boolean {
   if (shard.ownerReport?.acting === true) return true;
   // The pods move such a shard by themselves, and its owner does not act during the handover.
   if (shard.ownerReport && shard.owner && isLeavingSite(shard.owner)) return hearsVoters(shard.owner);
-  return shard.ownerReport !== undefined && wasActing(shard) && world.nowMs < gapEndsAtMs(world);
+  return shard.ownerReport !== undefined && wasActing(shard) && !world.clock.hasReached(gapEndsAtMs(world));
 }
 
 /** Whether a shard is served: its owner acts for it, or it is between the two owners of a planned move, while its requests are held. */
 export function isServed(shard: ShardView, world: World): boolean {
   if (shard.remote !== undefined) return shard.remote.isHeard;
   return isActing(shard, world) || isBeingHandedOver(shard, world);
-}
-
-/** When the grace periods end on which shards depend, after a new roster or during a planned move. */
-export function gapDueTimes(world: World): number[] {
-  const isInGracePeriod = world.shards.some(
-    (shard) => shard.ownerReport?.acting === false && isActing(shard, world),
-  );
-  const moving = world.shards.filter((shard) => isBeingHandedOver(shard, world));
-  return [isInGracePeriod ? gapEndsAtMs(world) : Infinity, ...moving.map(transitEndsAtMs)];
 }
 
 function wasActing({ resource }: ShardView): boolean {

@@ -4,6 +4,7 @@ import type { ClusterPodStatus, SipClusterSpec } from '../../schema/resources/si
 import type { Observed, ObservedCluster, ObservedNode, ObservedShard } from './observed.ts';
 import { lastGoodSpec, type WrittenSpec } from '../pods/last-good.ts';
 import { needsReplacement } from '../pods/outdated-pods.ts';
+import type { PlanClock } from '../plan-clock.ts';
 import { viewPods, type PodView } from './pod-view.ts';
 import { viewShards, type ShardView } from './shard-view.ts';
 import { withSiteReadiness } from '../sites/site-readiness.ts';
@@ -12,7 +13,9 @@ import { foreignShardsOn } from '../sites/site-reports.ts';
 /** Observed state of a cluster, prepared for all parts of the plan. */
 export interface World extends SpecInForce {
   observed: Observed;
+  /** For the times that a plan writes. Decisions ask `clock`. */
   nowMs: number;
+  clock: PlanClock;
   cluster: string;
   /** What the names of its pods and shards begin with. */
   prefix: string;
@@ -36,16 +39,17 @@ export interface RejectedShard {
 }
 
 /** Prepares the observed state for the spec in force. */
-export function viewWorld(observed: Observed, inForce: SpecInForce, nowMs: number): World {
+export function viewWorld(observed: Observed, inForce: SpecInForce, clock: PlanClock): World {
   const cluster = observed.cluster.metadata.name;
   const { sites } = inForce.spec;
   const pods = viewPods(cluster, observed.pods, observed.nodes, sites).map((pod) =>
-    withSiteReadiness(pod, observed.cluster.status, nowMs),
+    withSiteReadiness(pod, observed.cluster.status, clock),
   );
   const shards = observed.shards.map((shard) => checkedForSite(shard, sites?.self));
   return {
     observed,
-    nowMs,
+    nowMs: clock.nowMs,
+    clock,
     cluster,
     prefix: namePrefix(cluster, inForce.spec),
     ...inForce,
