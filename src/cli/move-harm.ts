@@ -2,7 +2,8 @@ import { printable } from '../common/printable.ts';
 import { SECOND_MS } from '../common/time-units.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { PodProblem } from '../schema/reports/listed-problem.ts';
-import { CORDONED, type PodDetails, type RegistrationHandoverState } from '../schema/reports/pod-report.ts';
+import type { PodDetails, RegistrationHandoverState } from '../schema/reports/pod-report.ts';
+import { podStateOf } from '../schema/reports/pod-state.ts';
 import type { PeerReport } from '../schema/reports/rehome-outcome.ts';
 import { askStatus, type PodSource } from './ask-pods.ts';
 import type { ConsoleContext } from './console-context.ts';
@@ -43,7 +44,7 @@ export async function awaitDeparture(
     const { reports } = await askStatus(pods);
     const own = reports.find(({ brake, pod }) => brake !== undefined && podNameOf(pod) === name);
     if (own?.brake === undefined) return;
-    hasBegun = own.reason.startsWith(CORDONED);
+    hasBegun = podStateOf(own) === 'Cordoned';
     refusal = hasBegun && !hasHandover(own, 'Failed') ? undefined : await refusalOf(own, ofOperator);
     checkHarm(own, reports, sinceMs);
     if (own.brakeState === 'Trying' || hasHandover(own, 'Pending')) waitedMs = 0;

@@ -1,5 +1,6 @@
 import { mayLeave, waitText, type OtherPod } from '../leaving/may-leave.ts';
-import { CORDONED, SITE_DRAINED, type PodDetails, type ShardStatus } from '../schema/reports/pod-report.ts';
+import type { PodDetails, ShardStatus } from '../schema/reports/pod-report.ts';
+import { podStateOf } from '../schema/reports/pod-state.ts';
 import { askStatus, type PodSource } from './ask-pods.ts';
 
 // What `rehome restart` waits for without an operator. The pods in `wereOut` were out of service when it began, and need not come back.
@@ -42,13 +43,11 @@ function stateOf(status: PodDetails, wereOut: readonly string[]): 'aside' | 'ser
 }
 
 /** Cordons and broken paths outlast a restart, so those pods never become ready. */
-function staysOut(
-  { pod, reason, unsettledReason = reason }: PodDetails,
-  wereOut: readonly string[],
-): boolean {
-  return (
-    wereOut.includes(pod) || unsettledReason.startsWith(CORDONED) || unsettledReason.startsWith(SITE_DRAINED)
-  );
+function staysOut(status: PodDetails, wereOut: readonly string[]): boolean {
+  const { pod, reason, unsettledReason = reason } = status;
+  const state = podStateOf(status);
+  const lacksNothingElse = unsettledReason === reason;
+  return wereOut.includes(pod) || state === 'Cordoned' || (state === 'SiteDrained' && lacksNothingElse);
 }
 
 /** Before 0.6, a ready pod is settled. */

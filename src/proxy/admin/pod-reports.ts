@@ -81,7 +81,7 @@ export class PodReports {
     const report = node.report();
     const { roster, members } = report;
     const { dialogs, legs } = this.counts(maxAgeMs);
-    const reason = readiness.unreadyReason(report);
+    const { reason, state } = readiness.verdict(report);
     const unsettledReason = readiness.unsettledReason(report);
     return defined({
       pod: config.pod,
@@ -92,6 +92,7 @@ export class PodReports {
       boot: report.boot,
       ready: reason === '',
       reason,
+      readiness: state,
       settled: unsettledReason === '',
       unsettledReason,
       ...(readiness.hasSteppedBack && { steppedBack: true }),

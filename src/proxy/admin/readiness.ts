@@ -1,7 +1,7 @@
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import { CANNOT_VOTE, CORDONED, SITE_DRAINED } from '../../schema/reports/pod-report.ts';
+import type { PodState } from '../../schema/reports/pod-state.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Standings } from '../cluster/standings.ts';
 import { StuckStreams } from '../cluster/stuck-streams.ts';
@@ -25,6 +25,14 @@ export interface ReadinessParts {
   readonly unwritable: UnwritablePods;
   readonly voterFile: CheckedStore;
 }
+
+/** The state of a pod, and for people the reason. Operators and commands before 0.8 read the beginning of that reason, so it must not change. */
+export interface Verdict {
+  readonly state: PodState;
+  readonly reason: string;
+}
+
+const READY: Verdict = { state: 'Ready', reason: '' };
 
 /**
  * Decides whether a pod is ready, which means that it can carry a call now, and whether it is settled, which means that a rollout may go
@@ -55,17 +63,22 @@ export class Readiness {
     return this.#parts.standings.reason !== undefined;
   }
 
-  /** Why the pod is not ready (design §8); '' if it is. */
-  unreadyReason(report: MeshReport): string {
+  /** Whether the pod is ready (design §8). */
+  verdict(report: MeshReport): Verdict {
+    const own = this.#ownVerdict(report);
     // The drain comes last, so that an operator can tell a drained pod from a broken one.
-    return (
-      this.#ownReason(report) || (this.siteDrain === undefined ? '' : `${SITE_DRAINED}: ${this.siteDrain}`)
-    );
+    if (own.state !== 'Ready' || this.siteDrain === undefined) return own;
+    return { state: 'SiteDrained', reason: `site drained: ${this.siteDrain}` };
+  }
+
+  /** Why the pod is not ready; '' if it is. */
+  unreadyReason(report: MeshReport): string {
+    return this.verdict(report).reason;
   }
 
   /** Why the pod is not settled; '' if it is. A settled pod is ready, too. */
   unsettledReason(report: MeshReport): string {
-    return this.#ownReason(report) || this.#whatIsPending(report) || this.unreadyReason(report);
+    return this.#ownVerdict(report).reason || this.#whatIsPending(report) || this.unreadyReason(report);
   }
 
   /** Whether the roster, the streams and the shards of the pod are settled, whatever else it lacks. */
@@ -81,16 +94,21 @@ export class Readiness {
     return new StuckStreams(report, sites).reason || pendingReason(shardsOfSite(report, sites));
   }
 
-  #ownReason(report: MeshReport): string {
+  #ownVerdict(report: MeshReport): Verdict {
     const { hasWritten, trouble } = this.#parts.voterFile;
-    if (this.isDraining) return 'draining: handing over shards';
-    if (this.cordon !== undefined) return `${CORDONED}: ${this.cordon}`;
+    if (this.isDraining) return { state: 'Draining', reason: 'draining: handing over shards' };
+    if (this.cordon !== undefined) return { state: 'Cordoned', reason: `cordoned: ${this.cordon}` };
     const reason = this.#whatIsMissing(report);
-    if (trouble === '') return reason || (hasWritten ? '' : 'starting: writing the voter file');
+    if (trouble === '' && reason !== '') return { state: 'Unready', reason };
+    if (trouble === '')
+      return hasWritten ? READY : { state: 'Unready', reason: 'starting: writing the voter file' };
     // Calls need no vote. If every pod were unready for this reason, the Service would have none to give them to.
     const hasNoVote = this.#role === 'proxy' && report.lists !== undefined;
-    if (reason === '' && (hasNoVote || this.#parts.unwritable.areAll(report.members))) return '';
-    return `${CANNOT_VOTE}: the voter file in dataDir cannot be written: ${trouble}`;
+    if (reason === '' && (hasNoVote || this.#parts.unwritable.areAll(report.members))) return READY;
+    return {
+      state: 'CannotVote',
+      reason: `cannot vote: the voter file in dataDir cannot be written: ${trouble}`,
+    };
   }
 
   #whatIsMissing(report: MeshReport): string {

@@ -1,6 +1,6 @@
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
+import { isSound, type PodState } from '../../schema/reports/pod-state.ts';
 import type { AnnouncedSiteStatus } from '../../sites/site-status.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -45,8 +45,8 @@ export interface SiteProcess {
     readonly cordon: string | undefined;
     siteDrain: string | undefined;
     isMeshSettled(report: MeshReport): boolean;
+    verdict(report: MeshReport): { readonly state: PodState };
   };
-  readonly reports: { unreadyReason(): string };
   /** Whether an operator has told the pod to change nothing. */
   readonly isPaused: () => boolean;
 }
@@ -101,11 +101,11 @@ export class SiteSteering {
     );
   }
 
-  #count({ readiness, reports }: SiteProcess): void {
+  #count({ readiness }: SiteProcess): void {
     const { calls, mesh, sites } = this.#parts;
-    const reason = reports.unreadyReason();
-    const isReady = reason === '' || reason.startsWith(SITE_DRAINED);
-    if (isReady && readiness.isMeshSettled(mesh.report())) this.#readyAtMs = this.#parts.monotonicMs();
+    const report = mesh.report();
+    if (isSound(readiness.verdict(report).state) && readiness.isMeshSettled(report))
+      this.#readyAtMs = this.#parts.monotonicMs();
     this.#counts = { needs: countSiteNeeds(calls.values(), sites), shards: mesh.ownedShards().length };
   }
 

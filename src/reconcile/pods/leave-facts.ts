@@ -1,7 +1,7 @@
 import { memoised } from '../../common/memoised.ts';
 import type { Departure, KeptCalls, LeaveFacts, OtherPod } from '../../leaving/may-leave.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import { CORDONED } from '../../schema/reports/pod-report.ts';
+import { podStateOf } from '../../schema/reports/pod-state.ts';
 import { DEFAULT_CALL_WAIT_MS } from '../../schema/resources/sip-cluster-schema.ts';
 import type { MoveCause } from '../../schema/status/move-causes.ts';
 import { isInMinority, knownMembers } from '../sites/site-reports.ts';
@@ -75,8 +75,9 @@ export function serviceOf(pod: PodView, world: World): 'faltering' | 'serving' |
 
 /** Whether a pod has yet to learn that its drain is over, or its kubelet that it is ready. */
 function isComingBack(pod: PodView, world: World): boolean {
-  const { ready = false, reason = '' } = pod.report?.status ?? {};
-  return reason.startsWith(CORDONED) || (ready && !isUnreadyForKubelet(pod, world));
+  const status = pod.report?.status;
+  if (status === undefined) return false;
+  return podStateOf(status) === 'Cordoned' || (status.ready && !isUnreadyForKubelet(pod, world));
 }
 
 export function keptCalls(pod: PodView, world: World): KeptCalls {

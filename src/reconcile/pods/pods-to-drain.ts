@@ -1,5 +1,5 @@
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
-import { CANNOT_VOTE } from '../../schema/reports/pod-report.ts';
+import { podStateOf } from '../../schema/reports/pod-state.ts';
 import { sortedBy } from '../../common/order.ts';
 import { addressDrain } from '../network/address-changes.ts';
 import { Departures, type MoveReason, type PodWait } from './departures.ts';
@@ -88,7 +88,7 @@ function isUnready(pod: PodView, world: World): MoveReason | undefined {
   const { unreadyAfterMs } = world.spec.failover;
   if (pod.ready || !pod.reachable || report === undefined) return undefined;
   // Such a pod serves its shards well, and a handover may need the very vote that it cannot give.
-  if (report.status.reason.startsWith(CANNOT_VOTE)) return undefined;
+  if (podStateOf(report.status) === 'CannotVote') return undefined;
   if (report.status.ready && !isUnreadyForKubelet(pod, world)) return undefined;
   if (!world.clock.hasReached(object.readySinceMs + unreadyAfterMs) || wasCordoned(pod, world))
     return undefined;

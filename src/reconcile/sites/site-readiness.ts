@@ -1,4 +1,4 @@
-import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
+import { podStateOf } from '../../schema/reports/pod-state.ts';
 import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { PlanClock } from '../plan-clock.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
@@ -20,7 +20,7 @@ export function withSiteReadiness(
   if (ready || dead || terminating || !reachable || report === undefined) return pod;
   const wasReady = status?.pods.some((each) => each.uid === pod.uid && each.ready) === true;
   const isFilling = wasReady && report.status.ready && !clock.hasReached(fillEndsAtMs(status));
-  return isFilling || report.status.reason.startsWith(SITE_DRAINED) ? { ...pod, ready: true } : pod;
+  return isFilling || podStateOf(report.status) === 'SiteDrained' ? { ...pod, ready: true } : pod;
 }
 
 /** When the kubelet decides again which pods are ready; Infinity during a drain. */

@@ -1,4 +1,4 @@
-import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
+import { isSound, podStateOf } from '../../schema/reports/pod-state.ts';
 import type { PodView } from './pod-view.ts';
 import type { ShardView } from './shard-view.ts';
 import type { World } from './world.ts';
@@ -11,7 +11,7 @@ export function whyUnsettled({ pods }: World): string | undefined {
   for (const { name, reachable, report } of pods) {
     if (!reachable || report === undefined) continue;
     const { reason, unsettledReason = reason } = report.status;
-    const isInService = reason === '' || reason.startsWith(SITE_DRAINED);
+    const isInService = isSound(podStateOf(report.status));
     if (isInService && unsettledReason !== reason) return `${name} is not settled (${unsettledReason})`;
   }
   return undefined;

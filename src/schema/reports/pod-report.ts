@@ -10,6 +10,7 @@ import { list, object } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import type { Packets } from './packets.ts';
+import { podStateField } from './pod-state.ts';
 import type { BrakeState } from './brake-state.ts';
 import type { PeerReport } from './rehome-outcome.ts';
 import { listsStatusSchema } from './site-lists.ts';
@@ -18,12 +19,6 @@ import type { CallAudio } from './trace-report.ts';
 
 export type { AdvertisedStatus } from '../resources/advertised-schema.ts';
 export type { ListsStatus } from './site-lists.ts';
-
-/** How the reason of a pod begins that is not ready because it cannot write its voter file. */
-export const CANNOT_VOTE = 'cannot vote';
-
-/** How the reason of a pod begins that is not ready because it is cordoned. */
-export const CORDONED = 'cordoned';
 
 const role = {
   schema: choice('proxy', 'witness'),
@@ -97,9 +92,6 @@ const configFile = object({
   },
 });
 
-/** How the reason begins of a pod that is unready only because its site is drained. */
-export const SITE_DRAINED = 'site drained';
-
 const siteDrain = object({
   to: { schema: anyText, doc: 'The site that gets the shards; empty if none can.', default: '' },
   problem: {
@@ -144,6 +136,7 @@ export const podStatusSchema = object({
   boot: { schema: anyText, doc: 'Identifies the process; it changes with every restart.', default: '' },
   ready: { schema: flag, doc: 'Whether the pod accepts new calls.', default: false },
   reason: { schema: anyText, doc: 'Why the pod is not ready; empty if it is.', default: '' },
+  readiness: podStateField,
   settled: {
     schema: flag,
     doc: 'Whether the pod is ready and has all its replicas, so that a rollout may go on; absent before 0.6.',

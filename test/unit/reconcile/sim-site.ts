@@ -2,7 +2,7 @@ import { voterOf } from '../../../src/common/voter-names.ts';
 import type { IssuedList, Observed, ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import { issuedList } from '../../../src/reconcile/sites/site-list.ts';
 import type { Plan } from '../../../src/reconcile/step.ts';
-import { SITE_DRAINED, type MemberStatus, type PodStatus } from '../../../src/schema/reports/pod-report.ts';
+import type { MemberStatus, PodStatus } from '../../../src/schema/reports/pod-report.ts';
 import { memberOf } from './sim-pod.ts';
 import { SimulatedCluster } from './world.ts';
 
@@ -85,7 +85,7 @@ export class SimulatedSite extends SimulatedCluster {
   override tick(): void {
     for (const pod of this.pods) {
       pod.sick = pod.state?.settings?.sites?.drainTo !== undefined;
-      pod.sickness = pod.sick && pod.state?.cordoned === false ? SITE_DRAINED : 'not yet';
+      pod.sickness = pod.sick && pod.state?.cordoned === false ? 'site drained' : 'not yet';
     }
     super.tick();
   }

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { MeshReport, ShardReport } from '../../../../src/mesh/protocol/index.ts';
 import { PodReports } from '../../../../src/proxy/admin/pod-reports.ts';
+import { podStateOf } from '../../../../src/schema/reports/pod-state.ts';
 import { Readiness } from '../../../../src/proxy/admin/readiness.ts';
 import { UnwritablePods } from '../../../../src/proxy/cluster/unwritable-pods.ts';
 import { meshReport, POD, SHARD, shardReport } from '../fakes.ts';
@@ -66,7 +67,12 @@ describe('PodReports', () => {
   test('say that a draining pod is not ready', () => {
     readiness.isDraining = true;
     expect(reports.unreadyReason()).toContain('draining');
-    expect(reports.status()).toMatchObject({ ready: false, settled: false, draining: true });
+    expect(reports.status()).toMatchObject({
+      ready: false,
+      readiness: 'Draining',
+      settled: false,
+      draining: true,
+    });
   });
 
   test('set the gauges when they are read', async () => {
@@ -102,6 +108,20 @@ describe('PodReports', () => {
 });
 
 describe('a pod', () => {
+  test.each([
+    ['Ready', {}, {}],
+    ['Draining', { isDraining: true, cordon: 'x' }, {}],
+    ['Cordoned', { cordon: 'x', siteDrain: 'y' }, {}],
+    ['SiteDrained', { siteDrain: 'y' }, {}],
+    ['Unready', { siteDrain: 'y' }, { accountFiles: { missing: ['x'] } }],
+    ['CannotVote', {}, { voterFile: { trouble: 'ENOSPC' }, accountFiles: { missing: ['x'] } }],
+  ])('reports the state %s, with the reason that earlier releases give for it', (state, fields, parts) => {
+    const readiness = Object.assign(new Readiness('proxy', { ...NO_MISSING, ...parts }), fields);
+    const verdict = readiness.verdict(meshReport({ shards: [shardReport({ shard: 't0' })] }));
+    expect([verdict.state, podStateOf({ reason: verdict.reason })]).toEqual([state, state]);
+    expect(podStateOf({ readiness: verdict.state, reason: 'in other words' })).toBe(state);
+  });
+
   const owned = shardReport({ shard: 't0' });
   const copied = shardReport({ shard: 't1', role: 'standby', phase: 'none', inSync: true });
   const other = shardReport({ shard: 't2', role: 'none', phase: 'none' });
