@@ -1,16 +1,19 @@
+import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
+import { CONDITION_REASONS } from '../../schema/status/reasons.ts';
 import { progressDeadlineAtMs } from '../status/rollout-progress.ts';
 import { isUnschedulable, troubleOf, type PodView } from '../views/pod-view.ts';
 import { nodeOf, shardsOn, type World } from '../views/world.ts';
 import { drainReason } from './node-drain.ts';
 import { fitsNode } from './node-fit.ts';
-import { hasStartedWith, isStandIn } from './outdated-pods.ts';
-import { faultyPods, isBroken, oldPods, standInSpec, successors } from './rollout-trial.ts';
+import { hasStartedWith } from './outdated-pods.ts';
+import { faultyPods, isBroken, oldPods, standInSpec, successors, wasHalted } from './rollout-trial.ts';
 
 // Without a spare node, the new pod of a halted rollout and a pod with the last good template compete for one node. The good pod wins.
 //
 // 1. A new pod that has failed is deleted, and the stand-in takes its node.
-// 2. The next new pod is created only when every stand-in has a node. It waits for a free node, and no old pod makes room for it.
-// 3. So the new template is tried again only when a node is added or the spec changes, and pods are not deleted and created in a loop.
+// 2. The status lists that as a problem for as long as this template is halted. Only then do the further rules hold.
+// 3. The next new pod is created only when every stand-in has a node. It waits for a free node, and no old pod makes room for it.
+// 4. So the new template is tried again only when a node is added or the spec changes, and pods are not deleted and created in a loop.
 
 /** Why the only new pod of a halted rollout gives up its place to a pod with the last good template; undefined if it stays. */
 export function whyGivesWay(pod: PodView, world: World, counted: readonly PodView[]): string | undefined {
@@ -42,9 +45,37 @@ function failureOf(pod: PodView, world: World): string | undefined {
   return faultyPods(world).find((faulty) => faulty.pod === pod)?.problem.what;
 }
 
-/** Whether an old pod may make room for a new one. After a stand-in has taken the place of a failed pod, that needs other settings. */
+/** Whether an old pod may make room for a new one. After a failed pod has given up its place, that needs other settings. */
 export function mayGetRoom(successor: PodView | undefined, world: World): boolean {
-  if (standInSpec(world) === undefined || !oldPods(world).some(isStandIn)) return true;
+  if (formerFailure(world) === undefined) return true;
   if (successors(world).some(({ object }) => object.unschedulable !== 'NoRoom')) return true;
   return successor !== undefined && !hasStartedWith(successor, world.spec);
+}
+
+/** The problem that says which pod has given up its place, and why; undefined if none of this template has. */
+export function failureProblem(
+  world: World & { draining: ReadonlyMap<string, { cause: string; reason: string }> },
+): ClusterProblem | undefined {
+  const fresh = standInSpec(world) === undefined ? [] : successors(world);
+  const [pod] = fresh.length === 1 ? fresh.filter(({ node }) => node !== '') : [];
+  const drain = pod && world.draining.get(pod.name);
+  const former = formerFailure(world);
+  if (pod === undefined || drain?.cause !== 'ScaleIn' || failureOf(pod, world) === undefined) return former;
+  return {
+    kind: 'RolloutHalted',
+    subject: pod.name,
+    what: drain.reason,
+    severity: 'warning',
+    cost: 'The change is not in force on all pods.',
+    action: CONDITION_REASONS.RolloutHalted.action,
+    since: former?.since ?? new Date(world.nowMs).toISOString(),
+    pods: [],
+  };
+}
+
+/** The problem of the condition UpToDate has the same kind, but no subject. */
+function formerFailure(world: World): ClusterProblem | undefined {
+  if (standInSpec(world) === undefined || !wasHalted(world)) return undefined;
+  const { problems } = world.observed.cluster.status ?? {};
+  return problems?.find(({ kind, subject }) => kind === 'RolloutHalted' && subject !== '');
 }

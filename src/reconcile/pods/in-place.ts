@@ -107,7 +107,7 @@ function waiting(reason: string): InPlace {
 }
 
 function givenUp({ spec }: World): InPlace {
-  const what = `a new pod with the image ${spec.image} has failed and given up its place (see its Event PodDeleted)`;
+  const what = `a new pod with the image ${spec.image} has failed and given up its place`;
   const reason = `${what}; correct the spec, or remove the cause and run rehome restart`;
   return { state: 'blocked', hasGivenUp: true, reason };
 }

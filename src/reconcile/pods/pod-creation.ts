@@ -4,7 +4,7 @@ import { presentPods, isLost } from '../views/evidence.ts';
 import { dialogsOn, type World } from '../views/world.ts';
 import { newPod, type PodOptions } from './outdated-pods.ts';
 import { countedPods } from './departures.ts';
-import { mayGetRoom } from './failed-successor.ts';
+import { failureProblem, mayGetRoom } from './failed-successor.ts';
 import { defaultRequests } from './pod-resources.ts';
 import { faultyPods, standInSpec } from './rollout-trial.ts';
 import type { PodView } from '../views/pod-view.ts';
@@ -88,13 +88,13 @@ function podsWhileHalted(world: PlacementView): Creation {
   };
 }
 
-/** The new pod comes last, so that it cannot take the node of a good one. A rejection by Kubernetes may pass, so that pod is tried again. */
+/** After a failed pod has given up its place, the new pod comes last, so that it cannot take the node of a good one. */
 function withoutNewPod(
-  world: World,
+  world: PlacementView,
   old: readonly PodView[],
   missing: number,
 ): Pick<Creation, 'count' | 'standIns'> {
-  if ((world.observed.rejectedPods ?? []).length > 0) return { count: missing, standIns: missing - 1 };
+  if (failureProblem(world) === undefined) return { count: missing, standIns: missing - 1 };
   const standIns = Math.min(missing, Math.max(0, world.spec.replicas - old.length));
   const isNodeAwaited = old.some(({ node, object }) => node === '' && object.unschedulable !== 'NoMatch');
   return { count: standIns > 0 || isNodeAwaited ? standIns : Math.min(missing, 1), standIns };

@@ -91,7 +91,7 @@ export function isRecovering(pod: PodView, world: World, isInPlace: boolean): bo
 }
 
 /** Another template begins with a clean record. */
-function wasHalted({ observed: { cluster }, spec }: World): boolean {
+export function wasHalted({ observed: { cluster }, spec }: World): boolean {
   const isSame = cluster.accepted !== undefined && restartHash(cluster.accepted.spec) === restartHash(spec);
   return cluster.status?.rollout?.halted === true && isSame;
 }

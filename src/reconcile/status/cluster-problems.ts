@@ -11,6 +11,7 @@ import { presentPods } from '../views/evidence.ts';
 import type { PlacementView } from '../shards/assignment.ts';
 import { outsideTargetProblems } from './outside-targets.ts';
 import { waitProblems } from './pod-waits.ts';
+import { failureProblem } from '../pods/failed-successor.ts';
 import { failingRollout } from './rollout-condition.ts';
 import { unmet, met, type Finding } from './status.ts';
 
@@ -63,7 +64,13 @@ export function statusProblems(
   const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs).map((problem) =>
     isLastingSharedNode(problem, world) ? { ...problem, severity: 'critical' as const } : problem,
   );
-  const found = [...own, ...waitProblems(world), ...outsideTargetProblems(world)];
+  const failure = failureProblem(world);
+  const found = [
+    ...(failure ? [failure] : []),
+    ...own,
+    ...waitProblems(world),
+    ...outsideTargetProblems(world),
+  ];
   return worstFirst([...found, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
 }
 

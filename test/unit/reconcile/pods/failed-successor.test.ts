@@ -48,7 +48,9 @@ describe.each([1, 0])('a new pod that cannot start, with maxSurge %i and no spar
   test('gives up its node once, and says why', () => {
     const cluster = givenUp({ rollout: { maxSurge } });
     expect(readyImages(cluster)).toEqual(three(GOOD.image));
-    expect(cluster.events.map(({ note }) => note).join()).toContain('failed (its image cannot be pulled)');
+    expect(cluster.status.problems.map(({ what }) => what).join()).toContain(
+      'failed (its image cannot be pulled)',
+    );
     expect(upToDate(cluster)).toMatchObject({
       reason: 'RolloutHalted',
       message: expect.stringContaining('rehome restart'),
