@@ -3043,7 +3043,7 @@ spec:
                         maxLength: 317
                         type: string
                     callWait:
-                      description: "How long calls that cannot move keep their pod from being evicted. On a node that is drained, they then move even if their peer drops them. Keep it at least 3 minutes below the drain timeout of your provider. Default: 10m. A duration from 0s to 24h."
+                      description: "How long calls that cannot move keep their pod from being evicted, unless the eviction comes before the operator has seen the cordon, as it usually does with `kubectl drain`. On a node that is drained, they then move even if their peer drops them. Keep it at least 3 minutes below the drain timeout of your provider. Default: 10m. A duration from 0s to 24h."
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
