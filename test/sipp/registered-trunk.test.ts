@@ -11,9 +11,11 @@ import { Phone } from '../../workbench/phones/phone.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
+import { IS_NIGHTLY } from '../nightly.ts';
 import { commandAt } from './console.ts';
 import { Kamailio, kamailioThere, PASSWORD } from './kamailio.ts';
 import { testNetwork } from './network.ts';
+import { LAST_RELEASE, Releases } from './releases.ts';
 import { untilReplicated } from './replication.ts';
 import { strictRegistrarConfig } from './strict-registrar.ts';
 
@@ -22,12 +24,15 @@ const WITHIN_MS = 60_000;
 
 const runs = kamailioThere() ? describe : describe.skip;
 
-runs.each(['udp', 'tcp'])(
-  'a Kamailio that takes requests only over the registered flow, over %s,',
-  (transport) => {
+runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 'released']] : [])])(
+  'a Kamailio that takes requests only over the registered flow, over %s, from pods that begin as %s,',
+  (transport, version) => {
+    let releases: Releases | undefined;
     let kamailio: Kamailio;
     let cluster: StaticCluster;
     let edge;
+    /** Pods of the last release send by themselves, and may be refused. So the log counts from the end of the upgrade. */
+    let logStart = 0;
     let pstn: Phone;
     let pbx: Phone;
     /** The end of each call at the PBX, and that at the carrier. */
@@ -39,7 +44,9 @@ runs.each(['udp', 'tcp'])(
       pstn = await Phone.open(at(network, 1, 5060));
       pbx = await Phone.open(at(network, 2, 5060));
       kamailio = new Kamailio(edge, strictRegistrarConfig(edge, pstn.local));
+      if (version === 'released') releases = new Releases(LAST_RELEASE);
       cluster = await StaticCluster.start({
+        program: releases?.install('released'),
         callees: [hostPort(pbx.local)],
         network,
         configure: (config) => {
@@ -63,6 +70,7 @@ runs.each(['udp', 'tcp'])(
     afterAll(async () => {
       await cluster.stop();
       await Promise.all([kamailio.stop(), pstn.close(), pbx.close()]);
+      releases?.remove();
     });
 
     const running = () => cluster.pods.filter((pod) => pod.running);
@@ -110,13 +118,34 @@ runs.each(['udp', 'tcp'])(
       expect(results.map(({ status }) => status)).toEqual(results.map(() => 200));
     }
 
+    if (version === 'released')
+      test(
+        'keeps its calls while the pods are upgraded one by one',
+        async () => {
+          for (const pod of cluster.pods) {
+            await callThrough([await holder()]);
+            const ended = pod.ended();
+            pod.signal('SIGTERM');
+            await ended;
+            releases.install('current');
+            pod.start();
+            await cluster.ready();
+          }
+          await expectCallsAt(await holder());
+          const byes = await Promise.all(calls.splice(0).map(({ inside }) => inside.bye()));
+          expect(byes.map(({ status }) => status)).toEqual(Array(6).fill(200));
+          logStart = kamailio.log.length;
+        },
+        2 * TIMEOUT_MS,
+      );
+
     test(
       'gets the first call of each pod, and the status finds no fault',
       async () => {
         const first = await holder();
         await callThrough(cluster.pods);
         await expectCallsAt(first);
-        expect(kamailio.log).not.toContain('refused');
+        expect(kamailio.log.slice(logStart)).not.toContain('refused');
         const isSound = async () => (await command('status', runStatus, '--check')).code === 0;
         await until(isSound, WITHIN_MS, 'a sound status');
       },
@@ -132,7 +161,7 @@ runs.each(['udp', 'tcp'])(
         await command('uncordon', runUncordon, former.name);
         await cluster.ready();
         await callThrough(cluster.pods);
-        expect(kamailio.log).not.toContain('refused');
+        expect(kamailio.log.slice(logStart)).not.toContain('refused');
       },
       TIMEOUT_MS,
     );

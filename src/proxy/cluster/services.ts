@@ -16,6 +16,7 @@ import { ReachSharing } from './reach-sharing.ts';
 import { ReachTable } from './reach-table.ts';
 import { Reconnections } from './reconnections.ts';
 import { RecordKinds } from './record-kinds.ts';
+import { askForRegistrations } from './registration-requests.ts';
 import { RegisteredGateways } from './registered-gateways.ts';
 import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
@@ -147,10 +148,7 @@ function handlePodMessages(services: Given & ClusterServices): void {
     // Only the regular announcements have a clock.
     if (message.clock) registered.repeatTo(from);
   });
-  // A new pod needs the registrations for its first call.
-  services.mesh.onAlive(() => {
-    if (services.registeredGateways.accounts.size > 0) addresses.announce();
-  });
+  askForRegistrations(services);
   inbox.on('registered', (from, message) => {
     // The pods beyond the WAN have a registration of their own.
     if (reachability.isNear(from)) registered.learn(from, message);
