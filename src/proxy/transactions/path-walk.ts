@@ -93,6 +93,7 @@ export class PathWalk {
     const path = this.#tried.length === 1 ? this.#tried[0] : this.#pathOf(from, self);
     const isSettled = this.#isOver && path === this.#inUse[0];
     if (isSettled && path && this.#isUnproven) this.#report(response, path);
+    if (!path) this.#reportForLastPath(response);
     if (!path || isSettled) this.#accept(response, undefined);
     else if ((path.guess && this.#list.isInDoubt?.(path)) || isOwnRefusal(response))
       this.#judge(response, path);
@@ -149,6 +150,12 @@ export class PathWalk {
   #report(response: SipMessage, path: Path): void {
     this.#isUnproven = response.status < 200;
     this.#list.answered?.(path, this.#tried, evidenceOf(response));
+  }
+
+  /** A server may respond from another of its addresses. The earlier paths have been silent for long, so later requests take the last one. */
+  #reportForLastPath(response: SipMessage): void {
+    const last = this.#inUse.at(-1);
+    if (!this.#isOver && last && last.kind !== 'peer') this.#report(response, last);
   }
 
   #accept(response: SipMessage, path: Path | undefined): void {
