@@ -28,10 +28,8 @@ export class ServedWorld extends CallWorld {
         endedCalls: () => ({ pod: name, total: 0, cdrs: [] }),
         limitReached: () => undefined,
       };
-      const server = Object.assign(new AdminServer(source, pod.runtime.log), {
-        token: 'read',
-        adminToken: 'admin',
-      });
+      const server = new AdminServer(source, pod.runtime.log);
+      server.access = { token: 'read', adminToken: 'admin' };
       const port = await freePort('127.0.0.1');
       await server.start({ address: '127.0.0.1', port });
       this.#servers.set(name, server);

@@ -163,8 +163,11 @@ function limitCases(): LiveCase[] {
   ];
 }
 
+/** Without its function, which is another one in each pod. */
+const policyOf = ({ rehoming }) => ({ ...rehoming.policy, methodOf: undefined });
+
 function timerCases(): LiveCase[] {
-  const timers: LiveCase['observe'] = ({ pod }) => [pod.transactions.timers, pod.rehoming.policy];
+  const timers: LiveCase['observe'] = ({ pod }) => [pod.transactions.timers, policyOf(pod)];
   return [
     {
       setting: 'sip.t1',
@@ -186,7 +189,7 @@ function timerCases(): LiveCase[] {
     {
       setting: 'rehoming',
       change: { rehoming: { method: 'Update', legsPerSecond: 7, perPeer: { maxInFlight: 3 } } },
-      observe: ({ pod }) => [pod.rehoming.policy],
+      observe: ({ pod }) => [policyOf(pod)],
     },
     {
       setting: 'drain',

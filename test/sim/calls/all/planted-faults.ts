@@ -218,7 +218,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   "a new party gets the referrer's hold": {
     edits: [
-      ['dialog/server-offer.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
+      ['dialog/holds.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
       ['proxy/transfers/party-media.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
     ],
     needs: ['transfers'],

@@ -53,10 +53,8 @@ export async function trace(
         endedCalls: (query) => reportEndedCalls(mesh.pod, recentCdrs, query),
         limitReached: () => undefined,
       } as unknown as AdminSource;
-      const server = Object.assign(new AdminServer(source, runtime.log), {
-        token: 'read',
-        adminToken: 'admin',
-      });
+      const server = new AdminServer(source, runtime.log);
+      server.access = { token: 'read', adminToken: 'admin' };
       const port = await freePort('127.0.0.1');
       await server.start({ address: '127.0.0.1', port });
       const token = tokens[servers.push(server) - 1];

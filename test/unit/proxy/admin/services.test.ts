@@ -7,7 +7,7 @@ test.each(['token', 'adminToken'])('the HTTP server of a pod follows http.%s', (
   const [first, second] = ['1', '2'].map((digit) => digit.repeat(32));
   const { pod } = new TestPod(proxyConfig({ http: { [name]: first } }));
   const { server } = buildAdmin(pod, { network: {}, numbers: {} });
-  expect(server[name]).toBe(first);
+  expect(server.access[name]).toBe(first);
   pod.live.replace(proxyConfig({ http: { [name]: second } }));
-  expect(server[name]).toBe(second);
+  expect(server.access[name]).toBe(second);
 });
