@@ -102,7 +102,15 @@ test.each(FORMS)(
       carrier,
       running.pods.filter((pod) => pod !== first),
     );
-    await running.allRehomed(calls);
+    // The carrier follows the registration, and the PBX the owner of the call.
+    for (const call of calls) {
+      await until(
+        () => running.podShown(call, 'caller') === next,
+        REGISTERED_WITHIN_MS,
+        'the carrier to follow',
+      );
+      for (const end of ENDS) await running.rehomed(call, end);
+    }
     await until(() => outgoing.farContact !== contactAtPbx, REGISTERED_WITHIN_MS, 'a re-INVITE to the PBX');
     for (const each of calls) for (const end of ENDS) await holdAndResume(each, end);
     expect((await outgoing.bye()).status).toBe(200);
