@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort, type SocketAddress } from '../../workbench/phones/phone-address.ts';
@@ -79,6 +80,11 @@ test(
     first = await Phone.open(place);
     await turns(1);
     await reached(first, 1);
+
+    // Each probe leaves a transaction for half of its interval. If the two addresses take turns, the pod always has one.
+    const config = JSON.parse(readFileSync(pod.files.config, 'utf8'));
+    writeFileSync(pod.files.config, JSON.stringify({ ...config, targets: [{ name: 'callees', addresses }] }));
+    pod.signal('SIGHUP');
     await running.leaks.passed(running.pods);
   },
   TIMEOUT_MS,
