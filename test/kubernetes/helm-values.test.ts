@@ -145,6 +145,27 @@ describe.each([
         expect(await runOnNode(node, `curl -s --noproxy '*' -w '%{http_code}' ${url}`)).toMatch(/403$/);
       });
 
+    if (network === 'hostNetwork')
+      test(
+        'a pod with a mistyped image gives its node back to a good one, and no call is lost',
+        async () => {
+          const calls = await placeCalls();
+          const mistyped = ['--reuse-values', '--set', 'image.tag=mistyped'];
+          await helm('upgrade', 'calls', 'helm/rehome-cluster', '-n', NAMESPACE, ...mistyped);
+          const isRestored = async () => {
+            const [{ status }] = await listObjects('sipclusters', NAMESPACE);
+            const hasGivenUp = status.problems?.some(
+              ({ kind, subject }) => kind === 'RolloutHalted' && subject,
+            );
+            return hasGivenUp && status.pods.filter(({ ready }) => ready).length === 3;
+          };
+          await until(isRestored, ROLLOUT_MS, 'three good pods');
+          expect(contactsOffNodes(calls)).toEqual([]);
+          await hangUpAndCallAgain(calls);
+        },
+        2 * ROLLOUT_MS,
+      );
+
     if (network === 'hostPort')
       test(
         'a rollout loses no call and cuts off no peer',
