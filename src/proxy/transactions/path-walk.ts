@@ -91,10 +91,14 @@ export class PathWalk {
   /** Judges a response that has come over `from`. */
   receive(response: SipMessage, from: Flow | undefined, self: string): void {
     const path = this.#tried.length === 1 ? this.#tried[0] : this.#pathOf(from, self);
+    if (!path) {
+      this.#reportForLastPath(response);
+      this.#accept(response, undefined);
+      return;
+    }
     const isSettled = this.#isOver && path === this.#inUse[0];
-    if (isSettled && path && this.#isUnproven) this.#report(response, path);
-    if (!path) this.#reportForLastPath(response);
-    if (!path || isSettled) this.#accept(response, undefined);
+    if (isSettled && this.#isUnproven) this.#report(response, path);
+    if (isSettled) this.#accept(response, undefined);
     else if ((path.guess && this.#list.isInDoubt?.(path)) || isOwnRefusal(response))
       this.#judge(response, path);
     else this.#believe(response, path);
