@@ -25,27 +25,27 @@ const streams = new StandardStreams();
 const RUN: Readonly<Record<CommandName, Command>> = {
   proxy: program(() => Promise.resolve(runProxy)),
   operator: program(() => Promise.resolve(runOperator)),
-  status: onCluster(async () => (await import('./cli/commands/status.ts')).runStatus),
-  calls: onCluster(async () => (await import('./cli/commands/calls.ts')).runCalls),
-  registrations: onCluster(async () => (await import('./cli/commands/registrations.ts')).runRegistrations),
-  trace: onCluster(async () => (await import('./cli/commands/trace.ts')).runTrace),
-  ui: onCluster(async () => (await import('./cli/commands/ui.ts')).runUi),
-  move: onCluster(async () => (await import('./cli/commands/move.ts')).runMove),
-  'move-calls': onCluster(async () => (await import('./cli/commands/move-calls.ts')).runMoveCalls),
-  drill: onCluster(async () => (await import('./cli/commands/drill.ts')).runDrill),
-  hangup: onCluster(async () => (await import('./cli/commands/hangup.ts')).runHangUp),
-  cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),
-  uncordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runUncordon),
-  restart: onCluster(async () => (await import('./cli/commands/restart.ts')).runRestart),
-  admit: onCluster(async () => (await import('./cli/commands/admit.ts')).runAdmit),
+  status: onCluster(async () => (await import('./cli/status/command.ts')).runStatus),
+  calls: onCluster(async () => (await import('./cli/calls/command.ts')).runCalls),
+  registrations: onCluster(async () => (await import('./cli/registrations/command.ts')).runRegistrations),
+  trace: onCluster(async () => (await import('./cli/trace/command.ts')).runTrace),
+  ui: onCluster(async () => (await import('./cli/ui/command.ts')).runUi),
+  move: onCluster(async () => (await import('./cli/moves/move.ts')).runMove),
+  'move-calls': onCluster(async () => (await import('./cli/moves/move-calls.ts')).runMoveCalls),
+  drill: onCluster(async () => (await import('./cli/drill/command.ts')).runDrill),
+  hangup: onCluster(async () => (await import('./cli/hangup/command.ts')).runHangUp),
+  cordon: onCluster(async () => (await import('./cli/cordon/command.ts')).runCordon),
+  uncordon: onCluster(async () => (await import('./cli/cordon/command.ts')).runUncordon),
+  restart: onCluster(async () => (await import('./cli/restart/command.ts')).runRestart),
+  admit: onCluster(async () => (await import('./cli/admit/command.ts')).runAdmit),
   plan: onCluster(async () => {
-    const { runPlan } = await import('./cli/commands/plan.ts');
+    const { runPlan } = await import('./cli/plan/command.ts');
     return (line, context) => runPlan(line, context, Date.now());
   }),
-  init: async (line) => (await import('./cli/commands/init.ts')).runInit(line, process),
-  crds: async () => (await import('./cli/commands/crds.ts')).runCrds(process),
+  init: async (line) => (await import('./cli/init/command.ts')).runInit(line, process),
+  crds: async () => (await import('./cli/crds/command.ts')).runCrds(process),
   completion: async ({ operands: [shell = ''] }) =>
-    (await import('./cli/completion-scripts.ts')).printCompletionScript(shell, process),
+    (await import('./cli/completion/completion-scripts.ts')).printCompletionScript(shell, process),
   local: async (line) => (await import('../workbench/kubernetes/machine/run-local.ts')).runLocal(line),
   kill: signalling('SIGKILL'),
   pause: signalling('SIGSTOP'),
@@ -91,17 +91,18 @@ async function runProxy(line: CommandLine): Promise<number> {
   catchReloadSignal();
   keepHeapSmall();
   const file = line.text('config');
-  const { problemsText, readProxyConfig, verdictLine } = await import('./cli/proxy-config-file.ts');
+  const { problemsText, readProxyConfig, verdictLine } =
+    await import('./cli/config-file/proxy-config-file.ts');
   // Taken before the file is read, so that no change is missed.
   const firstState = await fileState(file);
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
-  const { checkFiles, problemsOfStart } = await import('./cli/start-check.ts');
-  const { foreignAddressWarnings, meshBindProblems } = await import('./cli/socket-check.ts');
+  const { checkFiles, problemsOfStart } = await import('./cli/config-file/start-check.ts');
+  const { foreignAddressWarnings, meshBindProblems } = await import('./cli/config-file/socket-check.ts');
   if (!line.has('check')) {
     const unbound = meshBindProblems(config.value);
     if (unbound.length > 0) return print(problemsText(file, unbound), process.stderr, EXIT_USAGE);
-    const { rereadConfig } = await import('./cli/reread-config.ts');
+    const { rereadConfig } = await import('./cli/config-file/reread-config.ts');
     const watched = {
       path: file,
       firstState,
@@ -110,8 +111,8 @@ async function runProxy(line: CommandLine): Promise<number> {
     };
     return (await import('./proxy/main.ts')).runProxy(config.value, watched);
   }
-  const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
-  const { setupWarnings } = await import('./cli/named-files-check.ts');
+  const { warningsAbout } = await import('./proxy/base/config-warnings/config-warnings.ts');
+  const { setupWarnings } = await import('./cli/config-file/named-files-check.ts');
   const { problems, readings, warnings } = await checkFiles(config.value, file);
   const ofMachine = [...setupWarnings(config.value), ...foreignAddressWarnings(config.value)];
   for (const warning of [...warningsAbout(config.value), ...ofMachine, ...warnings])
@@ -133,7 +134,8 @@ async function main([first = '', ...rest]: readonly string[]): Promise<number> {
     return topic === undefined ? print(overview(COMMANDS)) : main([topic, '--help']);
   }
   if (['--version', '-v'].includes(first)) return print(`${VERSION}\n`);
-  if (first === '__complete') return (await import('./cli/process-completion.ts')).printCompletion(rest);
+  if (first === '__complete')
+    return (await import('./cli/completion/process-completion.ts')).printCompletion(rest);
   if (first === '') return print(overview(COMMANDS), process.stderr, EXIT_USAGE);
   if (isCommand(first)) return runCommand(first, RUN[first], rest, process);
   if (isKubectlCommand(first)) return runKubectl(first, rest, process.stderr, await localKubeconfig());

@@ -45,7 +45,7 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'a config file that a running pod [reloads](../operate/operations.md#changing-the-config)',
-    constant: ['cli/reread-config.ts', 'MAX_RELOAD_BYTES'],
+    constant: ['cli/config-file/reread-config.ts', 'MAX_RELOAD_BYTES'],
     unit: 'bytes',
     beyond: 'The file is refused until the next start.',
   },
@@ -56,7 +56,7 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'percent of the memory for the routes and targets of a config file: about 1.4 kB for a route or an address, and 2.8 kB for a pattern. With number tables, routes count twice.',
-    constant: ['cli/proxy-config-file.ts', 'MAX_ROUTING_PERCENT'],
+    constant: ['cli/config-file/proxy-config-file.ts', 'MAX_ROUTING_PERCENT'],
     beyond:
       'The file is refused. At a reload, they get at most 20 %, and must fit beside the calls and the routes in force.',
   },
@@ -67,7 +67,7 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'milliseconds to parse a config file for a reload',
-    constant: ['cli/reread-config.ts', 'MAX_RELOAD_MS'],
+    constant: ['cli/config-file/reread-config.ts', 'MAX_RELOAD_MS'],
     beyond: REFUSED,
   },
 ];

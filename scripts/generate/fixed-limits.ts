@@ -48,18 +48,18 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'the Request-URI outside a dialog',
-      constant: ['proxy/inbound/locate-request.ts', 'MAX_URI_BYTES'],
+      constant: ['proxy/b2bua/dispatch/locate-request.ts', 'MAX_URI_BYTES'],
       unit: 'bytes',
       beyond: 'The request gets 414.',
     },
     {
       what: 'values of a header that a route compares',
-      constant: ['proxy/routes/matching/routed-request.ts', 'MAX_VALUES'],
+      constant: ['proxy/routing/routes/matching/routed-request.ts', 'MAX_VALUES'],
       beyond: 'The request gets 400.',
     },
     {
       what: 'these values together',
-      constant: ['proxy/routes/matching/routed-request.ts', 'MAX_BYTES'],
+      constant: ['proxy/routing/routes/matching/routed-request.ts', 'MAX_BYTES'],
       unit: 'bytes',
       beyond: 'The request gets 400.',
     },
@@ -87,7 +87,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'challenges whose server a pod remembers',
-      constant: ['proxy/routes/challenges.ts', 'MAX_CHALLENGES'],
+      constant: ['proxy/routing/targets/challenges.ts', 'MAX_CHALLENGES'],
       beyond: 'The oldest is forgotten.',
     },
   ],
@@ -176,12 +176,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'calls for which a pod chooses servers under one [lock](../configure/servers.md#how-exact-the-counts-are)',
-      constant: ['proxy/balancing/balance-turns.ts', 'MAX_CALLS'],
+      constant: ['proxy/b2bua/server-load/balance-turns.ts', 'MAX_CALLS'],
       beyond: 'The others wait until it has the lock again.',
     },
     {
       what: 'keys of unanswered or moved calls whose server a pod remembers',
-      constant: ['proxy/routes/key-places.ts', 'MAX_REMEMBERED'],
+      constant: ['proxy/routing/balancer/key-places.ts', 'MAX_REMEMBERED'],
       beyond: 'The oldest is forgotten.',
     },
     {
@@ -201,61 +201,61 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'realms that a pod answers in one request',
-      constant: ['proxy/routes/credentials.ts', 'MAX_REALMS'],
+      constant: ['proxy/routing/targets/credentials.ts', 'MAX_REALMS'],
       beyond: 'The others get no credentials.',
     },
     {
       what: 'the Service-Route of a target',
-      constant: ['proxy/routes/target-registration.ts', 'MAX_SERVICE_ROUTE_BYTES'],
+      constant: ['proxy/routing/trunk-registration/target-registration.ts', 'MAX_SERVICE_ROUTE_BYTES'],
       unit: 'bytes',
       beyond: 'It is ignored.',
     },
     {
       what: 'challenges that a pod answers for a new call',
-      constant: ['proxy/routes/log-in.ts', 'MAX_CHALLENGES'],
+      constant: ['proxy/routing/targets/log-in.ts', 'MAX_CHALLENGES'],
       beyond: 'The credentials count as refused.',
     },
     {
       what: 'phones of one address of record',
-      constant: ['proxy/phones/registration-room.ts', 'MAX_PHONES'],
+      constant: ['proxy/routing/location/registration-room.ts', 'MAX_PHONES'],
       beyond:
         'The oldest one that the registrar no longer lists makes room. Without one, the REGISTER gets 503.',
     },
     {
       what: 'phones of all addresses of record that differ only in case',
-      constant: ['proxy/phones/registration-room.ts', 'MAX_SIMILAR_PHONES'],
+      constant: ['proxy/routing/location/registration-room.ts', 'MAX_SIMILAR_PHONES'],
       beyond: 'The REGISTER gets 503.',
     },
     {
       what: 'Contact, Call-ID and address of record of a REGISTER together',
-      constant: ['proxy/inbound/locate-phone.ts', 'MAX_NAMES'],
+      constant: ['proxy/b2bua/dispatch/locate-phone.ts', 'MAX_NAMES'],
       unit: 'bytes',
       beyond: 'The REGISTER gets 400.',
     },
     {
       what: 'Contacts of a REGISTER',
-      constant: ['proxy/inbound/locate-phone.ts', 'MAX_CONTACTS'],
+      constant: ['proxy/b2bua/dispatch/locate-phone.ts', 'MAX_CONTACTS'],
       beyond: 'The REGISTER gets 400.',
     },
     {
       what: 'phones per second that get a keep-alive from the owner of their bindings',
-      constant: ['proxy/phones/nat-keep-alive.ts', 'MAX_PER_SECOND'],
+      constant: ['proxy/routing/location/nat-keep-alive.ts', 'MAX_PER_SECOND'],
       beyond: 'The others wait for their turn.',
     },
     {
       what: 'STUN keep-alives per second of one source',
-      constant: ['proxy/inbound/stun-keep-alives.ts', 'MAX_PER_SECOND'],
+      constant: ['proxy/b2bua/dispatch/stun-keep-alives.ts', 'MAX_PER_SECOND'],
       beyond: 'The others get no answer.',
     },
     {
       what: "a registrar's response that a pod keeps to answer refreshes",
-      constant: ['proxy/proxying/register-translation.ts', 'MAX_RESPONSE'],
+      constant: ['proxy/b2bua/requests/register-translation.ts', 'MAX_RESPONSE'],
       unit: 'bytes',
       beyond: 'The registrar gets each refresh.',
     },
     {
       what: 'all requests that a pod holds during a takeover; less if it is [short of memory](../operate/operations.md#memory)',
-      constant: ['proxy/inbound/pending-request.ts', 'MAX_PENDING_BYTES'],
+      constant: ['proxy/b2bua/dispatch/pending-request.ts', 'MAX_PENDING_BYTES'],
       unit: 'bytes',
       beyond: 'Further requests are not held.',
     },
@@ -284,7 +284,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'peers that a pod remembers as having no TCP for large requests',
-      constant: ['proxy/transactions/tcp-trials.ts', 'MAX_PEERS'],
+      constant: ['proxy/transactions/tcp-probes.ts', 'MAX_PEERS'],
       beyond: 'The oldest is forgotten, and TCP is tried there again.',
     },
     {
@@ -328,12 +328,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   'Files, HTTP and the operator': [
     {
       what: 'cordons and moves that pods [without an operator](../start/static-mode.md#cordons-and-moves) remember',
-      constant: ['proxy/steering/orders.ts', 'MAX_ORDERS'],
+      constant: ['proxy/failover/handover/orders.ts', 'MAX_ORDERS'],
       beyond: 'The oldest are forgotten, first those that were withdrawn.',
     },
     {
       what: '[drain requests](../configure/servers.md#waiting-for-the-last-call) at a pod that drain a server, and as many that only wait',
-      constant: ['proxy/servers/drain-waits.ts', 'MAX_DRAIN_WAITS'],
+      constant: ['proxy/failover/server-drain/drain-waits.ts', 'MAX_DRAIN_WAITS'],
       beyond: 'The request gets 503.',
     },
     {
@@ -350,7 +350,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'a HEP packet',
-      constant: ['proxy/capture/hep/hep-encoder.ts', 'MAX_PACKET_BYTES'],
+      constant: ['proxy/admin/trace/hep/hep-encoder.ts', 'MAX_PACKET_BYTES'],
       unit: 'bytes',
       beyond: 'The end of its message is cut off.',
     },
@@ -372,7 +372,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'the state that the operator sends to a pod',
-      constant: ['proxy/control/control-server.ts', 'MAX_BODY_BYTES'],
+      constant: ['proxy/admin/control/control-server.ts', 'MAX_BODY_BYTES'],
       unit: 'bytes',
       beyond: 'The request gets 413.',
     },

@@ -24,7 +24,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'shards that a pod hands over at the same time',
-    constant: ['proxy/takeover/handovers.ts', 'MAX_PAUSED'],
+    constant: ['proxy/failover/handover/handovers.ts', 'MAX_PAUSED'],
     beyond: 'Further shards wait.',
   },
   {

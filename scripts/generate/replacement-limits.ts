@@ -4,19 +4,19 @@ import type { FixedLimit } from './fixed-limits.ts';
 export const REPLACEMENT_LIMITS: readonly FixedLimit[] = [
   {
     what: 'the key in `X-Rehome-State`',
-    constant: ['replacement/consent.ts', 'MAX_KEY_BYTES'],
+    constant: ['policy/replacement/consent.ts', 'MAX_KEY_BYTES'],
     unit: 'bytes',
     beyond: 'The consent is withdrawn, and an INFO gets 400.',
   },
   {
     what: 'the headers of a call in `replacement.keepHeaders`',
-    constant: ['replacement/kept-headers.ts', 'MAX_KEPT_BYTES'],
+    constant: ['policy/replacement/kept-headers.ts', 'MAX_KEPT_BYTES'],
     unit: 'bytes',
     beyond: 'Those that do not fit are left out.',
   },
   {
     what: 'replaced servers in a CDR',
-    constant: ['replacement/steps.ts', 'MAX_FORMER_SERVERS'],
+    constant: ['policy/replacement/steps.ts', 'MAX_FORMER_SERVERS'],
     beyond: 'The first one and the last ones are listed.',
   },
 ];

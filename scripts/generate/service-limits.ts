@@ -4,12 +4,12 @@ import type { FixedLimit } from './fixed-limits.ts';
 export const SERVICE_LIMITS: readonly FixedLimit[] = [
   {
     what: 'open questions of a pod to one hook or redirect server',
-    constant: ['proxy/asking/service-gate.ts', 'MAX_OPEN_QUESTIONS'],
+    constant: ['proxy/b2bua/hooks/hook-gate.ts', 'MAX_OPEN_QUESTIONS'],
     beyond: 'Further requests follow `onFailure` at once.',
   },
   {
     what: 'failures of one service in a row',
-    constant: ['proxy/asking/service-gate.ts', 'FAILURES_BEFORE_PAUSE'],
+    constant: ['proxy/b2bua/hooks/hook-gate.ts', 'FAILURES_BEFORE_PAUSE'],
     beyond: 'The pod pauses the service for 5 s, and requests follow `onFailure` at once.',
   },
   {
@@ -41,12 +41,12 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'Contacts in the answer of a redirect server',
-    constant: ['proxy/asking/redirect-answer.ts', 'MAX_ASKED_CONTACTS'],
+    constant: ['proxy/b2bua/hooks/redirect-answer.ts', 'MAX_ASKED_CONTACTS'],
     beyond: 'Those with the lowest `q` are ignored.',
   },
   {
     what: 'provisional responses of a redirect server',
-    constant: ['proxy/asking/redirect-question.ts', 'MAX_PROVISIONAL_RESPONSES'],
+    constant: ['proxy/b2bua/hooks/redirect-question.ts', 'MAX_PROVISIONAL_RESPONSES'],
     beyond: 'The INVITE is cancelled, and the next address is asked.',
   },
 ];

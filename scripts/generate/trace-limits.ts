@@ -2,18 +2,18 @@
 export const TRACE_LIMITS = [
   {
     what: 'a message in a trace',
-    constant: ['proxy/capture/event-block.ts', 'MAX_TEXT_BYTES'],
+    constant: ['proxy/admin/trace/event-block.ts', 'MAX_TEXT_BYTES'],
     unit: 'bytes',
     beyond: 'The rest is cut off.',
   },
   {
     what: 'messages and decisions of one call in the share of calls',
-    constant: ['proxy/capture/accepted-ids.ts', 'MAX_CALL_ENTRIES'],
+    constant: ['proxy/admin/trace/accepted-ids.ts', 'MAX_CALL_ENTRIES'],
     beyond: 'Further ones count as other requests, of which a ladder has the last 60 of each pod.',
   },
   {
     what: 'what one pod reports of one Call-ID',
-    constant: ['proxy/capture/call-events.ts', 'MAX_CALL_BYTES'],
+    constant: ['proxy/admin/trace/call-events.ts', 'MAX_CALL_BYTES'],
     unit: 'bytes',
     beyond: 'The ladder says that messages are left out.',
   },
@@ -24,7 +24,7 @@ export const TRACE_LIMITS = [
   },
   {
     what: 'queries for traces that run or wait in a pod',
-    constant: ['proxy/capture/trace-reports.ts', 'MAX_QUERIES'],
+    constant: ['proxy/admin/trace/trace-reports.ts', 'MAX_QUERIES'],
     beyond: 'The request gets 429.',
   },
   {

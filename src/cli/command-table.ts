@@ -1,4 +1,4 @@
-import { ACTION_OPTIONS, SELECTION_OPTIONS } from './call-selection.ts';
+import { ACTION_OPTIONS, SELECTION_OPTIONS } from './calls/call-selection.ts';
 import type { CommandSpec, OptionSpec } from './command-spec.ts';
 import { INIT_OPTIONS } from './init/options.ts';
 import { PLAN_OPTIONS } from './plan/plan-options.ts';

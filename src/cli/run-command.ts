@@ -5,9 +5,9 @@ import { ManifestError } from '../kube/manifest.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { CommandLine } from './command-line.ts';
 import { COMMANDS, type CommandName } from './command-table.ts';
-import { OrderError } from './give-order.ts';
+import { OrderError } from './pods/give-order.ts';
 import { commandHelp } from './help-text.ts';
-import { MissingRoleError } from './missing-role.ts';
+import { MissingRoleError } from './pods/missing-role.ts';
 import { EXIT_FAILED, EXIT_USAGE, type ConsoleOutput } from './console-context.ts';
 
 /** Does what a command line asks for; resolves to the exit code. */

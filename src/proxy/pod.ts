@@ -1,42 +1,42 @@
-import { buildAccounts, type AccountServices } from './accounts/services.ts';
-import { buildAdmission, type AdmissionServices } from './admission/services.ts';
-import type { HookClient } from './asking/hook-client.ts';
-import { buildAsking, type AskingServices } from './asking/services.ts';
-import { buildBalancing, type BalancingServices } from './balancing/services.ts';
+import { buildAccounts, type AccountServices } from './b2bua/registrar/services.ts';
+import { buildAdmission, type AdmissionServices } from './b2bua/admission/services.ts';
+import type { HookClient } from './b2bua/hooks/hook-client.ts';
+import { buildAsking, type AskingServices } from './b2bua/hooks/services.ts';
+import { buildBalancing, type BalancingServices } from './b2bua/server-load/services.ts';
 import { buildBase, type PodBasics } from './base/services.ts';
 import type { Core } from './calls/core.ts';
 import { buildCalls } from './calls/services.ts';
-import { buildCapture, type CaptureServices } from './capture/services.ts';
+import { buildCapture, type CaptureServices } from './admin/trace/services.ts';
 import { buildCdrs } from './cdr/services.ts';
 import { buildCluster } from './cluster/services.ts';
 import type { MeshView } from './cluster/mesh-view.ts';
-import { buildDiagnosis } from './diagnosis/services.ts';
-import { buildInbound, type InboundServices } from './inbound/services.ts';
+import { buildDiagnosis } from './cdr/diagnosis/services.ts';
+import { buildInbound, type InboundServices } from './b2bua/dispatch/services.ts';
 import { buildMedia } from './media/services.ts';
 import type { RelayChannel } from './media/engines/relay-channel.ts';
-import { buildPhones } from './phones/services.ts';
+import { buildPhones } from './routing/location/services.ts';
 import {
   buildDialling,
   buildProxying,
   type DiallingServices,
   type ProxyingServices,
-} from './proxying/services.ts';
-import { buildRehoming, type RehomingServices } from './rehoming/services.ts';
-import { buildRelayMoves, type RelayMovesServices } from './relay-moves/services.ts';
-import { buildReplacement, type ReplacementServices } from './replacement/services.ts';
-import { buildRoutes } from './routes/services.ts';
-import { buildServers, type ServersServices } from './servers/services.ts';
-import { buildSteering, type SteeringServices } from './steering/services.ts';
-import { buildSurveys } from './surveys/services.ts';
-import { buildSwitching, type SwitchingServices } from './switching/services.ts';
-import { buildTakeover, type TakeoverServices } from './takeover/services.ts';
+} from './b2bua/requests/services.ts';
+import { buildRehoming, type RehomingServices } from './calls/rehoming/services.ts';
+import { buildRelayMoves, type RelayMovesServices } from './failover/relays/services.ts';
+import { buildReplacement, type ReplacementServices } from './failover/server-replacement/services.ts';
+import { buildRoutes } from './routing/services.ts';
+import { buildServers, type ServersServices } from './failover/server-drain/services.ts';
+import { buildSteering, type SteeringServices } from './failover/orders/services.ts';
+import { buildSurveys } from './routing/health/services.ts';
+import { buildSwitching, type SwitchingServices } from './calls/leg-swap/services.ts';
+import { buildTakeover, type TakeoverServices } from './failover/services.ts';
 import { buildTransactions } from './transactions/services.ts';
-import { buildTransfers } from './transfers/services.ts';
+import { buildTransfers } from './b2bua/transfers/services.ts';
 import type { TargetHosts } from './transport/dns/target-hosts.ts';
 import type { WatchedNames } from './transport/dns/watched-names.ts';
 import { buildTransport } from './transport/services.ts';
 import type { Sockets } from './transport/sockets.ts';
-import { buildUpkeep, type UpkeepServices } from './upkeep/services.ts';
+import { buildUpkeep, type UpkeepServices } from './calls/keep-alive/services.ts';
 
 /** What a pod has of the world around it. A simulation brings its own. */
 export interface PodEnvironment extends PodBasics {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { readProxyConfig } from '../../src/cli/proxy-config-file.ts';
+import { readProxyConfig } from '../../src/cli/config-file/proxy-config-file.ts';
 import { freeNetwork } from '../../workbench/free-network.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { pause } from '../../workbench/until.ts';

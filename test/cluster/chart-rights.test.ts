@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { CommandLine } from '../../src/cli/command-line.ts';
 import { COMMANDS } from '../../src/cli/command-table.ts';
-import { hangUpAccess } from '../../src/cli/hang-up-access.ts';
+import { hangUpAccess } from '../../src/cli/hangup/hang-up-access.ts';
 import { processContext } from '../../src/cli/process-context.ts';
 import { until } from '../../workbench/until.ts';
 import { ROOT } from '../../scripts/repository.ts';

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ROOT } from '../../scripts/repository.ts';
-import { runDrill } from '../../src/cli/commands/drill.ts';
+import { runDrill } from '../../src/cli/drill/command.ts';
 import { at } from '../../workbench/free-network.ts';
 import { until } from '../../workbench/until.ts';
 import { commandAt } from '../sipp/console.ts';

@@ -133,7 +133,7 @@ export async function routedBy(fleet: Fleet, numbers: string[]): Promise<Custome
 
 /** The bindings in a data directory, as the checkout in `root` reads them. */
 export async function bindingsIn(folder: string, root: string): Promise<CustomerRecording['bindings']> {
-  const { decodeBinding } = await load(root, 'proxy/phones/binding.ts');
+  const { decodeBinding } = await load(root, 'proxy/routing/location/binding.ts');
   return recordsIn(folder, root, decodeBinding, 'phone:');
 }
 

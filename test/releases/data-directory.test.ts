@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { SavedTables } from '../../src/proxy/numbers/saved-tables.ts';
+import { SavedTables } from '../../src/proxy/routing/numbers/saved-tables.ts';
 import { newLogger } from '../../src/runtime/logger.ts';
 import { ROOT } from '../../scripts/repository.ts';
 import { callsIn, TABLE_FILE, unpack, type DataRecording } from './data-directory.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { runPlan } from '../../src/cli/commands/plan.ts';
-import { readProxyConfig } from '../../src/cli/proxy-config-file.ts';
+import { runPlan } from '../../src/cli/plan/command.ts';
+import { readProxyConfig } from '../../src/cli/config-file/proxy-config-file.ts';
 import { runCommand } from '../../src/cli/run-command.ts';
 import { pathOf, RELEASES } from './recordings.ts';
 

@@ -4,7 +4,7 @@ import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
 import { parseProxyConfig } from '../../src/schema/config/proxy-config.ts';
 import { expandEnvironment } from '../../src/schema/config/proxy-config-environment.ts';
 import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
-import { observeFiles } from '../../src/cli/observe-files.ts';
+import { observeFiles } from '../../src/cli/plan/observe-files.ts';
 import type { KubeApi } from '../../src/kube/api.ts';
 import type { ConfigMap, Secret } from '../../src/kube/objects.ts';
 import { SigningKeys } from '../../src/operator/links/signing-keys.ts';

@@ -66,14 +66,14 @@ describe('docs/reference/errors.md', () => {
     const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/node/mesh-log.ts'))?.[1] ?? '';
     const noted = [...dropNotes.matchAll(/'([^']*)'/g)].map(([, code = '']) => code.replace('-', '_'));
     const ofCalls = [
-      ...wordsOf('src/proxy/routes/call-meter.ts', 'MeterReason'),
-      ...wordsOf('src/proxy/admission/call-limits.ts', 'LimitReason'),
+      ...wordsOf('src/proxy/routing/routes/call-meter.ts', 'MeterReason'),
+      ...wordsOf('src/proxy/b2bua/admission/call-limits.ts', 'LimitReason'),
     ];
     const ofSockets = wordsOf('src/proxy/transport/connection-room.ts', 'RoomReason');
-    const ofHeld = wordsOf('src/proxy/inbound/held-requests.ts', 'DropReason');
+    const ofHeld = wordsOf('src/proxy/b2bua/dispatch/held-requests.ts', 'DropReason');
     const ofRoom = [
       ...inProxy(/\b(?:beyond\(|limitReached(?:\(|\.bind\(source, ))'(\w+)'/g),
-      ...wordsOf('src/proxy/phones/registration-room.ts', 'RegistrationLimit'),
+      ...wordsOf('src/proxy/routing/location/registration-room.ts', 'RegistrationLimit'),
     ];
     const all = new Set([...ofRoom, ...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld, ...ofSockets]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());

@@ -31,11 +31,11 @@ const PURE_FOLDERS = [
   'src/common',
   'src/dialog',
   'src/mesh/protocol',
-  'src/rehoming',
-  'src/replacement',
+  'src/policy/rehoming',
+  'src/policy/replacement',
   'src/schema',
 ];
-const USERS_OF_SIP = ['src/dialog', 'src/rehoming', 'src/replacement', 'src/proxy'];
+const USERS_OF_SIP = ['src/dialog', 'src/policy/rehoming', 'src/policy/replacement', 'src/proxy'];
 const FOLDERS_OF_EACH_KIND = ['src/sip', 'src/proxy', 'workbench', 'test'];
 
 /** A function with 20 branches, which is more than the complexity limit. */

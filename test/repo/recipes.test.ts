@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
-import { previewInvite } from '../../src/proxy/routes/preview.ts';
+import { previewInvite } from '../../src/proxy/routing/preview.ts';
 import { readFile } from '../../scripts/repository.ts';
 import { configsOfInit } from '../init-files.ts';
 

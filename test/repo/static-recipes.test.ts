@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { warningsAbout } from '../../src/proxy/base/config-warnings.ts';
+import { warningsAbout } from '../../src/proxy/base/config-warnings/config-warnings.ts';
 import type { Parsed } from '../../src/schema/base/problem.ts';
 import { facingListeners, parseProxyConfig, type ProxyConfig } from '../../src/schema/config/proxy-config.ts';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';

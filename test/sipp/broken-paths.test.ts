@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { runDrill } from '../../src/cli/commands/drill.ts';
-import { runStatus } from '../../src/cli/commands/status.ts';
+import { runDrill } from '../../src/cli/drill/command.ts';
+import { runStatus } from '../../src/cli/status/command.ts';
 import { listedBy } from '../../src/schema/reports/new-problems.ts';
 import { openTcp, openUdp } from '../../workbench/phones/phone-socket.ts';
 import { until } from '../../workbench/until.ts';

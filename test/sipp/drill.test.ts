@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { runDrill } from '../../src/cli/commands/drill.ts';
-import { runMoveCalls } from '../../src/cli/commands/move-calls.ts';
-import { runStatus } from '../../src/cli/commands/status.ts';
+import { runDrill } from '../../src/cli/drill/command.ts';
+import { runMoveCalls } from '../../src/cli/moves/move-calls.ts';
+import { runStatus } from '../../src/cli/status/command.ts';
 import { nightlyTest } from '../nightly.ts';
 import { commandAt } from './console.ts';
 import { Fleet, hangUp, holdAndResume } from './fleet.ts';

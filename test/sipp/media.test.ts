@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { runDrill } from '../../src/cli/commands/drill.ts';
+import { runDrill } from '../../src/cli/drill/command.ts';
 import type { RelayEngineName } from '../../src/schema/config/proxy-config.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { runCordon, runUncordon } from '../../src/cli/commands/cordon.ts';
-import { runDrill } from '../../src/cli/commands/drill.ts';
-import { runStatus } from '../../src/cli/commands/status.ts';
+import { runCordon, runUncordon } from '../../src/cli/cordon/command.ts';
+import { runDrill } from '../../src/cli/drill/command.ts';
+import { runStatus } from '../../src/cli/status/command.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';

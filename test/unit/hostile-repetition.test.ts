@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { contactUser } from '../../src/dialog/contact-uri.ts';
-import { RouteTable } from '../../src/proxy/routes/routes.ts';
+import { RouteTable } from '../../src/proxy/routing/routes/routes.ts';
 import {
   H,
   isOutsideDialog,

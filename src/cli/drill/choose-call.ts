@@ -1,13 +1,13 @@
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { DialogReport, DialogsReport } from '../../schema/reports/pod-report.ts';
-import type { PodSource } from '../ask-pods.ts';
-import { selectedCalls } from '../call-selection.ts';
+import type { PodSource } from '../pods/ask-pods.ts';
+import { selectedCalls } from '../calls/call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
-import { OrderError } from '../give-order.ts';
-import { askForAction, checkCountries, onlyCalls } from '../movable-calls.ts';
-import { confirmPartial, PartialMatches } from '../partial-matches.ts';
-import { WATCH_EVERY_MS } from '../show-reports.ts';
+import { OrderError } from '../pods/give-order.ts';
+import { askForAction, checkCountries, onlyCalls } from '../moves/movable-calls.ts';
+import { confirmPartial, PartialMatches } from '../calls/partial-matches.ts';
+import { WATCH_EVERY_MS } from '../pods/show-reports.ts';
 
 /** The one answered call that a command line selects. On a terminal, waits for it. Rejects with OrderError and UsageError. */
 export async function chooseCall(

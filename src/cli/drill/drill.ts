@@ -4,8 +4,8 @@ import type { ContactReport } from '../../schema/reports/contact-report.ts';
 import type { DialogReport, PodDetails } from '../../schema/reports/pod-report.ts';
 import type { ReachReport, RehomeOutcome } from '../../schema/reports/rehome-outcome.ts';
 import type { ConsoleContext } from '../console-context.ts';
-import { mergedContacts } from '../contacts-text.ts';
-import { OrderError } from '../give-order.ts';
+import { mergedContacts } from '../status/contacts-text.ts';
+import { OrderError } from '../pods/give-order.ts';
 import {
   audioCheck,
   contactCheck,

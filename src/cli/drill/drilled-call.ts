@@ -7,10 +7,10 @@ import {
   type ReachReport,
   type RehomeOutcome,
 } from '../../schema/reports/rehome-outcome.ts';
-import { askPods, askStatus, type PodSource } from '../ask-pods.ts';
-import type { LastCallMove } from '../call-move-access.ts';
+import { askPods, askStatus, type PodSource } from '../pods/ask-pods.ts';
+import type { LastCallMove } from '../moves/call-move-access.ts';
 import type { ConsoleContext } from '../console-context.ts';
-import { OrderError } from '../give-order.ts';
+import { OrderError } from '../pods/give-order.ts';
 import { shutOut } from './checks.ts';
 
 export const POLL_MS = 500;

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { LOCAL_CONFIG } from '../find-pods.ts';
+import { LOCAL_CONFIG } from '../pods/find-pods.ts';
 
 /** The folder beside a Compose file in which the pod keeps its votes and calls. */
 export const DATA_FOLDER = 'data';

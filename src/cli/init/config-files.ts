@@ -5,7 +5,7 @@ import { bracketed, formatHostPort } from '../../common/host-port.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
 import { formatTarget } from '../../schema/routing/target-address.ts';
-import { LOCAL_CONFIG } from '../find-pods.ts';
+import { LOCAL_CONFIG } from '../pods/find-pods.ts';
 import { INSIDE_PORT, proxiesOf, SECURE_PORT, type Machine, type Setup } from './setup.ts';
 
 const ALL_ADDRESSES = '0.0.0.0';

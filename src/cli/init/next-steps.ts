@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { dirname } from 'node:path';
 import { SIP_PORT } from '../../common/transport.ts';
 import { HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
-import { LOCAL_CONFIG } from '../find-pods.ts';
+import { LOCAL_CONFIG } from '../pods/find-pods.ts';
 import { LOGIN_FOLDER } from './config-files.ts';
 import { BROWSER_PORT, CERTIFICATE_FILE } from './haproxy-file.ts';
 import { NAT_PROGRAM } from './nat-script.ts';

@@ -1,4 +1,4 @@
-import { LOCAL_CONFIG } from '../find-pods.ts';
+import { LOCAL_CONFIG } from '../pods/find-pods.ts';
 
 /** The file `rehome.service`. */
 export const UNIT = `[Unit]

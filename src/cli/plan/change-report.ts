@@ -1,5 +1,5 @@
 import { printable } from '../../common/printable.ts';
-import { table, TERMINAL_COLUMNS } from '../table.ts';
+import { table, TERMINAL_COLUMNS } from '../output/table.ts';
 import type { FieldChange } from './field-changes.ts';
 
 /** What a change of a SipCluster or a config file does. */

@@ -7,7 +7,7 @@ import type { ObservedCluster } from '../../reconcile/views/observed.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
 import { tableClaims, tableParts } from '../../schema/routing/number-settings.ts';
 import type { Session } from '../console-context.ts';
-import { readTables, type OfflineTables } from '../offline-tables.ts';
+import { readTables, type OfflineTables } from './offline-tables.ts';
 
 /** Where ConfigMaps are looked for: among the objects, and then in the cluster of the session. */
 export interface TableSources {

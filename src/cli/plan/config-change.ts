@@ -1,16 +1,16 @@
 import { statSync } from 'node:fs';
 import { isPlainObject } from '../../common/plain-object.ts';
-import { mistakeLines } from '../../proxy/base/config-warnings.ts';
-import { routingWarnings } from '../../proxy/base/routing-warnings.ts';
+import { mistakeLines } from '../../proxy/base/config-warnings/config-warnings.ts';
+import { routingWarnings } from '../../proxy/base/config-warnings/routing-warnings.ts';
 import { loadDocuments } from '../../runtime/load-config.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { proxySchema } from '../../schema/config/proxy-config-schema.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { CommandLine } from '../command-line.ts';
-import { showMessage } from '../commands/plan-message.ts';
-import { tablesOfConfig } from '../offline-tables.ts';
+import { showMessage } from './plan-message.ts';
+import { tablesOfConfig } from './offline-tables.ts';
 import { EXIT_USAGE, type ConsoleOutput } from '../console-context.ts';
-import { problemsText, readProxyConfig, verdictLine } from '../proxy-config-file.ts';
+import { problemsText, readProxyConfig, verdictLine } from '../config-file/proxy-config-file.ts';
 import { changeText, liveConsequences, type ChangeReport } from './change-report.ts';
 import { fieldChanges } from './field-changes.ts';
 

@@ -1,6 +1,6 @@
 import type { Plan, Step } from '../../reconcile/step.ts';
 import type { Problem } from '../../schema/base/problem.ts';
-import { table } from '../table.ts';
+import { table } from '../output/table.ts';
 
 /** The plan for a SipCluster, and the problems of its spec. */
 export interface ClusterPlan extends Plan {

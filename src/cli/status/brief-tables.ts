@@ -1,11 +1,11 @@
 import { groupBy } from '../../common/group-by.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
-import { boundTrunksText, floatingAddressesOf } from '../contacts-text.ts';
-import { newestShards } from '../newest-shards.ts';
-import { peerSummaries } from '../peer-summaries.ts';
-import { table, tableOf, TERMINAL_COLUMNS, type Columns } from '../table.ts';
-import { relaySummaries, targetLimits, targetProblems, targetSummaries } from '../target-summaries.ts';
+import { boundTrunksText, floatingAddressesOf } from './contacts-text.ts';
+import { newestShards } from './newest-shards.ts';
+import { peerSummaries } from './peer-summaries.ts';
+import { table, tableOf, TERMINAL_COLUMNS, type Columns } from '../output/table.ts';
+import { relaySummaries, targetLimits, targetProblems, targetSummaries } from './target-summaries.ts';
 import { podRows, type MissingPod } from './pod-rows.ts';
 import { numberTablesText, ofEachCluster, orderTable, outdatedText, siteTables } from './shared-tables.ts';
 

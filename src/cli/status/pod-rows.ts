@@ -3,8 +3,8 @@ import { printable } from '../../common/printable.ts';
 import { sumOf } from '../../common/sum.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { PodDetails, PodStatus } from '../../schema/reports/pod-report.ts';
-import type { PodSource } from '../ask-pods.ts';
-import { nameOfSource } from '../find-pods.ts';
+import type { PodSource } from '../pods/ask-pods.ts';
+import { nameOfSource } from '../pods/find-pods.ts';
 
 /** A pod that has sent no report. */
 export type MissingPod = Pick<PodStatus, 'pod' | 'reason' | 'role' | 'site'> & { state: string };

@@ -3,8 +3,8 @@ import { printable } from '../../common/printable.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
 import type { PodDetails, PodStatus } from '../../schema/reports/pod-report.ts';
-import { siteSummaries } from '../site-summaries.ts';
-import { table, tableOf } from '../table.ts';
+import { siteSummaries } from './site-summaries.ts';
+import { table, tableOf } from '../output/table.ts';
 import { siteStateText } from '../ui/answers.ts';
 
 // The parts that the status has with and without `-o wide`.

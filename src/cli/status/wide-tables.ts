@@ -1,11 +1,11 @@
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
-import { advertisedText } from '../advertised-text.ts';
-import { contactsText } from '../contacts-text.ts';
-import { newestShards } from '../newest-shards.ts';
-import { peerSummaries } from '../peer-summaries.ts';
-import { table, tableOf } from '../table.ts';
-import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
+import { advertisedText } from './advertised-text.ts';
+import { contactsText } from './contacts-text.ts';
+import { newestShards } from './newest-shards.ts';
+import { peerSummaries } from './peer-summaries.ts';
+import { table, tableOf } from '../output/table.ts';
+import { relaySummaries, targetProblems, targetSummaries } from './target-summaries.ts';
 import { podRows, type MissingPod } from './pod-rows.ts';
 import { numberTablesText, ofEachCluster, orderTable, outdatedText, siteTables } from './shared-tables.ts';
 

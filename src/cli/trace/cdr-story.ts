@@ -3,7 +3,7 @@ import type { Transport } from '../../common/transport.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { diagnosisText } from '../../schema/reports/diagnoses.ts';
 import type { CallOutline, LegOutline } from '../../schema/reports/trace-report.ts';
-import { endOf, faultIn, talkOf } from '../ended-calls-text.ts';
+import { endOf, faultIn, talkOf } from '../calls/ended-calls-text.ts';
 import { messagesOf, type CallStory, type DecisionStep, type OutlinedStep } from './call-story.ts';
 import { hostPortOf } from './ladder-columns.ts';
 

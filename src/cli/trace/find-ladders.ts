@@ -9,8 +9,8 @@ import {
   type TraceEventsReport,
   type TraceSearchReport,
 } from '../../schema/reports/trace-report.ts';
-import { askPods, type PodSource } from '../ask-pods.ts';
-import { newestCdrs } from '../ended-calls-text.ts';
+import { askPods, type PodSource } from '../pods/ask-pods.ts';
+import { newestCdrs } from '../calls/ended-calls-text.ts';
 import { isFirstRequest, messagesOf, storiesOf, type CallStory } from './call-story.ts';
 import { asBytes, storyOfCdr } from './cdr-story.ts';
 import { ladderOf } from './ladder-of.ts';

@@ -1,7 +1,7 @@
 import type { Ladder, LadderRow } from '../../schema/reports/ladder.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { withoutParam } from '../../sip/index.ts';
-import { namedFacts } from '../ended-calls-text.ts';
+import { namedFacts } from '../calls/ended-calls-text.ts';
 import { isFirstRequest, messagesOf, type CallStory } from './call-story.ts';
 import { shown } from './decoded.ts';
 import { LadderColumns } from './ladder-columns.ts';

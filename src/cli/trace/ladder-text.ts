@@ -1,6 +1,6 @@
 import { printable } from '../../common/printable.ts';
 import type { Ladder, LadderColumn, LadderMessage, LadderRow } from '../../schema/reports/ladder.ts';
-import { cut } from '../table.ts';
+import { cut } from '../output/table.ts';
 
 /** Width of the terminal that ladders with up to five columns fit. */
 const WIDTH = 120;

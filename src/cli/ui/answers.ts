@@ -1,9 +1,9 @@
 import type { ClusterNote, ClusterProblem } from '../../schema/reports/listed-problem.ts';
-import type { PeerSummary } from '../peer-summaries.ts';
-import type { SiteSummary } from '../site-summaries.ts';
+import type { PeerSummary } from '../status/peer-summaries.ts';
+import type { SiteSummary } from '../status/site-summaries.ts';
 import type { Explained } from '../status/explained-problems.ts';
 import type { Verdict } from '../status/verdict.ts';
-import type { RelaySummary, TargetSummary } from '../target-summaries.ts';
+import type { RelaySummary, TargetSummary } from '../status/target-summaries.ts';
 
 /** A pod on the page. */
 export interface PodView {

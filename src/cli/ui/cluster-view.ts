@@ -1,13 +1,13 @@
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { mergedNotes, mergedProblems, type ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails, ShardStatus } from '../../schema/reports/pod-report.ts';
-import { clusterProblems } from '../cluster-problems.ts';
-import { newestShards } from '../newest-shards.ts';
-import { peerSummaries } from '../peer-summaries.ts';
-import { siteSummaries } from '../site-summaries.ts';
+import { clusterProblems } from '../status/cluster-problems.ts';
+import { newestShards } from '../status/newest-shards.ts';
+import { peerSummaries } from '../status/peer-summaries.ts';
+import { siteSummaries } from '../status/site-summaries.ts';
 import { explainedProblems } from '../status/explained-problems.ts';
 import { verdictOf } from '../status/verdict.ts';
-import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
+import { relaySummaries, targetProblems, targetSummaries } from '../status/target-summaries.ts';
 import type { ClusterView, PodView, ServerView, ShardView } from './answers.ts';
 
 /** What is known about a pod. */

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
-import { askPods, type PodSource } from '../ask-pods.ts';
-import { nameOfSource, type ClusterSource } from '../find-pods.ts';
+import { askPods, type PodSource } from '../pods/ask-pods.ts';
+import { nameOfSource, type ClusterSource } from '../pods/find-pods.ts';
 import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
 import { Polled } from './polled.ts';

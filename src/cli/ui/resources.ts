@@ -1,8 +1,8 @@
-import { readTraceSearch } from '../../proxy/capture/trace-query.ts';
+import { readTraceSearch } from '../../proxy/admin/trace/trace-query.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import type { ClusterSource } from '../find-pods.ts';
-import { sinceMs } from '../since.ts';
+import type { ClusterSource } from '../pods/find-pods.ts';
+import { sinceMs } from '../calls/since.ts';
 import { findLadders, type FoundLadders } from '../trace/find-ladders.ts';
 import { pcapOf } from '../trace/pcap.ts';
 import { listCalls } from './call-list.ts';

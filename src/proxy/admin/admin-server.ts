@@ -31,9 +31,9 @@ import {
   type ReachReport,
 } from '../../schema/reports/rehome-outcome.ts';
 import { readDialogFilter } from '../calls/dialog-filter.ts';
-import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
-import type { HangUps } from '../steering/hang-ups.ts';
-import type { OrderDesk, OrderRefusal } from '../steering/order-desk.ts';
+import type { QueryRefusal, TraceReports } from './trace/trace-reports.ts';
+import type { HangUps } from '../failover/orders/hang-ups.ts';
+import type { OrderDesk, OrderRefusal } from '../failover/orders/order-desk.ts';
 import { clientOf, refusalOf, type AccessRules, type Client, type Protection } from './access.ts';
 import { skipProxyHeader } from './balancer-connections.ts';
 import type { PagedFilter } from './call-reports.ts';

@@ -5,7 +5,7 @@ import type { BindingReport, BindingsReport } from '../../schema/reports/pod-rep
 import { CallSelector, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 import { textOf } from '../cdr/cdr-text.ts';
-import { GRACE_MS, type Binding } from '../phones/binding.ts';
+import { GRACE_MS, type Binding } from '../routing/location/binding.ts';
 
 const KEYS = ['shard', 'party', 'source', 'listener'];
 /** Calls go on after this many bindings have been searched. */

@@ -3,7 +3,7 @@ import { isSecure } from '../../common/transport.ts';
 import type { Leg } from '../../dialog/record.ts';
 import type { BoundTrunk } from '../../schema/reports/contact-report.ts';
 import type { Core } from '../calls/core.ts';
-import { isPhoneLeg } from '../routes/phone-leg.ts';
+import { isPhoneLeg } from '../routing/next-hop/phone-leg.ts';
 
 const MAX_LISTED = 10;
 

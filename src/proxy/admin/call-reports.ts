@@ -23,11 +23,11 @@ import type { Calls } from '../calls/call-table.ts';
 import { unmaskedTextOf } from '../cdr/cdr-text.ts';
 import { audioOf } from '../cdr/cdr.ts';
 import { ageSeconds, factsOf, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { EndedConnections } from '../cluster/ended-connections.ts';
+import type { EndedConnections } from '../cluster/flows/ended-connections.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { LivePackets } from '../media/live-packets.ts';
-import { offersOf } from '../rehoming/call-offers.ts';
-import { hangUpKey, type HangUps } from '../steering/hang-ups.ts';
+import { offersOf } from '../calls/rehoming/call-offers.ts';
+import { hangUpKey, type HangUps } from '../failover/orders/hang-ups.ts';
 import type { Flow } from '../transport/flow.ts';
 
 const ACK_OVERDUE_MS = 2_000;

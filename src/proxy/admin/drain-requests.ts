@@ -2,8 +2,8 @@ import { isIP } from 'node:net';
 import { splitHostPort } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
 import type { ServerSelector } from '../cluster/server-messages.ts';
-import type { Servers } from '../routes/servers.ts';
-import type { DrainOutcome, DrainWaits } from '../servers/drain-waits.ts';
+import type { Servers } from '../routing/targets/servers.ts';
+import type { DrainOutcome, DrainWaits } from '../failover/server-drain/drain-waits.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Client } from './access.ts';
 

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { splitHostPort } from '../../common/host-port.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { CdrsReport } from '../../schema/reports/pod-report.ts';
-import { asBytes } from '../base/accounts.ts';
+import { asBytes } from '../base/accounts/accounts.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery, type ListQuery } from '../base/list-query.ts';
 import { cdrsIn, type RecentCdrs } from '../cdr/recent-cdrs.ts';

@@ -3,11 +3,11 @@ import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { PhoneReach } from '../../schema/reports/rehome-outcome.ts';
 import type { Core } from '../calls/core.ts';
-import { aorsOf } from '../cluster/peer-names.ts';
-import type { Binding } from '../phones/binding.ts';
-import { isAt, isOtherFlowOf } from '../phones/flow-search.ts';
-import type { RehomingServices } from '../rehoming/services.ts';
-import { isPhoneLeg } from '../routes/phone-leg.ts';
+import { aorsOf } from '../cluster/flows/peer-names.ts';
+import type { Binding } from '../routing/location/binding.ts';
+import { isAt, isOtherFlowOf } from '../routing/location/flow-search.ts';
+import type { RehomingServices } from '../calls/rehoming/services.ts';
+import { isPhoneLeg } from '../routing/next-hop/phone-leg.ts';
 import { flowTo } from '../transport/flow.ts';
 import { expiresSecondsOf } from './binding-reports.ts';
 

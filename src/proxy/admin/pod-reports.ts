@@ -12,12 +12,12 @@ import type {
 } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
-import type { HeldRequests } from '../inbound/held-requests.ts';
+import type { HeldRequests } from '../b2bua/dispatch/held-requests.ts';
 import type { MediaRelays } from '../media/relays.ts';
-import type { NumberTables } from '../numbers/number-tables.ts';
-import type { ProblemList } from '../problems/problem-list.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { SiteDrain } from '../steering/site-drain.ts';
+import type { NumberTables } from '../routing/numbers/number-tables.ts';
+import type { ProblemList } from './problems/problem-list.ts';
+import type { Rehoming } from '../calls/rehoming/rehoming.ts';
+import type { SiteDrain } from '../failover/sites/site-drain.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import { countCalls, type CallCounts, type CallReportsParts } from './call-reports.ts';

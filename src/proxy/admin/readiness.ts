@@ -3,11 +3,11 @@ import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/i
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { PodState } from '../../schema/reports/pod-state.ts';
 import type { Sites } from '../base/sites.ts';
-import type { Standings } from '../cluster/standings.ts';
+import type { Standings } from '../cluster/service-states.ts';
 import { StuckStreams } from '../cluster/stuck-streams.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
-import type { NumberTables } from '../numbers/number-tables.ts';
-import type { Dependencies } from '../surveys/dependencies.ts';
+import type { NumberTables } from '../routing/numbers/number-tables.ts';
+import type { Dependencies } from '../routing/health/dependencies.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transports } from '../transport/transports.ts';
 import { hearsHalfOfSite } from './isolation.ts';

@@ -1,11 +1,11 @@
-import { waitText } from '../../leaving/may-leave.ts';
+import { waitText } from '../../policy/leaving/may-leave.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { OrderReceipt } from '../../schema/reports/orders.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { hasOperator } from '../steering/has-operator.ts';
-import type { OrderRefusal } from '../steering/order-desk.ts';
-import type { OwnDeparture } from '../steering/own-departure.ts';
-import type { MoveBrake } from '../takeover/move-brake.ts';
+import { hasOperator } from '../failover/handover/has-operator.ts';
+import type { OrderRefusal } from '../failover/orders/order-desk.ts';
+import type { OwnDeparture } from '../failover/orders/own-departure.ts';
+import type { MoveBrake } from '../failover/brake/move-brake.ts';
 
 /** A pod that has just come back announces within this time that it is ready, in ms. */
 const PATIENCE_MS = 3_000;

@@ -1,7 +1,7 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import type { PodStatus } from '../../schema/reports/pod-report.ts';
-import type { TargetRegistrations } from '../routes/target-registrations.ts';
-import type { ScarceTargets } from '../takeover/scarce-targets.ts';
+import type { TargetRegistrations } from '../routing/trunk-registration/target-registrations.ts';
+import type { ScarceTargets } from '../failover/handover/scarce-targets.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 
 /** What the status of a pod says about its targets. */

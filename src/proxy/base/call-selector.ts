@@ -1,5 +1,5 @@
 import { parseUri } from '../../sip/index.ts';
-import { accountKey } from './accounts.ts';
+import { accountKey } from './accounts/accounts.ts';
 import { PartyPattern, type MatchExtent } from './party-pattern.ts';
 
 /** The keys of a query that select calls, whether they are live or have ended. */

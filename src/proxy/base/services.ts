@@ -1,7 +1,7 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import { Accounts, type AccountTables } from './accounts.ts';
+import { Accounts, type AccountTables } from './accounts/accounts.ts';
 import type { TokenKeys } from './keys.ts';
 import { LimitReports } from './limit-reports.ts';
 import { LiveConfig } from './live-config.ts';

@@ -2,7 +2,7 @@ import { firstOwners, type PlacedConfig } from '../../common/first-owners.ts';
 import { isIPv4, scopeOf } from '../../common/ip-address.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import type { SiteMap } from '../../schema/config/proxy-config.ts';
-import { NO_SITE } from '../../sites/view.ts';
+import { NO_SITE } from '../../policy/sites/view.ts';
 import type { LiveConfig } from './live-config.ts';
 
 /** The sites of pods and shards, and what this pod can reach in other sites (protocol §11). */

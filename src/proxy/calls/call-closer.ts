@@ -13,7 +13,7 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 import type { Measured, MediaSessions } from '../media/media-sessions.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { signsAtEnd } from './call-signs.ts';
@@ -28,7 +28,7 @@ import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
 import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
 import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
-import type { Transfers } from './transfers.ts';
+import type { Transfers } from './transferred-calls.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
 const LEASE_CHECK_MS = 1_000;

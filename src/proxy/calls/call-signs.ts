@@ -1,7 +1,7 @@
 import { mayBeSilent } from '../../dialog/may-be-silent.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { keyPressIn, sdpOf, type SipMessage } from '../../sip/index.ts';
-import type { CallSigns } from '../diagnosis/signs.ts';
+import type { CallSigns } from '../cdr/diagnosis/signs.ts';
 import type { Call } from './call.ts';
 
 /** A repeat that comes sooner after the ACK may have crossed it, or waited in a socket, in ms. */

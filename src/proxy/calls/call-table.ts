@@ -8,7 +8,7 @@ import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { DialledLeg } from '../../dialog/transfer-record.ts';
 import { isSameUri, parseReplaces, uriOf, uriParams, type SipMessage } from '../../sip/index.ts';
-import { limitKeyOf } from '../base/accounts.ts';
+import { limitKeyOf } from '../base/accounts/accounts.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Call, type CallEvents } from './call.ts';

@@ -3,9 +3,9 @@ import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/recor
 import type { SipMessage } from '../../sip/index.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CallSigns } from '../diagnosis/signs.ts';
+import type { CallSigns } from '../cdr/diagnosis/signs.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
-import type { Server } from '../routes/server.ts';
+import type { Server } from '../routing/targets/server.ts';
 import { Outbox } from '../transactions/outbox.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import type { Flow } from '../transport/flow.ts';

@@ -3,7 +3,7 @@ import { allows } from '../../dialog/peer-capabilities.ts';
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Server } from '../routes/server.ts';
+import type { Server } from '../routing/targets/server.ts';
 import { inventedDialog } from './invented-dialog.ts';
 import type { OwnRequests, PingMethod } from './own-requests.ts';
 

@@ -1,11 +1,11 @@
 import type { BaseServices } from '../base/services.ts';
 import type { CdrServices } from '../cdr/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
-import type { DiagnosisServices } from '../diagnosis/services.ts';
+import type { DiagnosisServices } from '../cdr/diagnosis/services.ts';
 import type { MediaServices } from '../media/services.ts';
-import type { PhonesServices } from '../phones/services.ts';
-import type { RoutesServices } from '../routes/services.ts';
-import type { SurveyServices } from '../surveys/services.ts';
+import type { PhonesServices } from '../routing/location/services.ts';
+import type { RoutesServices } from '../routing/services.ts';
+import type { SurveyServices } from '../routing/health/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import type { CallsServices } from './services.ts';

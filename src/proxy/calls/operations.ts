@@ -17,9 +17,9 @@
 
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { Reachability } from '../cluster/reachability.ts';
-import type { Servers } from '../routes/servers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { Servers } from '../routing/targets/servers.ts';
 import type { CallWriter } from './call-writer.ts';
 import type { Call } from './call.ts';
 import { mayBePartitioned, type LeaseProofParts } from './lease-proof.ts';

@@ -5,7 +5,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Diagnoses } from '../diagnosis/diagnoses.ts';
+import type { Diagnoses } from '../cdr/diagnosis/diagnoses.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { Outbox } from '../transactions/outbox.ts';
 import type { Transactions } from '../transactions/transactions.ts';

@@ -17,11 +17,11 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
+import type { Reconnections } from '../cluster/flows/reconnections.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
-import { ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import { ABSENT_MS } from '../cluster/flows/shared-connections.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { Pacer, Turn } from './pacer.ts';
 

@@ -10,8 +10,8 @@ import {
 } from '../../dialog/record.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { editableOf, type Dialog } from '../base/edit-key.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import type { NextHops } from '../routes/next-hop.ts';
+import type { Credentials } from '../routing/targets/credentials.ts';
+import type { NextHops } from '../routing/next-hop/next-hop.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
@@ -26,7 +26,7 @@ import {
   type EndedDialog,
   type OwedByesParts,
 } from './owed-byes.ts';
-import { allowingTransfers } from './transfers.ts';
+import { allowingTransfers } from './transferred-calls.ts';
 
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;

@@ -1,5 +1,5 @@
 import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
-import { Pacing, type Paced } from '../../rehoming/index.ts';
+import { Pacing, type Paced } from '../../policy/rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';

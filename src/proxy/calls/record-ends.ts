@@ -2,7 +2,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 
 /** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
 export const MAX_PROLONGED_ENDS = 200_000;

@@ -11,7 +11,7 @@ import {
   withUriHeader,
   type HeaderId,
 } from '../../sip/index.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import type { Calls } from './call-table.ts';
 
 export interface ReplacedCallParts {

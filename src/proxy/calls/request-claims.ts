@@ -19,11 +19,11 @@ import { clientKey, flat, serverKey, type HeaderLine, type SipMessage } from '..
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import { MAX_KEY_LENGTH, type RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 

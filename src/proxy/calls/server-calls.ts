@@ -6,8 +6,8 @@ import type { EditableRecord, Leg, LegIndex, PeerAddress, Replacement } from '..
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
-import type { Server, ServerPath } from '../routes/server.ts';
-import type { Servers } from '../routes/servers.ts';
+import type { Server, ServerPath } from '../routing/targets/server.ts';
+import type { Servers } from '../routing/targets/servers.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
 
 /** The place in `Call.servers` after those of the legs. */

@@ -7,8 +7,8 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reachability } from '../cluster/reachability.ts';
-import type { Standings } from '../cluster/standings.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { Standings } from '../cluster/service-states.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */

@@ -2,9 +2,9 @@ import type { EditableRecord } from '../../dialog/record.ts';
 import type { BaseServices } from '../base/services.ts';
 import type { CdrServices } from '../cdr/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
-import type { DiagnosisServices } from '../diagnosis/services.ts';
+import type { DiagnosisServices } from '../cdr/diagnosis/services.ts';
 import type { MediaServices } from '../media/services.ts';
-import type { RoutesServices } from '../routes/services.ts';
+import type { RoutesServices } from '../routing/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { AbsentEndpoints } from './absent-endpoints.ts';
@@ -26,7 +26,7 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
-import { Transfers } from './transfers.ts';
+import { Transfers } from './transferred-calls.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
 export interface CallsServices {

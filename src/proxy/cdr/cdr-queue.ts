@@ -4,7 +4,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import { CDR_LEVEL } from '../cluster/pod-message.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';

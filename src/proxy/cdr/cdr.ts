@@ -18,9 +18,9 @@ import {
   type SipMessage,
 } from '../../sip/index.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
-import { diagnoseAnswered } from '../diagnosis/answered-call.ts';
-import type { CallSigns, InviteSigns } from '../diagnosis/signs.ts';
-import { diagnoseUnanswered } from '../diagnosis/unanswered-call.ts';
+import { diagnoseAnswered } from './diagnosis/answered-call.ts';
+import type { CallSigns, InviteSigns } from './diagnosis/signs.ts';
+import { diagnoseUnanswered } from './diagnosis/unanswered-call.ts';
 import type { MediaQuality } from '../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../media/media-sessions.ts';
 import type { Flow } from '../transport/flow.ts';

@@ -1,11 +1,11 @@
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import { CDR_LEVEL } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
 
 /** A pod that has not taken a block in this time gets no more, in ms. */

@@ -2,7 +2,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { CdrQueue } from './cdr-queue.ts';

@@ -1,9 +1,9 @@
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import type { BaseServices } from '../base/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
-import type { DiagnosisServices } from '../diagnosis/services.ts';
+import type { DiagnosisServices } from './diagnosis/services.ts';
 import type { MediaServices } from '../media/services.ts';
-import type { RoutesServices } from '../routes/services.ts';
+import type { RoutesServices } from '../routing/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { CdrQueue } from './cdr-queue.ts';
 import { CdrWriter } from './cdr-writer.ts';

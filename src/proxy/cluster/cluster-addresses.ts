@@ -11,9 +11,9 @@ import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { MeshView } from './mesh-view.ts';
 import { ClusterNames } from './cluster-names.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './pod-messenger.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
-import type { Reachability } from './reachability.ts';
+import type { Reachability } from './reach/site-reach.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;

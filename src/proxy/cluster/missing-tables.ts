@@ -2,7 +2,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { lacksTable } from '../../schema/routing/number-settings.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './pod-messenger.ts';
 
 const ANNOUNCE_INTERVAL_MS = 250;
 /** How long an announcement is valid, in ms: as long as its pod may stall. */

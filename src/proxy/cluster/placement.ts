@@ -3,7 +3,7 @@ import type { Owner } from '../../mesh/protocol/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { MissingTables } from './missing-tables.ts';
-import type { Reachability } from './reachability.ts';
+import type { Reachability } from './reach/site-reach.ts';
 
 /** How long a cordoned pod still takes new calls, in ms: until its callers have noticed (design §8). */
 export const CORDON_GRACE_MS = 3_000;

@@ -17,14 +17,14 @@ import {
 } from '../../common/codec.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
 import { diallingType } from '../../dialog/snapshot.ts';
-import { REACH_STATES } from '../../reach/entry.ts';
+import { REACH_STATES } from '../../policy/reach/entry.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
 import { podFacts } from './facts-message.ts';
 import { agedOutcome } from './outcome-message.ts';
 import { ownText } from './own-text.ts';
 import { drainAnswer, keyPlace, serverNote, serverSelector, triedServer } from './server-messages.ts';
-import { siteStatusFields } from '../../sites/site-status.ts';
+import { siteStatusFields } from '../../policy/sites/site-status.ts';
 
 /** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
 export const MESSAGE_LEVEL = 6;

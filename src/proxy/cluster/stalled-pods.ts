@@ -3,7 +3,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';
-import type { Peers } from './peers.ts';
+import type { Peers } from './pod-messenger.ts';
 
 /** How long a living pod may take to catch up, in ms. */
 const CATCH_UP_LIMIT_MS = 16_000;

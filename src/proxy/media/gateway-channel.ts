@@ -1,8 +1,8 @@
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 

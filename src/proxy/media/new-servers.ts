@@ -11,7 +11,7 @@ import {
 import { isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike, withAudioFormats } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
-import type { Place } from '../cluster/reachability.ts';
+import type { Place } from '../cluster/reach/site-reach.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
 import { relayOf } from '../../dialog/relay-address.ts';

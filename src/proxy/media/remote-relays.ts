@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { Reachability } from '../cluster/reachability.ts';
+import type { Reachability } from '../cluster/reach/site-reach.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */

@@ -2,7 +2,7 @@ import { viaOver } from '../../dialog/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/gateways.ts';
+import type { Gateways } from '../cluster/reach/gateways.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -11,7 +11,7 @@ import type { SipConnections } from '../transport/sockets.ts';
 import type { ClientHandle } from './handles.ts';
 import { acceptsInvite } from './responses.ts';
 import { isWithoutResponse, type Running, type Transmitter } from './running.ts';
-import { TcpTrials } from './tcp-trials.ts';
+import { TcpTrials } from './tcp-probes.ts';
 
 /** The longest request that leaves over UDP without trying TCP, in bytes (RFC 3261 §18.1.1). */
 const MAX_DATAGRAM_BYTES = 1_300;

@@ -2,11 +2,11 @@ import { GATEWAY_HOST, withGatewayContact, withWriterAddress } from '../../dialo
 import type { LegHop } from '../../dialog/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { LocalGateways } from '../cluster/local-gateways.ts';
+import type { Gateways } from '../cluster/reach/gateways.ts';
+import type { LocalGateways } from '../cluster/reach/local-gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { ReachTable } from '../cluster/reach-table.ts';
+import type { Peers } from '../cluster/pod-messenger.ts';
+import type { ReachTable } from '../cluster/reach/reach-table.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';

@@ -3,7 +3,7 @@ import { canonicalHost, plainAddress } from '../../common/ip-address.ts';
 import { SetMap } from '../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import { isReferred } from '../../replacement/referred-headers.ts';
+import { isReferred } from '../../policy/replacement/referred-headers.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
 import {
   facingListeners,
@@ -12,7 +12,7 @@ import {
   type TargetConfig,
 } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
-import { accountKey } from '../base/accounts.ts';
+import { accountKey } from '../base/accounts/accounts.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import type { Flow } from './flow.ts';
 import { TargetNetworks, tenantsFor } from './target-networks.ts';

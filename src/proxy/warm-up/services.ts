@@ -1,6 +1,6 @@
 import { systemClock } from '../../runtime/clock.ts';
 import type { BaseServices } from '../base/services.ts';
-import type { RehomingServices } from '../rehoming/services.ts';
+import type { RehomingServices } from '../calls/rehoming/services.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 import { newSpecimens } from './specimens.ts';
 import { type RealPod, WarmUp } from './warm-up.ts';

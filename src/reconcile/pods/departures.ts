@@ -1,4 +1,4 @@
-import { mayDrain, mayLeave, waitText, type Departure, type Wait } from '../../leaving/may-leave.ts';
+import { mayDrain, mayLeave, waitText, type Departure, type Wait } from '../../policy/leaving/may-leave.ts';
 import type { MoveCause } from '../../schema/resources/dialog-shard.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { formerStatusOf, type World } from '../views/world.ts';

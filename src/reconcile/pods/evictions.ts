@@ -1,5 +1,5 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
-import { mayDrain, mayLeave, waitText, type Wait } from '../../leaving/may-leave.ts';
+import { mayDrain, mayLeave, waitText, type Wait } from '../../policy/leaving/may-leave.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import type { Resource } from '../../schema/resources/object-type.ts';
 import { ownedMetadata } from '../owner.ts';

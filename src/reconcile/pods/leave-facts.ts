@@ -1,5 +1,5 @@
 import { memoised } from '../../common/memoised.ts';
-import type { Departure, KeptCalls, LeaveFacts, OtherPod } from '../../leaving/may-leave.ts';
+import type { Departure, KeptCalls, LeaveFacts, OtherPod } from '../../policy/leaving/may-leave.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { podStateOf } from '../../schema/reports/pod-state.ts';
 import { DEFAULT_CALL_WAIT_MS } from '../../schema/resources/sip-cluster-schema.ts';

@@ -1,5 +1,5 @@
 import { defined } from '../../common/defined.ts';
-import { waitText } from '../../leaving/may-leave.ts';
+import { waitText } from '../../policy/leaving/may-leave.ts';
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { ClusterPodStatus } from '../../schema/resources/sip-cluster.ts';
 import { WAIT_REASONS, type WaitReason } from '../../schema/status/wait-reasons.ts';

@@ -1,4 +1,4 @@
-import { waitText } from '../../leaving/may-leave.ts';
+import { waitText } from '../../policy/leaving/may-leave.ts';
 import { addressWait } from '../network/address-changes.ts';
 import { presentPods } from '../views/evidence.ts';
 import { rejectionText } from './pod-status.ts';

@@ -8,7 +8,7 @@ import { ControlKeys } from '../../../src/mesh/node/control-signature.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { clientSettings, serverSettings } from '../../../src/mesh/node/tls-settings.ts';
 import { ControlClient } from '../../../src/operator/links/control-client.ts';
-import { ControlServer } from '../../../src/proxy/control/control-server.ts';
+import { ControlServer } from '../../../src/proxy/admin/control/control-server.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { OPERATOR_KEY_FILE, OPERATOR_SIGNING } from '../../operator-key.ts';
 import { freePort } from '../mesh/mesh-cluster.ts';

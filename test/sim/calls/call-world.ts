@@ -1,6 +1,6 @@
-import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
+import type { HookClient } from '../../../src/proxy/b2bua/hooks/hook-client.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
-import type { MoveResult } from '../../../src/proxy/takeover/call-moves.ts';
+import type { MoveResult } from '../../../src/proxy/failover/call-moves/call-moves.ts';
 import type { ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { SimNode } from '../node.ts';

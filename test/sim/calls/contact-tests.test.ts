@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { contactProblems } from '../../../src/proxy/problems/contact-problems.ts';
+import { contactProblems } from '../../../src/proxy/admin/problems/contact-problems.ts';
 import { CallWorld } from './call-world.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
 import { addressOf, PBX, PHONES, SERVICE } from './sip-network.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { STEADY_MS } from '../../../src/proxy/steering/recent-failures.ts';
+import { STEADY_MS } from '../../../src/proxy/failover/handover/recent-failures.ts';
 import { SteeredWorld } from './steered-world.ts';
 
 it('running pods begin to rebalance when the setting is turned on', async () => {

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { pathProblems } from '../../../src/proxy/problems/path-problems.ts';
+import { pathProblems } from '../../../src/proxy/admin/problems/path-problems.ts';
 import { podAt } from './sip-network.ts';
 
 /** What the traces of broken paths ask of a `CallWorld`. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { pathProblems } from '../../../src/proxy/problems/path-problems.ts';
-import { peerProblems } from '../../../src/proxy/problems/peer-problems.ts';
+import { pathProblems } from '../../../src/proxy/admin/problems/path-problems.ts';
+import { peerProblems } from '../../../src/proxy/admin/problems/peer-problems.ts';
 import { CallWorld } from './call-world.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { Absences } from '../../../src/proxy/problems/absences.ts';
-import { meshProblems } from '../../../src/proxy/problems/mesh-problems.ts';
-import { pathProblems } from '../../../src/proxy/problems/path-problems.ts';
+import { Absences } from '../../../src/proxy/admin/problems/absences.ts';
+import { meshProblems } from '../../../src/proxy/admin/problems/mesh-problems.ts';
+import { pathProblems } from '../../../src/proxy/admin/problems/path-problems.ts';
 import { PROBLEM_KINDS } from '../../../src/schema/reports/problem-kinds.ts';
 import { CallWorld } from './call-world.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';

@@ -1,5 +1,5 @@
 import { decode, encode } from '../../../src/proxy/media/engines/bencode.ts';
-import { relayProblems } from '../../../src/proxy/problems/relay-problems.ts';
+import { relayProblems } from '../../../src/proxy/admin/problems/relay-problems.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import type { SipText } from './endpoints/sip-text.ts';

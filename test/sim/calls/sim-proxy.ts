@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
 import { STALL_LIMIT_MS, type MeshEffect } from '../../../src/mesh/protocol/index.ts';
 import { Readiness } from '../../../src/proxy/admin/readiness.ts';
-import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
+import type { HookClient } from '../../../src/proxy/b2bua/hooks/hook-client.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';

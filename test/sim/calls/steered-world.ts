@@ -1,4 +1,4 @@
-import { hasOperator } from '../../../src/proxy/steering/has-operator.ts';
+import { hasOperator } from '../../../src/proxy/failover/handover/has-operator.ts';
 import type { OrderRequest } from '../../../src/schema/reports/orders.ts';
 import { CallWorld, type Layout } from './call-world.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { targetProblems } from '../../../src/proxy/problems/target-problems.ts';
+import { targetProblems } from '../../../src/proxy/admin/problems/target-problems.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
 import {
   expectCleanEnd,

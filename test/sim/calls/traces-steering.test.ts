@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { STEADY_MS } from '../../../src/proxy/steering/recent-failures.ts';
+import { STEADY_MS } from '../../../src/proxy/failover/handover/recent-failures.ts';
 import { IS_NIGHTLY } from '../../nightly.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { SteeredWorld } from './steered-world.ts';

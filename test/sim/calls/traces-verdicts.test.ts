@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { peerProblems } from '../../../src/proxy/problems/peer-problems.ts';
+import { peerProblems } from '../../../src/proxy/admin/problems/peer-problems.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { always, makeOdd } from './odd-peers.ts';
 import { PBX, PHONES, podAt } from './sip-network.ts';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { runCordon } from '../../../src/cli/commands/cordon.ts';
-import { runMove } from '../../../src/cli/commands/move.ts';
+import { runCordon } from '../../../src/cli/cordon/command.ts';
+import { runMove } from '../../../src/cli/moves/move.ts';
 import { TestCluster } from './cluster.ts';
 import { FakePod } from './fake-pod.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { runStatus } from '../../../src/cli/commands/status.ts';
-import { siteSummaries } from '../../../src/cli/site-summaries.ts';
+import { runStatus } from '../../../src/cli/status/command.ts';
+import { siteSummaries } from '../../../src/cli/status/site-summaries.ts';
 import { clusterView } from '../../../src/cli/ui/cluster-view.ts';
 import { extended } from '../../../src/cli/ui/page/history.ts';
 import { TestCluster } from './cluster.ts';

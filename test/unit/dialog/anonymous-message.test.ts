@@ -3,7 +3,7 @@ import { buildLegRequest } from '../../../src/dialog/local-request.ts';
 import { repeatAnswer } from '../../../src/dialog/local-response.ts';
 import type { DialogRecord, LegIndex } from '../../../src/dialog/record.ts';
 import { replacementOf } from '../../../src/dialog/either-leg.ts';
-import { newInvitation, writeInvite } from '../../../src/replacement/invite.ts';
+import { newInvitation, writeInvite } from '../../../src/policy/replacement/invite.ts';
 import { buildResponse, type HeaderLine, type SipMessage } from '../../../src/sip/index.ts';
 import { proxyConfig } from '../proxy/fakes.ts';
 import { CALLER, endpointsRequest, message, requestText, TestPod } from '../proxy/test-pod.ts';

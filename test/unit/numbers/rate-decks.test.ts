@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { openTable } from '../../../src/numbers/table-version.ts';
 import { tableWarnings } from '../../../src/numbers/table-warnings.ts';
-import { PodTable } from '../../../src/proxy/numbers/pod-table.ts';
+import { PodTable } from '../../../src/proxy/routing/numbers/pod-table.ts';
 import { TestPod } from '../proxy/test-pod.ts';
 import { HEADER, linesOf, tableOf } from './tables.ts';
 

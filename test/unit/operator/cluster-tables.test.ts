@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { observeFiles } from '../../../src/cli/observe-files.ts';
+import { observeFiles } from '../../../src/cli/plan/observe-files.ts';
 import { ClusterTables } from '../../../src/operator/cluster-tables.ts';
 import type { Observed } from '../../../src/reconcile/views/observed.ts';
 import { HEADER } from '../numbers/tables.ts';

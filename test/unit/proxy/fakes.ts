@@ -9,17 +9,17 @@ import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { Sites } from '../../../src/proxy/base/sites.ts';
 import { CallTable } from '../../../src/proxy/calls/call-table.ts';
 import { ServerCalls } from '../../../src/proxy/calls/server-calls.ts';
-import { Gateways } from '../../../src/proxy/cluster/gateways.ts';
-import { LocalGateways } from '../../../src/proxy/cluster/local-gateways.ts';
+import { Gateways } from '../../../src/proxy/cluster/reach/gateways.ts';
+import { LocalGateways } from '../../../src/proxy/cluster/reach/local-gateways.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
 import {
   decodePodMessage,
   type PodMessage,
   type RecordCopy,
 } from '../../../src/proxy/cluster/pod-message.ts';
-import { ReachTable } from '../../../src/proxy/cluster/reach-table.ts';
-import { RegisteredGateways } from '../../../src/proxy/cluster/registered-gateways.ts';
-import { Servers } from '../../../src/proxy/routes/servers.ts';
+import { ReachTable } from '../../../src/proxy/cluster/reach/reach-table.ts';
+import { RegisteredGateways } from '../../../src/proxy/cluster/registered-trunks/registered-gateways.ts';
+import { Servers } from '../../../src/proxy/routing/targets/servers.ts';
 import { idleLoop, type Clock } from '../../../src/runtime/clock.ts';
 import { Lag } from '../../../src/runtime/lag.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';

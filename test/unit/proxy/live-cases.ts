@@ -1,6 +1,6 @@
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
 import { SHARD } from './fakes.ts';
-import { CONTACT, PHONE, REGISTRAR, type PhonePod } from './phones/phone-pod.ts';
+import { CONTACT, PHONE, REGISTRAR, type PhonePod } from './routing/location/phone-pod.ts';
 import { ALICE, CALLER, message, requestText } from './test-pod.ts';
 
 type Settings = Record<string, unknown>;

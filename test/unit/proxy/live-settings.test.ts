@@ -4,7 +4,7 @@ import { proxySchema } from '../../../src/schema/config/proxy-config-schema.ts';
 import type { ObjectMember } from '../../../src/schema/base/schema.ts';
 import { proxyConfig } from './fakes.ts';
 import { COMMON, LIVE_CASES } from './live-cases.ts';
-import { PHONE, PhonePod } from './phones/phone-pod.ts';
+import { PHONE, PhonePod } from './routing/location/phone-pod.ts';
 import { CALLER, requestText } from './test-pod.ts';
 
 const SOCKETS = 'unit/proxy/transport/live-sockets.test.ts';
@@ -12,7 +12,10 @@ const PROCESSES = 'sipp/reload.test.ts';
 
 /** Settings that need more than a pod without sockets: the file, and words from the title of the test that changes each. */
 const SHOWN_ELSEWHERE: Readonly<Record<string, readonly [file: string, title: string]>> = {
-  'calls.mediaTimeout': ['unit/proxy/upkeep/media-watch.test.ts', 'its relay has got no RTP for the time'],
+  'calls.mediaTimeout': [
+    'unit/proxy/calls/keep-alive/media-watch.test.ts',
+    'its relay has got no RTP for the time',
+  ],
   capture: ['sipp/hep.test.ts', 'a running pod turns to another collector'],
   cdr: ['sipp/cdr-postgres.test.ts', 'a running pod turns to another receiver'],
   'control.keyFile': ['unit/proxy/base/keys.test.ts', 'the keys of another config'],
@@ -23,7 +26,7 @@ const SHOWN_ELSEWHERE: Readonly<Record<string, readonly [file: string, title: st
   'http.adminToken': ['unit/proxy/admin/services.test.ts', 'follows http.%s'],
   'limits.connections': [SOCKETS, 'a lowered limits.%s'],
   'limits.connectionsPerSource': [SOCKETS, 'a lowered limits.%s'],
-  'listeners.accounts': ['unit/proxy/accounts/account-files.test.ts', 'a running pod follows'],
+  'listeners.accounts': ['unit/proxy/b2bua/registrar/account-files.test.ts', 'a running pod follows'],
   'listeners.origins': [SOCKETS, 'origins count for new WebSockets'],
   'listeners.proxyProtocol': [SOCKETS, 'proxyProtocol counts for new connections'],
   'listeners.tls': [SOCKETS, 'new tls settings take over'],
@@ -34,7 +37,7 @@ const SHOWN_ELSEWHERE: Readonly<Record<string, readonly [file: string, title: st
   'replication.saveToDisk': [PROCESSES, 'stops saving its calls'],
   'sip.batchDelay': [SOCKETS, 'follow sip.batchDelay'],
   'sites.drainTo': ['sim/calls/sites/traces-site-moves.test.ts', 'hands on the shards of other sites'],
-  'sites.reachable': ['unit/proxy/routes/targets-in-sites.test.ts', 'until their network is routed'],
+  'sites.reachable': ['unit/proxy/routing/targets/targets-in-sites.test.ts', 'until their network is routed'],
   'sites.remoteCopies': ['sim/sites/traces-site-copies.test.ts', 'as the settings in force say'],
   'sites.takeoverAfter': ['sim/sites/traces-site-claims.test.ts', 'as it is set while the pods run'],
   tokens: [PROCESSES, 'a pod takes new keys'],

@@ -6,7 +6,7 @@ import { SetMap } from '../../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import { AddressLookup, type FindAddresses } from '../../../runtime/address-lookup.ts';
 import type { TargetAddress, TargetConfig } from '../../../schema/config/proxy-config.ts';
-import { NO_SITE } from '../../../sites/view.ts';
+import { NO_SITE } from '../../../policy/sites/view.ts';
 import type { Sites } from '../../base/sites.ts';
 import { addressesInOrder, type DomainServers } from './domain-servers.ts';
 import type { WatchedName } from './watched-name.ts';

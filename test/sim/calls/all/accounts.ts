@@ -1,4 +1,4 @@
-import { AccountTable } from '../../../../src/proxy/base/accounts.ts';
+import { AccountTable } from '../../../../src/proxy/base/accounts/accounts.ts';
 import { LOGIN } from '../endpoints/login.ts';
 import { accountsOf, type PeerPlan } from '../peers/peer-plan.ts';
 import { SERVICE } from '../sip-network.ts';

@@ -1,4 +1,4 @@
-import { hangUpKey } from '../../../../src/proxy/steering/hang-ups.ts';
+import { hangUpKey } from '../../../../src/proxy/failover/orders/hang-ups.ts';
 import type { Stage } from './stage.ts';
 import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';

@@ -14,20 +14,20 @@ export interface PlantedFault {
 
 export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a replacement keeps its slot': {
-    edits: [['proxy/replacement/call-replacement.ts', 'this.#run.end();', '']],
+    edits: [['proxy/failover/server-replacement/call-replacement.ts', 'this.#run.end();', '']],
     needs: ['replacement', 'sameMedia'],
     shows: 'a call works after the healing',
   },
   'a pod without its number table gets shards and calls': {
     edits: [
       ['proxy/cluster/missing-tables.ts', 'at(pod: string): boolean {', '$& return false;'],
-      ['proxy/inbound/locate-pod.ts', 'TABLE_WAIT_MS = 8_000', 'TABLE_WAIT_MS = 0'],
+      ['proxy/b2bua/dispatch/locate-pod.ts', 'TABLE_WAIT_MS = 8_000', 'TABLE_WAIT_MS = 0'],
     ],
     needs: ['table', 'drainAll'],
     shows: 'no_number_table',
   },
   'a password goes to the first server again': {
-    edits: [['proxy/routes/challenges.ts', 'this.#open.size === 0', 'true']],
+    edits: [['proxy/routing/targets/challenges.ts', 'this.#open.size === 0', 'true']],
     needs: ['challenges'],
     shows: 'a password finds the server',
   },
@@ -57,12 +57,16 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'still has a ringing copy',
   },
   'a callee is rung again without a CANCEL': {
-    edits: [['proxy/takeover/inherited-invite.ts', 'resume(): void {', '$& return this.#startAgain();']],
+    edits: [
+      ['proxy/failover/takeover/inherited-invite.ts', 'resume(): void {', '$& return this.#startAgain();'],
+    ],
     faults: 'crash',
     shows: 'a callee has one live dialog',
   },
   'a callee who has picked up is not asked': {
-    edits: [['proxy/takeover/inherited-invite.ts', 'hasResponded && this.#callee.mayHaveDialog', 'false']],
+    edits: [
+      ['proxy/failover/takeover/inherited-invite.ts', 'hasResponded && this.#callee.mayHaveDialog', 'false'],
+    ],
     faults: 'crash',
     shows: 'a callee who has picked up is not rung again',
   },
@@ -76,7 +80,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a forwarded request is not handled again when its pod dies': {
     edits: [
       [
-        'proxy/inbound/dispatcher.ts',
+        'proxy/b2bua/dispatch/dispatcher.ts',
         'forwarder.leftOpenBy(pod, isBack)) {',
         "$& if (request.toTag !== '') continue;",
       ],
@@ -93,22 +97,22 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'held requests leave in reverse order': {
     edits: [
       [
-        'proxy/inbound/sender-queues.ts',
+        'proxy/b2bua/dispatch/sender-queues.ts',
         'string): void {\n    for (const entry of [...this.#entries.values()]',
         '$&.reverse()',
       ],
-      ['proxy/inbound/sender-queues.ts', 'this.#bySender.size === 0 ||', 'true ||'],
+      ['proxy/b2bua/dispatch/sender-queues.ts', 'this.#bySender.size === 0 ||', 'true ||'],
     ],
     faults: 'drain',
     shows: 'keep their order',
   },
   'the next owner does not refuse an open re-INVITE': {
-    edits: [['rehoming/finish-inherited.ts', "if (kind === 'refusal') {", '$& return [];']],
+    edits: [['policy/rehoming/finish-inherited.ts', "if (kind === 'refusal') {", '$& return [];']],
     faults: 'crash',
     shows: 'got no final response',
   },
   'the next owner repeats no ACK': {
-    edits: [['rehoming/lost-acks.ts', 'cseq === 0 ||', 'true ||']],
+    edits: [['policy/rehoming/lost-acks.ts', 'cseq === 0 ||', 'true ||']],
     faults: 'gone',
     shows: 'every 2xx to an INVITE is acknowledged',
   },
@@ -129,11 +133,11 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a call has one CDR',
   },
   'a request that was overtaken is not repeated': {
-    edits: [['proxy/proxying/in-dialog-exchange.ts', 'MAX_SENDINGS = 4', 'MAX_SENDINGS = 0']],
+    edits: [['proxy/b2bua/requests/in-dialog-exchange.ts', 'MAX_SENDINGS = 4', 'MAX_SENDINGS = 0']],
     shows: 'got 500',
   },
   'a new owner re-homes nobody': {
-    edits: [['proxy/rehoming/call-offers.ts', 'queued.legs++;', '$& return;']],
+    edits: [['proxy/calls/rehoming/call-offers.ts', 'queued.legs++;', '$& return;']],
     needs: ['crash'],
     shows: 'a live call is at its owner',
   },
@@ -172,12 +176,18 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a CDR has the true times',
   },
   'a withdrawal of consent is ignored': {
-    edits: [['proxy/replacement/consents.ts', 'noteConsent(replacementOf(changed, from), info);', '']],
+    edits: [
+      [
+        'proxy/failover/server-replacement/consents.ts',
+        'noteConsent(replacementOf(changed, from), info);',
+        '',
+      ],
+    ],
     needs: ['replacement', 'serverDrain'],
     shows: 'nobody is called again without consent',
   },
   'a replaced server gets no BYE': {
-    edits: [['proxy/switching/former-legs.ts', 'options: ByeOptions): void {', '$& return;']],
+    edits: [['proxy/calls/leg-swap/former-legs.ts', 'options: ByeOptions): void {', '$& return;']],
     needs: ['replacement', 'serverDrain'],
     shows: 'a call is up at both ends or at none',
   },
@@ -197,17 +207,19 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'no header of the pods is passed on',
   },
   'a referrer keeps its dialog': {
-    edits: [['proxy/transfers/transfer-reports.ts', 'this.#parts.formerLegs.end(call, transfer.leg);', '']],
+    edits: [
+      ['proxy/b2bua/transfers/transfer-reports.ts', 'this.#parts.formerLegs.end(call, transfer.leg);', ''],
+    ],
     needs: ['transfers'],
     shows: 'a transfer leaves exactly one other party',
   },
   'a new owner forgets a transfer': {
-    edits: [['proxy/transfers/services.ts', 'operations.register(referrals);', '']],
+    edits: [['proxy/b2bua/transfers/services.ts', 'operations.register(referrals);', '']],
     needs: ['transfers', 'crash'],
     shows: 'a referrer gets a final NOTIFY',
   },
   'a new owner calls the party of a transfer without asking it': {
-    edits: [['proxy/transfers/inherited-party.ts', 'mayRingAgain = false;', 'mayRingAgain = true;']],
+    edits: [['proxy/b2bua/transfers/inherited-party.ts', 'mayRingAgain = false;', 'mayRingAgain = true;']],
     needs: ['transfers', 'pause'],
     shows: 'nobody who has picked up is rung again',
   },
@@ -219,28 +231,28 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   "a new party gets the referrer's hold": {
     edits: [
       ['dialog/holds.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
-      ['proxy/transfers/party-media.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
+      ['proxy/b2bua/transfers/party-media.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
     ],
     needs: ['transfers'],
     shows: 'a transferred call has a codec and the directions that its ends want',
   },
   'a dialled leg is not billed': {
-    edits: [['proxy/transfers/dialled-legs.ts', 'else billParty(parts, record, party, end);', '']],
+    edits: [['proxy/b2bua/transfers/dialled-legs.ts', 'else billParty(parts, record, party, end);', '']],
     needs: ['transfers'],
     shows: 'a dialled leg has a CDR',
   },
   'the consent in an INVITE is ignored': {
-    edits: [['proxy/replacement/consents.ts', 'if (ofCaller)', 'if (false)']],
+    edits: [['proxy/failover/server-replacement/consents.ts', 'if (ofCaller)', 'if (false)']],
     needs: ['outbound', 'replacement', 'serverDeath'],
     shows: 'a call with consent goes on',
   },
   'a call stays at a dead relay': {
-    edits: [['proxy/relay-moves/media-moves.ts', '#mustMove(call: Call): boolean {', '$& return false;']],
+    edits: [['proxy/failover/relays/media-moves.ts', '#mustMove(call: Call): boolean {', '$& return false;']],
     needs: ['relayDeath'],
     shows: 'the ends of a call hear each other',
   },
   'a pod sends to the private addresses of other sites': {
-    edits: [['proxy/cluster/gateways.ts', 'isBeyondReach(flow: Flow): boolean {', '$& return false;']],
+    edits: [['proxy/cluster/reach/gateways.ts', 'isBeyondReach(flow: Flow): boolean {', '$& return false;']],
     needs: ['sites'],
     shows: 'a stranger gets nothing',
   },
@@ -259,7 +271,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a re-home offers the callee the media port 0': {
     edits: [
       [
-        'rehoming/attempt.ts',
+        'policy/rehoming/attempt.ts',
         '(inbound || record.legs[leg].sdpSent)',
         "$&.replace(/m=audio \\d+/, (line) => (leg === 1 ? 'm=audio 0' : line))",
       ],
@@ -270,7 +282,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a re-home begins 10 s late': {
     edits: [
       [
-        'proxy/rehoming/rehoming.ts',
+        'proxy/calls/rehoming/rehoming.ts',
         "offers.notify({ type: 'begin' });",
         'this.#parts.runtime.wheel.set(10_000, () => { $& });',
       ],
@@ -279,26 +291,32 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a call is re-homed within seconds',
   },
   'a pod steps back for the firewall of any peer': {
-    edits: [['proxy/steering/pod-faults.ts', "row.dependency.kind === 'pod'", 'true']],
+    edits: [['proxy/failover/step-back/pod-faults.ts', "row.dependency.kind === 'pod'", 'true']],
     faults: 'none',
     needs: ['admitsSomePods'],
     shows: "one peer's habit neither harms nor moves",
   },
   'a pod knows no other pod that reaches a peer': {
-    edits: [['proxy/cluster/reach-table.ts', 'ReachRow): string[] {', '$& return [];']],
+    edits: [['proxy/cluster/reach/reach-table.ts', 'ReachRow): string[] {', '$& return [];']],
     faults: 'none',
     needs: ['admitsSomePods'],
     shows: 'a call connects if some pod reaches each of its peers',
   },
   'no peer has a neighbour behind its NAT': {
-    edits: [['proxy/phones/neighbours.ts', 'isDevice: boolean, use: Use): void {', '$& return use(false);']],
+    edits: [
+      [
+        'proxy/routing/location/nat-neighbours.ts',
+        'isDevice: boolean, use: Use): void {',
+        '$& return use(false);',
+      ],
+    ],
     faults: 'crash',
     needs: ['natNeighbour'],
     shows: 'no request reaches another account',
   },
   'any server of a farm counts as the peer of a call': {
     edits: [
-      ['proxy/routes/leg-paths.ts', "own.guess !== 'open' ||", 'true ||'],
+      ['proxy/routing/next-hop/leg-paths.ts', "own.guess !== 'open' ||", 'true ||'],
       ['proxy/transactions/guessed-answers.ts', 'status === 491', 'status === 481 || $&'],
     ],
     faults: 'crash',
@@ -318,7 +336,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'left the call with RTP/AVP',
   },
   'a server that passes re-INVITEs on is re-homed by one': {
-    edits: [['rehoming/user-agents.ts', "['freeswitch', 'passesReinvitesOn'],", '']],
+    edits: [['policy/rehoming/user-agents.ts', "['freeswitch', 'passesReinvitesOn'],", '']],
     faults: 'crash',
     needs: ['likeFreeSwitch'],
     shows: 'in a coupled call',

@@ -1,5 +1,5 @@
-import type { HookClient } from '../../../../src/proxy/asking/hook-client.ts';
-import { withTables } from '../../../../src/proxy/numbers/numbered-routing.ts';
+import type { HookClient } from '../../../../src/proxy/b2bua/hooks/hook-client.ts';
+import { withTables } from '../../../../src/proxy/routing/numbers/numbered-routing.ts';
 import { useCallFile, type SimCallFile } from '../../call-file.ts';
 import { conditionsOf } from '../../chaos.ts';
 import type { Network } from '../../network.ts';

@@ -1,7 +1,7 @@
 import { decode, encode } from '../../../../src/proxy/media/engines/bencode.ts';
-import { clusterProblems } from '../../../../src/proxy/problems/cluster-problems.ts';
-import { loginProblems } from '../../../../src/proxy/problems/login-problems.ts';
-import { ProblemList } from '../../../../src/proxy/problems/problem-list.ts';
+import { clusterProblems } from '../../../../src/proxy/admin/problems/cluster-problems.ts';
+import { loginProblems } from '../../../../src/proxy/admin/problems/login-problems.ts';
+import { ProblemList } from '../../../../src/proxy/admin/problems/problem-list.ts';
 import { mergedNotes, mergedProblems } from '../../../../src/schema/reports/listed-problem.ts';
 import { CallWorld, type Layout } from '../call-world.ts';
 import { PLAIN_HABITS, type Habits } from '../endpoints/phone-dialog.ts';

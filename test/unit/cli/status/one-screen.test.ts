@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { runStatus } from '../../../../src/cli/commands/status.ts';
+import { runStatus } from '../../../../src/cli/status/command.ts';
 import { clusterView } from '../../../../src/cli/ui/cluster-view.ts';
 import { PROBLEM_KINDS } from '../../../../src/schema/reports/problem-kinds.ts';
 import { TestCluster } from '../cluster.ts';

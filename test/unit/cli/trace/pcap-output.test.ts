@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { runTrace } from '../../../../src/cli/commands/trace.ts';
+import { runTrace } from '../../../../src/cli/trace/command.ts';
 import { TestCluster } from '../cluster.ts';
 
 test('rehome trace writes no pcap to a terminal, and says what to do', async () => {

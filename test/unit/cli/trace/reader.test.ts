@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ReaderView } from '../../../../src/proxy/capture/reader-view.ts';
+import { ReaderView } from '../../../../src/proxy/admin/trace/reader-view.ts';
 import { TokenKeys } from '../../../../src/proxy/base/keys.ts';
 import { SAMPLE_ID } from '../../dialog/sample-record.ts';
 import { sdp, trace, TracedPhones } from './traced-pods.ts';

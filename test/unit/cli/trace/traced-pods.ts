@@ -1,4 +1,4 @@
-import { runTrace } from '../../../../src/cli/commands/trace.ts';
+import { runTrace } from '../../../../src/cli/trace/command.ts';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
 import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
 import type { Pod } from '../../../../src/proxy/pod.ts';

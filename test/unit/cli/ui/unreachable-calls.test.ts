@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { callsText } from '../../../../src/cli/live-calls-text.ts';
+import { callsText } from '../../../../src/cli/calls/live-calls-text.ts';
 import { listCalls } from '../../../../src/cli/ui/call-list.ts';
 import { reportWithPackets } from '../../../../src/proxy/admin/call-reports.ts';
 import { CallSelector } from '../../../../src/proxy/base/call-selector.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { PageError } from '../../../../src/cli/ask-pods.ts';
+import { PageError } from '../../../../src/cli/pods/ask-pods.ts';
 import { upgradedReport } from '../../../../src/compat/reports.ts';
 import { BRAKE_HEADER, BRAKE_TEXTS } from '../../../../src/schema/reports/brake-state.ts';
 import { dialogShardStatusSchema } from '../../../../src/schema/status/shard-status-schema.ts';

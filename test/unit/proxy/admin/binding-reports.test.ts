@@ -1,10 +1,10 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { runRegistrations } from '../../../../src/cli/commands/registrations.ts';
+import { runRegistrations } from '../../../../src/cli/registrations/command.ts';
 import { reportBindings } from '../../../../src/proxy/admin/binding-reports.ts';
 import type { BindingsReport } from '../../../../src/schema/reports/pod-report.ts';
 import { TestCluster } from '../../cli/cluster.ts';
 import { FakePod } from '../../cli/fake-pod.ts';
-import { newPhonePod, PHONE, type PhonePod } from '../phones/phone-pod.ts';
+import { newPhonePod, PHONE, type PhonePod } from '../routing/location/phone-pod.ts';
 
 let pod: PhonePod;
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { endedCallsText } from '../../../../src/cli/ended-calls-text.ts';
+import { endedCallsText } from '../../../../src/cli/calls/ended-calls-text.ts';
 import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
 import { cdrLine, cdrOfCall } from '../../../../src/proxy/cdr/cdr.ts';
 import { RecentCdrs } from '../../../../src/proxy/cdr/recent-cdrs.ts';

@@ -3,10 +3,10 @@ import type { DialogRecord } from '../../../../src/dialog/record.ts';
 import { shiftTimes } from '../../../../src/dialog/shift-times.ts';
 import { PodClock } from '../../../../src/proxy/base/pod-clock.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
-import { encodeBinding } from '../../../../src/proxy/phones/binding.ts';
+import { encodeBinding } from '../../../../src/proxy/routing/location/binding.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { copyOfRecord, EPOCH, POD, SHARD, takenOver } from '../fakes.ts';
-import { newPhonePod, type PhonePod } from '../phones/phone-pod.ts';
+import { newPhonePod, type PhonePod } from '../routing/location/phone-pod.ts';
 
 const NOON_MS = Date.UTC(2026, 0, 2, 12);
 const HOUR_MS = 3_600_000;

@@ -1,12 +1,18 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { callsText } from '../../../../src/cli/live-calls-text.ts';
+import { callsText } from '../../../../src/cli/calls/live-calls-text.ts';
 import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { copyOfRecord, takenOver } from '../fakes.ts';
-import { FROM_REGISTRAR, newPhonePod, PHONE, REGISTRAR, type PhonePod } from '../phones/phone-pod.ts';
+import {
+  FROM_REGISTRAR,
+  newPhonePod,
+  PHONE,
+  REGISTRAR,
+  type PhonePod,
+} from '../routing/location/phone-pod.ts';
 import { BOB, CALLER, callersRequest, endpointsRequest, TestPod } from '../test-pod.ts';
 
 const NAT = '198.51.100.7';

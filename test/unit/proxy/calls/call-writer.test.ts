@@ -6,7 +6,7 @@ import type { CallTable } from '../../../../src/proxy/calls/call-table.ts';
 import { CopyWaits } from '../../../../src/proxy/calls/copy-waits.ts';
 import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
 import { CallWriter } from '../../../../src/proxy/calls/call-writer.ts';
-import { Peers } from '../../../../src/proxy/cluster/peers.ts';
+import { Peers } from '../../../../src/proxy/cluster/pod-messenger.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { sampleRecord, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { EPOCH, FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD, newCallTable } from '../fakes.ts';

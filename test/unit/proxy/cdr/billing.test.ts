@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { readTable } from '../../../../src/numbers/read-table.ts';
 import { storedCdr } from '../../../../src/proxy/cdr/stored-cdr.ts';
-import { withTables } from '../../../../src/proxy/numbers/numbered-routing.ts';
+import { withTables } from '../../../../src/proxy/routing/numbers/numbered-routing.ts';
 import { H } from '../../../../src/sip/index.ts';
-import { AGENTS, AskingPod, HOOK, PBX, SIGNER } from '../asking/asking-pod.ts';
+import { AGENTS, AskingPod, HOOK, PBX, SIGNER } from '../b2bua/hooks/asking-pod.ts';
 import { proxyConfig } from '../fakes.ts';
 
 function configure(pod: AskingPod, settings: object): void {

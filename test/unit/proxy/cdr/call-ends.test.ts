@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { FinalByes } from '../../../../src/proxy/takeover/final-byes.ts';
+import { FinalByes } from '../../../../src/proxy/failover/handover/final-byes.ts';
 import type { Cdr } from '../../../../src/schema/reports/cdr.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { copyOfRecord, proxyConfig, SHARD, takenOver } from '../fakes.ts';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import { endedCallsCsv } from '../../../../src/cli/calls-csv.ts';
-import { endedCallsText, wideEndedCallsText } from '../../../../src/cli/ended-calls-text.ts';
+import { endedCallsCsv } from '../../../../src/cli/calls/calls-csv.ts';
+import { endedCallsText, wideEndedCallsText } from '../../../../src/cli/calls/ended-calls-text.ts';
 import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
 import { cdrsIn, RecentCdrs } from '../../../../src/proxy/cdr/recent-cdrs.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { shardHash } from '../../../../src/dialog/token.ts';
 import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
-import { Reachability } from '../../../../src/proxy/cluster/reachability.ts';
+import { Reachability } from '../../../../src/proxy/cluster/reach/site-reach.ts';
 import { FakeMesh } from '../fakes.ts';
 
 const NO_SITES = { exist: false, own: '', homeOf: () => '', siteOf: () => '' };

@@ -3,7 +3,7 @@ import { queryObjects } from 'node:v8';
 import { CodecReader } from '../../../../src/common/codec-reader.ts';
 import { Bits } from '../../../../src/mesh/protocol/index.ts';
 import { Call } from '../../../../src/proxy/calls/call.ts';
-import { InitialInvite } from '../../../../src/proxy/proxying/initial-invite.ts';
+import { InitialInvite } from '../../../../src/proxy/b2bua/requests/initial-invite.ts';
 import { newSpecimens } from '../../../../src/proxy/warm-up/specimens.ts';
 import { MessageEdit, SipMessage } from '../../../../src/sip/index.ts';
 import { SipUri } from '../../../../src/sip/uri.ts';

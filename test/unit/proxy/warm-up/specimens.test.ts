@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, jest, test } from '@jest/globals';
 import { OwnRequests } from '../../../../src/proxy/calls/own-requests.ts';
-import { Rehoming } from '../../../../src/proxy/rehoming/rehoming.ts';
+import { Rehoming } from '../../../../src/proxy/calls/rehoming/rehoming.ts';
 import { newSpecimens } from '../../../../src/proxy/warm-up/specimens.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 

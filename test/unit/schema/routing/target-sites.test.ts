@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { warningsAbout } from '../../../../src/proxy/base/config-warnings.ts';
+import { warningsAbout } from '../../../../src/proxy/base/config-warnings/config-warnings.ts';
 import { proxyConfig } from '../../proxy/fakes.ts';
-import { IN_FRA } from '../../proxy/routes/two-sites.ts';
+import { IN_FRA } from '../../proxy/routing/two-sites.ts';
 
 function configWith(target: object, changes: object = IN_FRA): ReturnType<typeof proxyConfig> {
   return proxyConfig({ ...changes, targets: [{ name: 'pbx', ...target }] });

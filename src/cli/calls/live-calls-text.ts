@@ -1,0 +1,147 @@
+import { SECOND_MS } from '../../common/time-units.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import { audioFault } from '../../schema/reports/packets.ts';
+import type { DialogReport, DialogsReport, LegReport } from '../../schema/reports/pod-report.ts';
+import { countText, durationText } from '../output/list-text.ts';
+import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from '../output/table.ts';
+
+/** A leg of a call on a pod. What is common to both legs stands in the row of the first, which alone has `call`. */
+interface Row extends LegReport {
+  readonly call: (DialogReport & { pod: string }) | undefined;
+  media: string | undefined;
+  /** The packets that the relay has got from this endpoint. */
+  packets: number | undefined;
+}
+
+const COLUMNS = {
+  POD: ({ call }) => call && podNameOf(call.pod),
+  STATE: ({ call }) => call && STATES[call.state],
+  AGE: ({ call }) => call && durationText(call.ageSeconds),
+  TARGET: ({ call }) => call?.target,
+  LEG: ({ side }) => side,
+  'FROM / TO': ({ party }) => party,
+  ADDRESS: ({ address }) => address,
+  TRANSPORT: ({ transport }) => transport,
+} satisfies Columns<Row>;
+const WIDE_COLUMNS: Columns<Row> = {
+  POD: COLUMNS.POD,
+  SHARD: ({ call }) => call?.shard,
+  OWNER: ({ call }) => call && `${podNameOf(call.owner)} in ${call.epoch}`,
+  STATE: ({ call }) => call?.state,
+  AGE: ({ call }) => call && `${call.ageSeconds} s`,
+  LEG: COLUMNS.LEG,
+  'FROM / TO': COLUMNS['FROM / TO'],
+  ADDRESS: COLUMNS.ADDRESS,
+  'CALL-ID': ({ callId }) => callId,
+  'SENDS TO': ({ home }) => `${podNameOf(home.pod)} in ${home.epoch}`,
+  'RE-HOME': resultText,
+  'REMOTE TARGET': ({ remoteTarget }) => remoteTarget,
+  'MEDIA RELAY': ({ call }) => call?.relay,
+  TARGET: COLUMNS.TARGET,
+  TRANSPORT: COLUMNS.TRANSPORT,
+  MEDIA: ({ media }) => media,
+  CODEC: ({ call }) => call?.codec,
+  PACKETS: ({ packets }) => packets,
+};
+const WIDE_LEGEND =
+  'OWNER is the pod that acts for the call, and SENDS TO the pod that the endpoint sends its requests to.\n' +
+  '"in 2" is the epoch of the shard, which grows with each new owner.\n';
+const STATES = { early: 'ringing', confirmed: 'answered' } as const;
+
+/** A table of calls that fits a terminal, with a sentence under each leg that is not at rest. */
+export function callsText(reports: readonly DialogsReport[]): string {
+  const calls = reports.flatMap(({ dialogs }) => dialogs);
+  const notes = calls.flatMap((dialog) => {
+    const [caller, callee] = dialog.legs;
+    return [
+      [markedNoteOn(caller, dialog)],
+      [markedNoteOn(callee, dialog), dialog.lacksAck ? 'an answer has no ACK' : '', liveAudioFault(dialog)],
+    ];
+  });
+  const rows = reports.flatMap(rowsOf);
+  const hasPackets = rows.some(({ packets }) => packets !== undefined);
+  const columns: Columns<Row> = {
+    ...COLUMNS,
+    ...accountColumn(rows),
+    ...(hasPackets && { PACKETS: ({ packets }) => packets }),
+  };
+  return `${withNotes(
+    tableOf(rows, columns, TERMINAL_COLUMNS),
+    notes.map((own) => own.map((note) => note && `^ ${note}`)),
+  )}${countsText(reports)}`;
+}
+
+/** A table of calls with all that pods report. */
+export function wideCallsText(reports: readonly DialogsReport[]): string {
+  const rows = reports.flatMap(rowsOf);
+  return `${tableOf(rows, { ...WIDE_COLUMNS, ...accountColumn(rows) })}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
+}
+
+function accountColumn(rows: readonly Row[]): Columns<Row> {
+  return rows.some(({ call }) => call?.account) ? { ACCOUNT: ({ call }) => call?.account } : {};
+}
+
+/** What the packets of a call show to be wrong; '' for nothing. */
+export function liveAudioFault({ ageSeconds, packets, state }: DialogReport): string {
+  return packets && state === 'confirmed' ? audioFault(packets, ageSeconds * SECOND_MS) : '';
+}
+
+/** Whether requests do not reach the endpoint of a leg. Pods before 0.7 tell that only after a re-home. */
+export function isUnreachable({ awaitedSeconds, rehomeResult, unreachable }: LegReport): boolean {
+  return unreachable === true || awaitedSeconds !== undefined || rehomeResult === 'unreached';
+}
+
+/** Each call once, from its owner if that has answered. A former owner lists a call while it relays for it. */
+export function liveCalls(reports: readonly DialogsReport[]): DialogReport[] {
+  const byId = new Map<string, DialogReport>();
+  for (const { dialogs, pod } of reports)
+    for (const dialog of dialogs)
+      if (dialog.owner === pod || !byId.has(dialog.id)) byId.set(dialog.id, dialog);
+  return [...byId.values()];
+}
+
+function countsText(reports: readonly DialogsReport[]): string {
+  const lines = reports.map(({ dialogs, pod, total }) => {
+    const isOutdated = dialogs.some(({ target }) => target === undefined);
+    const count = countText({ pod, total }, 'call', dialogs.length);
+    return `${count}${isOutdated ? '; this pod is of an earlier release, which reports no targets' : ''}\n`;
+  });
+  return lines.join('');
+}
+
+function rowsOf({ dialogs, pod }: DialogsReport): Row[] {
+  return dialogs.flatMap((dialog) =>
+    dialog.legs.map((leg, index) => ({
+      ...leg,
+      media: index === 0 ? dialog.callerMedia : dialog.calleeMedia,
+      packets: dialog.packets?.[`${leg.side}Packets`],
+      call: index === 0 ? { ...dialog, pod } : undefined,
+    })),
+  );
+}
+
+function markedNoteOn(leg: LegReport, dialog: DialogReport): string {
+  const mark = isUnreachable(leg) && `the ${leg.side} cannot be reached`;
+  return [mark, noteOn(leg, dialog)].filter(Boolean).join(': ');
+}
+
+function noteOn(leg: LegReport, { owner }: DialogReport): string {
+  const { attempts, awaitedSeconds, home, rehomeResult, rehoming, side, status } = leg;
+  const pod = podNameOf(owner);
+  if (leg.leftAlone) return 'is left alone, because another site may still carry the call';
+  if (awaitedSeconds !== undefined) return resultText(leg);
+  if (rehomeResult === 'refused') return `has refused to send to ${pod}, with ${status} (${attempts} tries)`;
+  if (rehomeResult === 'unreached')
+    return `does not answer the request to send to ${pod} (${attempts} tries)`;
+  if (rehoming) return `is being told to send to ${pod}`;
+  return [owner, ''].includes(home.pod) ? '' : `the ${side} may still send to ${podNameOf(home.pod)}`;
+}
+
+function resultText(leg: LegReport): string {
+  const { attempts, awaitedSeconds, leftAlone, rehoming, side, rehomeResult, status } = leg;
+  if (leftAlone) return 'left alone';
+  if (awaitedSeconds !== undefined) return `waiting for the ${side} to reconnect (${awaitedSeconds} s)`;
+  if (rehomeResult === 'settled')
+    return (rehoming ? 'under way' : '') || (leg.unreachable ? 'unreachable' : '');
+  return `${rehomeResult}${status === 0 ? '' : ` ${status}`} (${attempts} tries)`;
+}

@@ -1,0 +1,70 @@
+import { printable } from '../../common/printable.ts';
+import { PartyPattern } from '../../proxy/base/party-pattern.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import type { DialogReport, DialogsReport } from '../../schema/reports/pod-report.ts';
+import { PARTY_FILTERS } from './call-selection.ts';
+import type { ConsoleContext } from '../console-context.ts';
+import { plural } from '../output/list-text.ts';
+
+/** Tells the calls that --from, --to and --party name exactly from those in which they only occur. */
+export class PartialMatches {
+  /** The pods of earlier releases, which cannot tell that. */
+  readonly outdatedPods: readonly string[];
+  readonly #filters: readonly (readonly [name: string, text: string])[];
+  readonly #ids: ReadonlySet<string>;
+
+  /** `reports` are the answers to `query`. */
+  constructor(query: URLSearchParams, reports: readonly DialogsReport[]) {
+    this.#filters = [...query].filter(([name]) => PARTY_FILTERS.includes(name));
+    const asked = this.isPossible ? reports : [];
+    this.outdatedPods = asked.filter(({ partial }) => partial === undefined).map(({ pod }) => pod);
+    this.#ids = new Set(asked.flatMap(({ dialogs, partial }) => partial ?? this.#judged(dialogs)));
+  }
+
+  /** The other filters compare whole values. */
+  get isPossible(): boolean {
+    return this.#filters.length > 0;
+  }
+
+  has({ id }: DialogReport): boolean {
+    return this.#ids.has(id);
+  }
+
+  /** Lines that show those of these calls that match only in part; '' if there are none. */
+  textFor(reports: readonly DialogsReport[]): string {
+    const calls = reports.flatMap(({ dialogs }) => dialogs).filter((dialog) => this.has(dialog));
+    if (calls.length === 0) return '';
+    const filters = this.#filters.map(([name, text]) => `--${name} ${text}`).join(' ');
+    const heading = `${filters} matches ${plural(calls.length, 'call')} only in part:`;
+    const lines = calls.map(({ legs }) => `  from ${legs.map(({ party }) => party).join(' to ')}`);
+    return [heading, ...lines].map((line) => `${printable(line)}\n`).join('');
+  }
+
+  /** The ids by what the list itself shows: From and To. */
+  #judged(dialogs: readonly DialogReport[]): string[] {
+    const patterns = this.#filters.map(([name, text]) => ({
+      name,
+      pattern: new PartyPattern(text, 'exact'),
+    }));
+    const isExact = ({ legs }: DialogReport): boolean =>
+      patterns.every(({ name, pattern }) =>
+        legs.some(
+          ({ party, side }) => name !== (side === 'caller' ? 'to' : 'from') && pattern.matches(party),
+        ),
+      );
+    return dialogs.filter((dialog) => !isExact(dialog)).map(({ id }) => id);
+  }
+}
+
+/** Shows partial matches, and resolves to the answer. Throws UsageError without a terminal. */
+export function confirmPartial(
+  text: string,
+  question: string,
+  { confirm, stderr }: ConsoleContext,
+): Promise<boolean> {
+  if (confirm) return confirm(text + question);
+  stderr.write(text);
+  throw new UsageError(
+    'nothing was done; add --exact to leave out partial matches, or --yes to include them',
+  );
+}

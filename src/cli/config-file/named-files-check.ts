@@ -1,0 +1,70 @@
+import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { accountsAt } from '../../proxy/b2bua/registrar/account-files.ts';
+import { openNamedFiles } from '../../proxy/admin/problems/named-files.ts';
+import type { Problem } from '../../schema/base/problem.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { accountReadingText } from './account-reading.ts';
+import { accountWarnings, type ListenerAccounts } from './account-warnings.ts';
+
+const EXAMPLE_KEY = 'an-example-that-everyone-knows';
+
+/** What a pod starts with, but should not run with on this machine; one line each. */
+export function setupWarnings({ dataDir, http, mesh, tokens }: ProxyConfig): string[] {
+  const secrets = [...mesh.keys, ...(tokens.keys ?? [])].map(({ secret }) => secret);
+  const warnings: string[] = [];
+  if ([...secrets, http.token, http.adminToken].includes(EXAMPLE_KEY))
+    warnings.push(
+      'the key of the examples is public, and lets anybody read and take over calls: make your own with "openssl rand -hex 32"',
+    );
+  const why = whyUnwritable(resolve(dataDir));
+  if (why !== undefined)
+    warnings.push(
+      `dataDir: this user cannot write to ${resolve(dataDir)} (${why}), so its pod could neither vote nor save calls`,
+    );
+  return warnings;
+}
+
+/** A pod makes the folders that are missing. Only an attempt tells, because root has all permissions even where nobody can write. */
+function whyUnwritable(folder: string): string | undefined {
+  if (!existsSync(folder)) return whyUnwritable(dirname(folder));
+  try {
+    rmdirSync(mkdtempSync(join(folder, '.rehome-check-')));
+    return undefined;
+  } catch (error) {
+    return `${(error as NodeJS.ErrnoException).code ?? ''} in ${folder}`;
+  }
+}
+
+/** What is wrong with the tables of accounts that the config in this file names, and how they were read. */
+export async function checkAccountFiles(
+  { listeners }: ProxyConfig,
+  configFile: string,
+  spareBytes: number,
+): Promise<{ problems: Problem[]; warnings: string[]; readings: string }> {
+  const problems: Problem[] = [];
+  const warnings: string[] = [];
+  const tables: ListenerAccounts[] = [];
+  let readings = '';
+  for (const [index, { accounts, dialing, name, trusted }] of listeners.entries()) {
+    if (!accounts) continue;
+    const path = `listeners[${index}].accounts.file`;
+    const read = await accountsAt(accounts, dirname(configFile), spareBytes);
+    for (const message of read.problems.lines) problems.push({ path, code: 'CONFIG_VALUE', message });
+    warnings.push(...read.warnings.lines);
+    const listener = { name, isTrusted: trusted, hasDialing: dialing !== undefined };
+    if (read.problems.isEmpty)
+      readings += read.files.map((file) => accountReadingText(file, listener)).join('');
+    tables.push({ listener: name, path: resolve(dirname(configFile), accounts.file), table: read.table });
+  }
+  return { problems, warnings: [...warnings, ...accountWarnings(tables)], readings };
+}
+
+/** The problems of the certificates, keys and credentials that a config names, each at its setting. */
+export async function checkNamedFiles(
+  config: Parameters<typeof openNamedFiles>[0],
+  nowMs: number,
+): Promise<Problem[]> {
+  const { unusable } = await openNamedFiles(config, nowMs);
+  return unusable.map(({ code, message, path }) => ({ path, code, message }));
+}

@@ -1,0 +1,40 @@
+import { dirname } from 'node:path';
+import { filesOf, NO_MEMORY } from '../../numbers/table-files.ts';
+import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
+import { spareBytes } from '../../runtime/resident-memory.ts';
+import type { Problem } from '../../schema/base/problem.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { checkAccountFiles, checkNamedFiles } from './named-files-check.ts';
+import { readTables } from '../plan/offline-tables.ts';
+import { rereadConfig } from './reread-config.ts';
+import { meshBindProblems, portProblems } from './socket-check.ts';
+
+/** Checks the sockets and all files that the config in `file` names. `spare` returns the memory that is left for reading a table. */
+export async function checkFiles(
+  config: ProxyConfig,
+  file: string,
+  spare: () => number = () => Infinity,
+): Promise<{ problems: Problem[]; warnings: string[]; readings: string }> {
+  const tables = await readTables(config, '', (numbers) => filesOf(numbers, dirname(file), spare()));
+  const accounts = await checkAccountFiles(config, file, spare());
+  return {
+    problems: [
+      ...meshBindProblems(config),
+      ...portProblems(config),
+      ...(await checkNamedFiles(config, Date.now())),
+      ...tables.problems,
+      ...accounts.problems,
+    ],
+    warnings: [...tables.warnings, ...accounts.warnings],
+    readings: tables.readings + accounts.readings,
+  };
+}
+
+/** The problems that `rehome proxy --check` finds, from within a running proxy: without holding up its calls or exhausting its memory. */
+export async function problemsOfStart(file: string): Promise<readonly string[]> {
+  const config = await rereadConfig(file);
+  if (!config.ok) return config.problems;
+  const { problems } = await checkFiles(config.value, file, () => spareBytes(PROCESS_MEMORY));
+  // A new process has the memory that this one lacks.
+  return problems.flatMap(({ message, path }) => (message.includes(NO_MEMORY) ? [] : `${path}: ${message}`));
+}

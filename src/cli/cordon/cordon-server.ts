@@ -1,0 +1,41 @@
+import { SIP_CLUSTERS } from '../../kube/kinds.ts';
+import { annotationPatch } from '../../kube/patches.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
+import { cordonedServers } from '../../reconcile/config/cordoned-servers.ts';
+import { askStatus } from '../pods/ask-pods.ts';
+import type { Session } from '../console-context.ts';
+import { proxiesIn } from '../pods/find-pods.ts';
+
+/** Cordons or uncordons a server in each SipCluster of the namespace that has it. Resolves to whether one has changed. Rejects with UsageError. */
+export async function cordonServer(session: Session, server: string, isCordoned: boolean): Promise<boolean> {
+  const { api, namespace } = session;
+  const { items } = await api.list(SIP_CLUSTERS, { namespace });
+  const cordoning = items.filter(({ metadata }) => cordonedServers(metadata).includes(server));
+  // The server may have left its target since.
+  const names = !isCordoned && cordoning.length > 0 ? [] : await clustersWith(session, server);
+  const changing = isCordoned
+    ? items.filter((cluster) => names.includes(cluster.metadata.name) && !cordoning.includes(cluster))
+    : cordoning;
+  for (const cluster of changing) {
+    const { annotations, name } = cluster.metadata;
+    const others = cordonedServers(cluster.metadata).filter((each) => each !== server);
+    const value = (isCordoned ? [...others, server] : others).join(',') || undefined;
+    await api.patch(SIP_CLUSTERS, { namespace, name }, [
+      // Somebody else may be cordoning another server.
+      ...(annotations ? [{ op: 'test', path: '/metadata/annotations', value: annotations } as const] : []),
+      ...annotationPatch(cluster, ANNOTATIONS.cordonServers.key, value),
+    ]);
+  }
+  return changing.length > 0;
+}
+
+/** Only the pods know the servers behind names and Services. */
+async function clustersWith(session: Session, server: string): Promise<string[]> {
+  const pods = await proxiesIn(session, session.namespace, undefined);
+  const { failures, reports } = await askStatus(pods);
+  const having = reports.filter(({ targets = [] }) => targets.some(({ names }) => names.includes(server)));
+  if (having.length > 0) return having.map(({ cluster }) => cluster);
+  const problem = `no pod in namespace ${session.namespace} knows a server ${server}; "rehome status" lists them`;
+  throw new UsageError([problem, ...failures].join('\n'));
+}

@@ -1,0 +1,148 @@
+import { isPlainObject, jsonIn } from '../../common/plain-object.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { PodDetails } from '../../schema/reports/pod-report.ts';
+import { HTTP_PORT } from '../../schema/resources/pod-ports.ts';
+import { readOfAnyRelease, upgradedReport } from '../../compat/reports.ts';
+import { brakeStateIn } from '../../compat/stored/brake-texts.ts';
+import { BRAKE_HEADER, brakeStateSchema, type BrakeState } from '../../schema/reports/brake-state.ts';
+import { KubeError } from '../../kube/api.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import { MissingRoleError } from './missing-role.ts';
+import { printable } from '../../common/printable.ts';
+
+const ANSWER_WITHIN_MS = 5_000;
+
+/** A pod that can be asked for its pages. */
+export interface PodSource {
+  name: string;
+  /** The member that has to answer, if its address is a guess. */
+  member?: string;
+  url?: URL;
+  /** It was found as a witness, whose HTTP port may be closed or have another token. So its silence fails no command. */
+  isWitness?: boolean;
+  readonly read: (path: string) => Promise<string>;
+}
+
+/** A pod that is reached without Kubernetes. */
+export interface DirectPod extends PodSource {
+  readonly url: URL;
+  token: string | null;
+  put: (path: string, body: string, withinMs?: number) => Promise<string>;
+}
+
+/** A pod has answered with an error. */
+export class PageError extends Error {
+  readonly status: number;
+  readonly body: string;
+  /** Set if the brake on planned moves has refused the request. */
+  readonly brakeState: BrakeState | undefined;
+
+  constructor(status: number, body: string, headers?: Headers) {
+    super(`HTTP ${status} ${body}`);
+    this.status = status;
+    this.body = body;
+    this.brakeState = brakeStateSchema.sanitise(headers?.get(BRAKE_HEADER)) ?? brakeStateIn(body);
+  }
+}
+
+/** What pods answered. */
+export interface Answers<T> {
+  reports: T[];
+  /** One line for each pod that did not answer, and for each namespace whose pods may not be asked. */
+  failures: string[];
+  /** The pods that did not answer, with the reasons. */
+  silent: Map<PodSource, string>;
+}
+
+/** Asks all pods for a page at once; the reports are in the order of the pods. Rejects with MissingRoleError if none may be asked. */
+export async function askPods<T>(pods: readonly PodSource[], page: string): Promise<Answers<T>> {
+  const results = await Promise.allSettled(pods.map((pod) => askPod<T>(pod, page)));
+  const refusals = results.flatMap((result) =>
+    result.status === 'rejected' && result.reason instanceof MissingRoleError ? [result.reason] : [],
+  );
+  if (refusals[0] && refusals.length === pods.length) throw refusals[0];
+  const reports: T[] = [];
+  const silent = new Map<PodSource, string>();
+  const failures = new Set<string>();
+  for (const [index, pod] of pods.entries()) {
+    const result = results[index];
+    if (result?.status === 'fulfilled') {
+      reports.push(result.value);
+      continue;
+    }
+    const why = printable(reasonOf(result?.reason as Error));
+    silent.set(pod, why);
+    failures.add(result?.reason instanceof MissingRoleError ? why : `${pod.name}: ${why}`);
+  }
+  return { reports, failures: [...failures], silent };
+}
+
+/** Asks all pods for their status. */
+export function askStatus(pods: readonly PodSource[]): Promise<Answers<PodDetails>> {
+  return askPods(pods, '/debug/status');
+}
+
+/** Asks one pod for a page. */
+export async function askPod<T>({ member, read }: PodSource, page: string): Promise<T> {
+  const answer = jsonIn(await read(page));
+  if (answer === undefined) throw new Error('the answer is not JSON');
+  const report = upgradedReport(answer);
+  if (member === undefined || (isPlainObject(report) && report['pod'] === member)) return report as T;
+  throw new Error('something else answers there; add the address of this pod to --url');
+}
+
+/** Adds the access token to the query of a path. */
+function withToken(path: string, token: string | null): string {
+  if (token === null) return path;
+  const query = new URLSearchParams({ token }).toString();
+  return `${path}${path.includes('?') ? '&' : '?'}${query}`;
+}
+
+/** The scheme may be left out, and then the port, too. A token in the URL goes before the other one. Throws UsageError. */
+export function podAt(base: string, otherToken: string | null): DirectPod {
+  const hasScheme = base.includes('://');
+  const url = URL.parse(hasScheme ? base : `http://${base}`);
+  if (url === null || !/^https?:$/.test(url.protocol))
+    throw new UsageError(`not a URL: ${base}; write it as HOST:PORT or http://HOST:PORT`);
+  if (!hasScheme && !/:\d+(?:[/?]|$)/.test(base)) url.port = String(HTTP_PORT);
+  const token = url.searchParams.get('token') ?? otherToken;
+  const request = async (path: string, init?: RequestInit, withinMs = ANSWER_WITHIN_MS): Promise<string> => {
+    const response = await fetch(new URL(path, url), {
+      ...init,
+      signal: AbortSignal.timeout(withinMs),
+    });
+    const body = await response.text();
+    if (!response.ok) throw new PageError(response.status, body.trim(), response.headers);
+    return body;
+  };
+  return {
+    // The token must not show in messages.
+    ...sourceOf(base.replace(/\?.*/s, ''), token, request),
+    url,
+    token,
+    put: (path, body, withinMs) =>
+      request(withToken(path, token), { method: 'PUT', body, redirect: 'error' }, withinMs),
+  };
+}
+
+/** Another member of the cluster of `via`. A token that was given for HTTPS is not sent in the clear. */
+export function peerAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
+  if (address !== undefined && via.url.protocol === 'http:' && URL.canParse(`http://${address}`))
+    return { ...podAt(address, via.token), member, name: `${member} (${address})` };
+  const fail = (): Promise<string> => Promise.reject(new Error('was not asked; add its address to --url'));
+  return { ...via, member, name: podNameOf(member), read: fail, put: fail };
+}
+
+/** A pod of any release whose pages need this token. */
+export function sourceOf(name: string, token: string | null, read: PodSource['read']): PodSource {
+  return { name, read: (path) => readOfAnyRelease(read, withToken(path, token)) };
+}
+
+/** Why a pod did not answer. */
+export function reasonOf(error: Error): string {
+  if (error instanceof KubeError) return error.message;
+  if (error.name === 'TimeoutError') return `no answer within ${ANSWER_WITHIN_MS / 1000} s`;
+  if (error.name !== 'TypeError') return error.message;
+  // fetch() says only that it failed; why is in the cause.
+  return (error.cause as Error | undefined)?.message ?? error.message;
+}

@@ -1,0 +1,163 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { PODS } from '../../kube/kinds.ts';
+import { containerPort } from '../../kube/objects.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
+import type { PodDetails } from '../../schema/reports/pod-report.ts';
+import { LABELS } from '../../schema/resources/annotations.ts';
+import { HTTP_PORT, PORT_NAMES } from '../../schema/resources/pod-ports.ts';
+import { askPod, peerAt, podAt, sourceOf, type DirectPod, type PodSource } from './ask-pods.ts';
+import { operatorProblems } from '../status/cluster-problems.ts';
+import type { CommandLine } from '../command-line.ts';
+import type { ConsoleContext, Session } from '../console-context.ts';
+import { explainRefusal } from './missing-role.ts';
+
+/** Where the unit for systemd expects the config. */
+export const LOCAL_CONFIG = '/etc/rehome/config.yaml';
+const KUBERNETES_OPTIONS = ['namespace', 'all-namespaces', 'context', 'kubeconfig'];
+/** How long the search for further pods waits for the other named ones, once one has answered. */
+const PATIENCE_MS = 300;
+
+/** Which pods a command looks for, besides those that it is given. A witness has no calls, so most commands leave it out. */
+export type PodScope = 'proxies' | 'all';
+
+/** Where a command learns about a cluster. */
+export interface ClusterSource {
+  /** Rejects with KubeError and MissingRoleError. */
+  readonly pods: () => Promise<PodSource[]>;
+  /** What only its operator knows to be wrong. */
+  readonly problems: () => Promise<ClusterProblem[]>;
+}
+
+/**
+ * The cluster that a command line asks for: the whole one of its direct pods, else a SipCluster or all of them. Rejects with UsageError
+ * and KubeconfigError.
+ */
+export async function clusterSource(
+  line: CommandLine,
+  context: ConsoleContext,
+  scope: PodScope = 'proxies',
+): Promise<ClusterSource> {
+  const [cluster] = line.operands;
+  const pods = await directPods(line, cluster, scope);
+  if (pods.length > 0) return { pods: withPeers(pods, scope), problems: () => Promise.resolve([]) };
+  const session = await context.connect(line);
+  const namespace =
+    line.offers('all-namespaces') && line.has('all-namespaces') ? undefined : session.namespace;
+  return {
+    pods: () => proxiesIn(session, namespace, cluster),
+    problems: () => operatorProblems(session, namespace, cluster),
+  };
+}
+
+/** Finds the pods of that cluster. */
+export async function podFinder(line: CommandLine, context: ConsoleContext): Promise<ClusterSource['pods']> {
+  return (await clusterSource(line, context)).pods;
+}
+
+/** The pods that options, the environment or the config of this machine name; none if the command is for Kubernetes. Rejects with UsageError. */
+export async function directPods(
+  line: CommandLine,
+  sipCluster?: string,
+  scope: PodScope = 'proxies',
+): Promise<DirectPod[]> {
+  const { KUBECONFIG, REHOME_TOKEN = '', REHOME_URL = '' } = process.env;
+  const token = REHOME_TOKEN || null;
+  const ofConfig = async (file: string): Promise<DirectPod[]> =>
+    (await import('./local-pods.ts')).podsOfConfig(file, token).filter(isIn(scope));
+  if (line.has('url')) return podsAt(line.texts('url').join(), token);
+  if (line.has('config')) return ofConfig(line.text('config'));
+  if (sipCluster !== undefined || KUBERNETES_OPTIONS.some((name) => line.offers(name) && line.has(name)))
+    return [];
+  if (REHOME_URL !== '') return podsAt(REHOME_URL, token);
+  return isProxyMachine(KUBECONFIG) ? ofConfig(LOCAL_CONFIG) : [];
+}
+
+function isIn(scope: PodScope): (pod: PodSource) => boolean {
+  return ({ isWitness }) => scope === 'all' || isWitness !== true;
+}
+
+function isProxyMachine(kubeconfig = ''): boolean {
+  return kubeconfig === '' && existsSync(LOCAL_CONFIG) && !existsSync(join(homedir(), '.kube', 'config'));
+}
+
+function podsAt(list: string, token: string | null): DirectPod[] {
+  const urls = list.split(',').filter((url) => url !== '');
+  // An unset variable in a script must not send the command to a cluster of Kubernetes.
+  if (urls.length === 0) throw new UsageError('--url is empty');
+  return urls.map((url) => podAt(url, token));
+}
+
+/** Finds these pods and the others that they know. It remembers those when the named ones have died. */
+export function withPeers(
+  named: readonly DirectPod[],
+  scope: PodScope = 'proxies',
+): () => Promise<DirectPod[]> {
+  const known = new Map<DirectPod, PodDetails>();
+  const asked = new Set<DirectPod>();
+  const learn = async (pod: DirectPod): Promise<void> => {
+    asked.add(pod);
+    const status = await askPod<PodDetails>(pod, '/debug/status').finally(() => asked.delete(pod));
+    if (Array.isArray(status.members)) known.set(pod, status);
+  };
+  return async () => {
+    const questions = named.filter((pod) => !known.has(pod) && !asked.has(pod)).map(learn);
+    const patience = Promise.any(questions).then(
+      () => sleep(PATIENCE_MS),
+      () => undefined,
+    );
+    if (known.size === 0) await Promise.race([Promise.allSettled(questions), patience]);
+    const peers = peersIn(known).filter(isIn(scope));
+    const unknown = named.filter((pod) => !known.has(pod));
+    const further = peers.filter(({ url }) => !unknown.some((pod) => pod.url.host === url.host));
+    // A named pod that has not answered may be one of the peers, at another address.
+    const mayAllBeNamed = unknown.length >= peers.filter(isIn('proxies')).length;
+    return mayAllBeNamed && unknown.length > 0 ? [...named] : [...named, ...further];
+  };
+}
+
+function peersIn(known: ReadonlyMap<DirectPod, PodDetails>): DirectPod[] {
+  const peers = new Map<string, DirectPod>();
+  for (const [via, { cluster, httpAddresses, members }] of known)
+    for (const { pod, role } of members)
+      // The witness of an operator has no status.
+      if (role === 'proxy' || httpAddresses?.[pod] !== undefined)
+        peers.set(`${cluster} ${pod}`, {
+          ...peerAt(pod, httpAddresses?.[pod], via),
+          isWitness: role === 'witness',
+        });
+  for (const { cluster, pod } of known.values()) peers.delete(`${cluster} ${pod}`);
+  return [...peers.values()];
+}
+
+/** The name of a pod that has not answered, if the others tell it; or else its address. */
+export function nameOfSource({ member, name, url }: PodSource, others: readonly PodDetails[]): string {
+  const known = others.flatMap(({ httpAddresses = {} }) => Object.entries(httpAddresses));
+  const pod = member ?? known.find(([, address]) => address === url?.host)?.[0];
+  return pod === undefined ? name : podNameOf(pod);
+}
+
+/** The proxies of a SipCluster, or of all of them. */
+export async function proxiesIn(
+  { api, readPod }: Session,
+  namespace: string | undefined,
+  cluster: string | undefined,
+): Promise<PodSource[]> {
+  const { items } = await api.list(PODS, namespace === undefined ? {} : { namespace }).catch(explainRefusal);
+  const proxies = items.filter(({ metadata, status }) => {
+    const owner = metadata.labels?.[LABELS.cluster.key];
+    return owner !== undefined && owner === (cluster ?? owner) && status?.podIP !== undefined;
+  });
+  return proxies
+    .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }))
+    .map((pod) => {
+      const ref = { namespace: pod.metadata.namespace ?? '', name: pod.metadata.name };
+      const port = containerPort(pod, PORT_NAMES.http, HTTP_PORT);
+      const token = pod.metadata.uid ?? '';
+      return sourceOf(ref.name, token, (path) => readPod(ref, port, path).catch(explainRefusal));
+    });
+}

@@ -1,0 +1,33 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import { httpAddresses } from '../../proxy/admin/http-addresses.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { peerAt, podAt, type DirectPod } from './ask-pods.ts';
+import { readHttpSection, problemsText, readProxyConfig } from '../config-file/proxy-config-file.ts';
+
+/** The pod of a config file and the others in its roster, which are found even if that pod is down. Throws UsageError. */
+export function podsOfConfig(file: string, token: string | null): DirectPod[] {
+  const read = readProxyConfig(file, process.env);
+  if (!read.ok) {
+    // The pod goes on with its former config, and reports what is wrong with this one.
+    const http = readHttpSection(file, process.env);
+    if (http) return [ownPod(http, token)];
+    throw new UsageError(`${problemsText(file, read.problems)}name a pod with --url or REHOME_URL instead`);
+  }
+  const { http, pod, roster } = read.value;
+  const own = ownPod(http, token);
+  const addresses = httpAddresses(read.value);
+  const others = roster.members.filter((member) => member.pod !== pod);
+  return [
+    peerAt(pod, own.name, own),
+    ...others.map(({ pod: name, role }) => ({
+      ...peerAt(name, addresses[name], own),
+      isWitness: role === 'witness',
+    })),
+  ];
+}
+
+function ownPod({ adminToken, bind, token }: ProxyConfig['http'], given: string | null): DirectPod {
+  const host = ['0.0.0.0', '::'].includes(bind.address) ? '127.0.0.1' : bind.address;
+  return podAt(formatHostPort(host, bind.port), given ?? adminToken ?? token ?? null);
+}

@@ -1,0 +1,59 @@
+import { KubeError } from '../../kube/api.ts';
+import { SIP_CLUSTERS } from '../../kube/kinds.ts';
+import {
+  worstFirst,
+  mergedNotes,
+  mergedProblems,
+  type ClusterProblem,
+} from '../../schema/reports/listed-problem.ts';
+import type { PodDetails } from '../../schema/reports/pod-report.ts';
+import { sipClusterStatusSchema } from '../../schema/status/cluster-status-schema.ts';
+import type { Session } from '../console-context.ts';
+
+/** The problems of all pods that have answered, those of the others, and those that only operators know; worst first. */
+export function clusterProblems(
+  pods: readonly PodDetails[],
+  silent: ReadonlyMap<string, string>,
+  ofOperators: readonly ClusterProblem[],
+): ClusterProblem[] {
+  const reported = mergedProblems(pods);
+  const known = [...reported, ...mergedNotes(pods)];
+  const isReported = (pod: string): boolean =>
+    known.some(({ kind, subject }) => kind === 'MemberDown' && subject === pod);
+  const unheard = [...silent].filter(([pod]) => !isReported(pod));
+  return worstFirst([...reported, ...ofOperators, ...unheard.map(silenceOf)]);
+}
+
+function silenceOf([subject, why]: [string, string]): ClusterProblem {
+  return {
+    kind: 'PodSilent',
+    severity: 'warning',
+    subject,
+    what: `${subject} does not answer this command: ${why}`,
+    cost: 'Its calls and problems are not shown.',
+    action: 'Check that it runs, and that its HTTP port can be reached.',
+    since: '',
+    pods: [],
+  };
+}
+
+/** What the operator finds wrong with a SipCluster, or with all of them. Nothing for a user who may not read them. */
+export async function operatorProblems(
+  { api }: Session,
+  namespace: string | undefined,
+  cluster: string | undefined,
+): Promise<ClusterProblem[]> {
+  const { items } = await api
+    .list(SIP_CLUSTERS, namespace === undefined ? {} : { namespace })
+    .catch((error: unknown) => {
+      if (error instanceof KubeError) return { items: [] };
+      throw error;
+    });
+  return items
+    .filter(({ metadata }) => metadata.name === (cluster ?? metadata.name))
+    .flatMap(({ metadata: { name }, status }) =>
+      (sipClusterStatusSchema.sanitise(status)?.problems ?? [])
+        .filter(({ pods }) => pods.length === 0)
+        .map((problem) => ({ ...problem, subject: name, what: `SipCluster ${name}: ${problem.what}` })),
+    );
+}

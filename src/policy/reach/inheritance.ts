@@ -1,0 +1,65 @@
+import { sumOf } from '../../common/sum.ts';
+import { isBetter, type ReachEntry } from './entry.ts';
+import type { Standing } from './stepping-back.ts';
+
+// The rule by which every planned move judges the pod that is to get calls (protocol §12). A failover does not ask it.
+
+/** A pod has compared a silent path with the others after this time, in ms. */
+const COMPARED_AFTER_MS = 10_000;
+
+/** A server or relay that some of the calls need. */
+export interface Need {
+  readonly name: string;
+  readonly calls: number;
+  /** Whether a pod can use it through another pod. That holds for servers, and not for relays. */
+  readonly hasDetour: boolean;
+  /** Whether all other pods of the site miss it. */
+  readonly isOnlyAtOwner: boolean;
+  readonly atOwner: ReachEntry | undefined;
+  readonly atHeir: ReachEntry | undefined;
+}
+
+/** The pod that is to get calls. */
+export interface Heir {
+  readonly standing: Standing;
+  readonly needs: readonly Need[];
+}
+
+export type Inheritance =
+  /** `detours`: so many legs would be sent through another pod. */
+  | { readonly kind: 'yes'; readonly detours: number }
+  /** The heir gets no response, and has yet to find out that it needs a detour. */
+  | { readonly kind: 'comparing'; readonly name: string }
+  /** The only gateway would be the present owner. */
+  | { readonly kind: 'needsOwner'; readonly name: string }
+  | { readonly kind: 'cannotReach'; readonly name: string }
+  | { readonly kind: 'steppedBack' };
+
+/** Whether a pod may inherit calls. What the present owner does not reach either is held against no pod. */
+export function mayInherit({ needs, standing }: Heir, nowMs: number): Inheritance {
+  if (standing === 'out') return { kind: 'steppedBack' };
+  const working = needs.filter(({ atOwner }) => atOwner?.state === 'reached');
+  const lost = working.find(({ atHeir, hasDetour }) => atHeir?.isBroken === true && !hasDetour);
+  if (lost) return { kind: 'cannotReach', name: lost.name };
+  const bound = working.find(({ atHeir, isOnlyAtOwner }) => isOnlyAtOwner && atHeir?.isBroken);
+  if (bound) return { kind: 'needsOwner', name: bound.name };
+  const doubted = working.find((need) => isBeingCompared(need, nowMs));
+  if (doubted) return { kind: 'comparing', name: doubted.name };
+  return { kind: 'yes', detours: sumOf(needs, ({ atHeir, calls }) => (atHeir?.isBroken ? calls : 0)) };
+}
+
+/** Whether the path of another pod is broken, or it does worse in a check to which this pod gets a response. */
+export function missesPath(other: ReachEntry | undefined, own: ReachEntry): boolean {
+  return other !== undefined && (other.isBroken || (own.status > 0 && isBetter(own, other)));
+}
+
+/** Of several heirs, a planner prefers the one with the lowest cost. */
+export function costOf(inheritance: Inheritance): number {
+  return inheritance.kind === 'yes' ? inheritance.detours : Number.MAX_SAFE_INTEGER;
+}
+
+/** A server that has answered only the owner's calls, and none of its checks, may ignore OPTIONS. */
+function isBeingCompared({ atHeir, atOwner }: Need, nowMs: number): boolean {
+  if (atHeir?.state !== 'silent' || atHeir.isBroken || atOwner?.status === 0) return false;
+  return nowMs - atHeir.sinceMs < COMPARED_AFTER_MS;
+}

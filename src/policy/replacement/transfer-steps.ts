@@ -1,0 +1,110 @@
+import { adoptDuration } from '../../dialog/billing.ts';
+import type { Editable } from '../../dialog/editable.ts';
+import { bareLeg, replacementOf, rewritesTo } from '../../dialog/either-leg.ts';
+import { WITHHELD_USER } from '../../dialog/hop.ts';
+import { inheritedRewrites } from '../../dialog/lasting-privacy.ts';
+import {
+  otherLeg,
+  type Attachments,
+  type DialogRecord,
+  type EditableLeg,
+  type EditableRecord,
+  type Leg,
+  type LegIndex,
+} from '../../dialog/record.ts';
+import { encodeRecord } from '../../dialog/snapshot.ts';
+import { publicPartOf } from '../../dialog/token.ts';
+import type { Transfer } from '../../dialog/transfer-record.ts';
+import { isWithheld, withholdsByRule } from '../../dialog/withheld-identity.ts';
+import { formerLegsOf } from './steps.ts';
+
+/* What a transfer changes in the record of a call, besides the steps of a replacement. */
+
+/** The leg of the referrer, before or after the commit; undefined if the call has forgotten it. */
+export function referrerOf(record: EditableRecord, transfer: Transfer): EditableLeg | undefined;
+export function referrerOf(record: DialogRecord, transfer: Transfer): Leg | undefined;
+export function referrerOf(record: DialogRecord, { callId, leg }: Transfer): Leg | undefined {
+  return [record.legs[leg], ...formerLegsOf(record, leg)].find((each) => each.callId === callId);
+}
+
+/** A record as bytes that keep nothing else in memory. */
+export function storedCall(party: DialogRecord): Uint8Array {
+  return Uint8Array.from(encodeRecord({ ...party, open: [] }));
+}
+
+/** Before the commit: the call takes over the media session, rules and limits of the answered call to the new party. */
+export function attachParty(
+  record: EditableRecord,
+  transfer: Editable<Transfer>,
+  party: EditableRecord,
+): void {
+  const { leg } = transfer;
+  const { id, legs, media, route, sentRequestUri, target } = party;
+  const rewrites = inheritedRewrites(rewritesTo(record, leg), party.rewrites);
+  const replacement = replacementOf(record, leg);
+  replacement.first ??= bareLeg(record.legs[leg]);
+  replacement.firstCallId ||= record.legs[leg].callId;
+  // A later transfer must know this, even if the rules of the new party have removed Privacy.
+  if (withholdsByRule(rewritesTo(record, leg))) replacement.isOtherWithheld = true;
+  if (legs[0].contactUser === WITHHELD_USER) withholdParty(record, leg, party);
+  adoptDuration(record, party);
+  transfer.dialling = undefined;
+  record.beforeTransfer = exchange(record, leg, {
+    media,
+    mediaName: media && { id: publicPartOf(id), isTurned: leg === 0 },
+    dialled: {
+      rewrites,
+      route,
+      sentRequestUri,
+      target,
+      login: legs[0].login || undefined,
+      call: storedCall({ ...party, media: undefined, rewrites: [] }),
+    },
+    original: media ? legs[0].sdpOriginal : '',
+    received: legs[1].sdpSent,
+  });
+}
+
+/** The identity of a party that was withheld in the call which it leaves is withheld from the remaining one, too. */
+function withholdParty(record: EditableRecord, leg: LegIndex, { legs: [, party] }: EditableRecord): void {
+  record.legs[otherLeg(leg)].contactUser = WITHHELD_USER;
+  if (!isWithheld('', party.privacy)) party.privacy = 'id';
+}
+
+/** The remaining party has accepted the new one, or refused it. Returns what the call no longer uses. */
+export function settleParty(
+  record: EditableRecord,
+  leg: LegIndex,
+  isAccepted: boolean,
+): Attachments | undefined {
+  const { beforeTransfer: before, replacement } = record;
+  record.beforeTransfer = undefined;
+  if (!isAccepted) return before && exchange(record, leg, before);
+  record[leg === 0 ? 'callerHolds' : 'calleeHolds'] = false;
+  if (leg === 1 && replacement?.dialled) {
+    // Pods of 0.3 know only these fields.
+    record.target = replacement.dialled.target;
+    record.rewrites = replacement.dialled.rewrites;
+    record.balanceKey = '';
+  }
+  return before;
+}
+
+function exchange(record: EditableRecord, leg: LegIndex, next: Attachments): Attachments {
+  const replacement = replacementOf(record, leg);
+  const other = record.legs[otherLeg(leg)];
+  const { media, mediaName } = record;
+  const former = {
+    media,
+    mediaName,
+    dialled: replacement.dialled,
+    original: other.sdpOriginal,
+    received: other.sdpReceived,
+  };
+  record.media = next.media;
+  record.mediaName = next.mediaName;
+  replacement.dialled = next.dialled;
+  other.sdpOriginal = next.original;
+  other.sdpReceived = next.received;
+  return former;
+}

@@ -1,0 +1,9 @@
+import { podNameOf } from '../../../schema/base/member-id.ts';
+import type { Finding } from './problem-list.ts';
+
+/** `refused`: the requests that the pod has refused in its current overload. */
+export function loadProblems(pod: string, refused: number): Finding[] {
+  const subject = podNameOf(pod);
+  const what = `${subject} has had too little CPU time within the last minute; new requests that it has refused: ${refused}`;
+  return refused === 0 ? [] : [{ kind: 'Overloaded', subject, what }];
+}

@@ -1,0 +1,127 @@
+import type { ProxyConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import { limitKeyOf, type Accounts } from '../../base/accounts/accounts.ts';
+import { SourceTable } from '../../base/source-table.ts';
+import { type MeterReason, CallMeter } from '../../routing/routes/call-meter.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { CallSources } from './call-sources.ts';
+import type { LimitedCalls } from './limited-calls.ts';
+import type { SharedRates } from './shared-rates.ts';
+
+/** Methods that count towards the limits of routes and targets. */
+const LIMITED: ReadonlySet<string> = new Set(['INVITE', 'MESSAGE']);
+/** Methods that begin a dialog. Others count only towards the rates. */
+const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
+
+/** The limit that a call would exceed. */
+type LimitReason = MeterReason | 'account_call_limit';
+
+/** The room that a request needs. */
+export interface Demand {
+  /** Those of its route and target. */
+  readonly meters: readonly CallMeter[];
+  /** The routes, targets and accounts at which it takes the place of another call. */
+  readonly freed?: readonly string[];
+}
+
+export interface CallLimitsParts {
+  readonly accounts: Accounts;
+  readonly config: ProxyConfig;
+  readonly limitedCalls: LimitedCalls;
+  readonly monotonicMs: () => number;
+  readonly sharedRates: SharedRates;
+  readonly sources: CallSources;
+}
+
+/** Decides whether sources, accounts, routes and targets have room for another call. */
+export class CallLimits {
+  readonly #parts: CallLimitsParts;
+  readonly #sources = new SourceTable<CallMeter>();
+
+  constructor(parts: CallLimitsParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Counts a request outside dialogs against the limits of its source and its route. Returns the function that ends its count, or the
+   * limit that it would exceed.
+   */
+  enter(method: string, flow: Flow, demand: Demand): (() => void) | LimitReason {
+    if (!this.accountHasRoom(method, flow, demand)) return 'account_call_limit';
+    const nowMs = this.#parts.monotonicMs();
+    const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? demand.meters : [])];
+    const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs, demand));
+    if (full) return full.reason;
+    for (const meter of meters) {
+      meter.enter(nowMs);
+      this.#parts.sharedRates.note(meter);
+    }
+    return () => {
+      for (const meter of meters) meter.leave();
+    };
+  }
+
+  /**
+   * Whether a further target has room for a request that an earlier one could not take. `ofRoute` are the meters of the route to the
+   * further target; the route itself has counted the request already. The request counts towards the rate of the target.
+   */
+  enterFurther(method: string, ofRoute: readonly CallMeter[]): boolean {
+    if (!this.hasRoomFurther(method, ofRoute)) return false;
+    for (const meter of ofTarget(method, ofRoute)) {
+      meter.spend(this.#parts.monotonicMs());
+      this.#parts.sharedRates.note(meter);
+    }
+    return true;
+  }
+
+  /** Whether the account of a sender may begin another call, on any pod. */
+  accountHasRoom(method: string, flow: Flow, demand: Demand): boolean {
+    const account = method === 'INVITE' ? this.#parts.accounts.of(flow) : undefined;
+    return (
+      account?.maxCalls === undefined || this.#countOf(limitKeyOf(account.name), demand) < account.maxCalls
+    );
+  }
+
+  /** Whether a target with `sources` may begin another call. Its rates are only for calls to it. */
+  senderHasRoom({ maxCalls = Infinity, name, sources }: TargetConfig, demand: Demand): boolean {
+    return sources === undefined || this.#countOf(name, demand) < maxCalls;
+  }
+
+  /** Whether {@link enterFurther} would succeed now. */
+  hasRoomFurther(method: string, ofRoute: readonly CallMeter[]): boolean {
+    return ofTarget(method, ofRoute).every((meter) =>
+      this.#hasRoom(meter, method, this.#parts.monotonicMs()),
+    );
+  }
+
+  /** Whether a request that has entered these meters still has room: other calls may have begun while it waited. */
+  stillHasRoom(method: string, demand: Demand): boolean {
+    if (!LIMITED.has(method) || !LASTING.has(method)) return true;
+    return !demand.meters.some((meter) => meter.isFull(this.#countOf(meter.key ?? '', demand)));
+  }
+
+  #countOf(key: string, demand: Demand | undefined): number {
+    return this.#parts.limitedCalls.countOf(key) - Number(demand?.freed?.includes(key) === true);
+  }
+
+  /** The calls of routes and targets count on all pods. */
+  #hasRoom(meter: CallMeter, method: string, nowMs: number, demand?: Demand): boolean {
+    if (!LASTING.has(method)) return meter.hasRoom(nowMs, 0);
+    const calls = meter.key === undefined ? undefined : this.#countOf(meter.key, demand);
+    return meter.hasRoom(nowMs, calls);
+  }
+
+  /** Sources that the config names have no limit. */
+  #ofSource(flow: Flow, nowMs: number): CallMeter[] {
+    if (this.#parts.sources.isNamed(flow)) return [];
+    const { callsPerSecondPerSource: callsPerSecond, callsPerSource: maxCalls } = this.#parts.config.limits;
+    const limit = { callsPerSecond, maxCalls };
+    const meter = this.#sources.use(flow.address, () => new CallMeter('source_call_limit', limit));
+    meter.adjust(limit, nowMs);
+    return [meter];
+  }
+}
+
+/** Of the meters of a route, those of its target that count such a request. */
+function ofTarget(method: string, ofRoute: readonly CallMeter[]): CallMeter[] {
+  return ofRoute.filter(({ reason }) => LIMITED.has(method) && reason === 'target_call_limit');
+}

@@ -1,0 +1,83 @@
+import type { SipMessage } from '../../../sip/index.ts';
+import type { LoginRefusal, Logins } from '../registrar/logins.ts';
+import type { CallSources } from '../admission/call-sources.ts';
+import type { RouteTable } from '../../routing/routes/routes.ts';
+import type { Flow } from '../../transport/flow.ts';
+import { overloaded, NOT_ALLOWED, type RequestLocation } from './request-location.ts';
+
+const FORBIDDEN: RequestLocation = {
+  kind: 'refuse',
+  reason: 'forbidden_source',
+  answer: { status: 403, rule: 'forbidden_source' },
+};
+
+export const OTHER_ACCOUNT: RequestLocation = {
+  kind: 'respond',
+  answer: { status: 403, rule: 'other_account' },
+};
+
+const NO_TABLE: RequestLocation = { kind: 'respond', answer: overloaded('no_account_table') };
+
+/** A wrong password gets no further challenge, which many devices would answer at once with the same password. */
+const LOGIN_REFUSALS: Readonly<Record<LoginRefusal, RequestLocation>> = {
+  login_limit: { kind: 'refuse', reason: 'login_limit', answer: { status: 403, rule: 'login_limit' } },
+  other_account: OTHER_ACCOUNT,
+  repeated: { kind: 'drop', reason: 'used_credentials' },
+  wrong_password: {
+    kind: 'refuse',
+    reason: 'wrong_password',
+    answer: { status: 403, rule: 'wrong_password' },
+  },
+};
+
+export interface EntryRulesParts {
+  readonly logins: Logins;
+  readonly routes: RouteTable;
+  readonly sources: CallSources;
+}
+
+/** Who may send requests outside dialogs: the sources of a listener, and its accounts. */
+export class EntryRules {
+  readonly #parts: EntryRulesParts;
+
+  constructor(parts: EntryRulesParts) {
+    this.#parts = parts;
+  }
+
+  admits(flow: Flow): boolean {
+    return flow.login !== undefined || this.#parts.sources.admits(flow);
+  }
+
+  /**
+   * Undefined if the request may go on. The pod that received a forwarded one has checked it already. A token proves nothing: everyone who
+   * was ever called has one.
+   */
+  refusalOf(request: SipMessage, flow: Flow): RequestLocation | undefined {
+    const { method, toTag } = request;
+    if (toTag !== '' || method === 'OPTIONS' || flow.via !== undefined) return undefined;
+    const refusal = this.#parts.logins.refusalOf(request);
+    if (refusal) return LOGIN_REFUSALS[refusal];
+    return this.admits(flow) ? undefined : this.#forStranger(request, flow);
+  }
+
+  #forStranger(request: SipMessage, flow: Flow): RequestLocation {
+    const { logins, routes } = this.#parts;
+    const { method } = request;
+    if (!logins.isOfferedAt(flow.listener) || method === 'ACK') return FORBIDDEN;
+    const isForPod = method === 'REGISTER' && !routes.find(request, flow);
+    return this.challenge(request, flow, isForPod ? 'registrar' : 'proxy');
+  }
+
+  /** For a REGISTER without a route and without an account. A source needs one, too, for the pod to be its registrar. */
+  unrouted(register: SipMessage, flow: Flow): RequestLocation {
+    return this.#parts.logins.isOfferedAt(flow.listener)
+      ? this.challenge(register, flow, 'registrar')
+      : NOT_ALLOWED;
+  }
+
+  /** Asks the sender to log in. */
+  challenge(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): RequestLocation {
+    const answer = this.#parts.logins.challenge(request, flow, role);
+    return answer ? { kind: 'challenge', answer } : NO_TABLE;
+  }
+}

@@ -1,0 +1,235 @@
+import type { FrameRange } from '../../../mesh/protocol/index.ts';
+import { buildResponse, clientKey, serverKey, type SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { SilenceTimer } from '../../base/silence-timer.ts';
+import { copyOf } from '../../calls/call-writer.ts';
+import type { RequestClaims } from '../../calls/request-claims.ts';
+import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessage } from '../../cluster/pod-message.ts';
+import type { RemoteTransactions } from '../../cluster/remote-transactions.ts';
+import type { StalledPods } from '../../cluster/stalled-pods.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import { encodeBinding } from '../../routing/location/binding.ts';
+import type { Phones } from '../../routing/location/phones.ts';
+import type { RequestMarks } from '../requests/request-marks.ts';
+import { beginsCall, type Responder } from '../requests/responder.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { Wire } from '../../transport/wire.ts';
+import { Detours } from './forwarded-twice.ts';
+import { keyOf, type ForwardedRequests } from './forwarded-requests.ts';
+import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
+import { type RequestLocation, overloaded } from './request-location.ts';
+
+/** When an INVITE is first forwarded again in place of its caller, in ms. The interval doubles, as that of timer A (RFC 3261 §17.1.1.2). */
+const FIRST_REPEAT_MS = 500;
+/** After this time the caller gets 503 in any case, in ms. No pod holds a new request for so long. */
+const LONGEST_WAIT_MS = 12_000;
+
+type Handle = PodMessage & { kind: 'handle' };
+
+/** What a pod sends along with a request that it forwards. */
+export type ForwardedWith = Pick<Handle, 'binding' | 'isLate' | 'isResumed' | 'waitedMs'>;
+
+export interface ForwarderParts {
+  readonly addresses: ClusterAddresses;
+  readonly claims: RequestClaims;
+  readonly forwarded: ForwardedRequests;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly phones: Phones;
+  readonly reachability: Reachability;
+  readonly remote: RemoteTransactions;
+  readonly responder: Responder;
+  readonly stalled: StalledPods;
+  readonly wire: Wire;
+}
+
+/** Forwards requests to the pods that handle them, and takes those of other pods. */
+export class Forwarder {
+  readonly #runtime: Runtime;
+  readonly #parts: ForwarderParts;
+  readonly #detours: Detours;
+  /** The process that has last got each request. */
+  readonly #boots = new WeakMap<SipMessage, string>();
+
+  constructor(runtime: Runtime, parts: ForwarderParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#detours = new Detours(parts.stalled, runtime.monotonicMs);
+  }
+
+  /** False if the pod cannot be reached now. */
+  forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
+    const { addresses, claims, forwarded, mesh, remote } = this.#parts;
+    const { pod } = to;
+    if (mesh.isStuck(pod)) {
+      forwarded.noteRepeat(request, this.#runtime.monotonicMs());
+      if (mesh.isStuckTowards(pod)) return false;
+    }
+    // The Request-URI of a new call may have this pod's address, and the target must not see it.
+    if (request.toTag === '' && !addresses.announceTo(pod)) return false;
+    const message = this.#write(to, request, flow);
+    const at = { stream: mesh.streamTo(pod), frame: mesh.framesTo(pod) + 1 };
+    if (!this.#send(pod, request, message)) return false;
+    this.#runtime.metrics.forwardedMessages.inc();
+    if (message.isResumed === true) claims.passOn(serverKey(request) ?? '', pod);
+    else this.#boots.set(request, mesh.bootOf(pod));
+    // If the owner dies, only the pod that the request reached first handles it again.
+    if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs(), at);
+    else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
+    else this.#detours.add(request, pod);
+    return true;
+  }
+
+  /** Notes what the pod `from` knows of a message that it has forwarded. False if that has come back too late. */
+  accept(from: string, { flow, request: message }: PendingRequest, sent: ForwardedWith): boolean {
+    const { forwarded, marks, phones } = this.#parts;
+    const { binding, isResumed = false } = sent;
+    const hasReturned = message.isRequest && flow.via === undefined;
+    if (hasReturned && !forwarded.takeBack(message, from, isResumed, this.#runtime.monotonicMs())) {
+      this.#runtime.metrics.drops.inc({ reason: 'returned_late' });
+      return false;
+    }
+    if (binding) phones.received(message, binding);
+    marks.add(message, sent);
+    if (message.isRequest) this.#forgetFormerPod(message, from, isResumed);
+    return true;
+  }
+
+  /**
+   * A pod that forwards a request has no transaction for it, and neither has the former pod of a resumed request. If the request were sent
+   * back there as a retransmission, it would circle between the two. This pod's own claim to a new call still holds.
+   */
+  #forgetFormerPod(request: SipMessage, from: string, isResumed: boolean): void {
+    const { mesh, remote } = this.#parts;
+    if (remote.size === 0) return;
+    const key = serverKey(request) ?? '';
+    const pod = remote.podOf(key);
+    if (pod === from || (isResumed && (request.toTag !== '' || pod !== mesh.pod))) remote.delete(key);
+  }
+
+  /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
+  hasEarlierElsewhere(request: SipMessage, pod: string): boolean {
+    const { forwarded } = this.#parts;
+    if (this.#detours.hasEarlierElsewhere(request, pod)) return true;
+    return (
+      forwarded.size > 0 &&
+      forwarded.hasEarlierElsewhere(request, pod, this.#runtime.monotonicMs(), this.#parts)
+    );
+  }
+
+  /** Tells the pod that has forwarded a request that it is taken care of. */
+  confirm(pod: string, request: SipMessage): void {
+    this.#parts.peers.send(pod, { kind: 'copied', key: clientKey(request) ?? '' });
+  }
+
+  /**
+   * The requests to locate again, because a pod that counted as dead `isBack` or is given up. If this one is partitioned instead, the other one
+   * most likely goes on with what it has begun, and answers from its own socket where it can.
+   */
+  leftOpenBy(pod: string, isBack: boolean): PendingRequest[] {
+    const { forwarded, mesh, reachability } = this.#parts;
+    if (isBack) return forwarded.unansweredAt(pod);
+    const open = forwarded.take(pod, this.#runtime.monotonicMs());
+    if (open.length === 0 || !mesh.silentPods().includes(pod)) return open;
+    const isPartitioned = !mesh.hearsMajority();
+    const mayBeAlive = isPartitioned || !reachability.isNear(pod);
+    return open.filter(({ flow, hasProvisional, request }) => {
+      const isAnsweredThere =
+        hasProvisional && flow.transport === 'UDP' && reachability.isSameHost(flow.address, mesh.pod, pod);
+      if (isPartitioned && isAnsweredThere) return false;
+      if (!mayBeAlive || !beginsCall(request)) return true;
+      // Its callee may be ringing, and must not be called twice.
+      this.#parts.responder.answer(request, flow, overloaded('unavailable'), true);
+      return false;
+    });
+  }
+
+  /** The requests to locate again, because `pod` has declared their frames expired. That pod has not had them. */
+  takeExpired(pod: string, frames: FrameRange): PendingRequest[] {
+    const { forwarded, mesh } = this.#parts;
+    const expired = forwarded.takeExpired(pod, mesh.streamTo(pod), frames, this.#runtime.monotonicMs());
+    for (const { request } of expired) this.#boots.delete(request);
+    return expired;
+  }
+
+  /** Whether another pod than `pod` has claimed a new call. The copy that `pod` has got is then only a retransmission. */
+  hasRival(pod: string, request: SipMessage): boolean {
+    const claimant = this.#parts.remote.podOf(serverKey(request) ?? '');
+    return beginsCall(request) && claimant !== undefined && claimant !== pod;
+  }
+
+  #write({ binding, call, pod }: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): Handle {
+    const { forwarded, marks, mesh } = this.#parts;
+    const former = forwarded.podOf(request);
+    // A process that has had the request knows best whether it has carried it out. Only over UDP does its transaction absorb a copy.
+    const hasHadIt =
+      this.#boots.get(request) === mesh.bootOf(pod) || (former === pod && flow.transport !== 'UDP');
+    return {
+      kind: 'handle',
+      flow,
+      text: request.text,
+      ...(call && { record: copyOf(call) }),
+      ...(binding && { binding: encodeBinding(binding) }),
+      ...(marks.isResumed(request) && !hasHadIt && { isResumed: true }),
+      ...((former !== undefined || marks.checkLate(request)) && { isLate: true }),
+      ...(request.method === 'BYE' && { waitedMs: marks.waitedMsOf(request) }),
+      ...(flow.via === undefined && keyOf(request) !== undefined && { mayExpire: true }),
+    };
+  }
+
+  #send(pod: string, request: SipMessage, message: Handle): boolean {
+    const { forwarded, peers } = this.#parts;
+    const { transport, via } = message.flow;
+    const isWatched = via === undefined && canGoElsewhere(request) && forwarded.podOf(request) !== pod;
+    if (isWatched && request.method === 'INVITE' && transport === 'UDP')
+      this.#sendForCaller(pod, request, message);
+    else if (!peers.send(pod, message)) return false;
+    if (isWatched) this.#watch(pod, request, message);
+    return true;
+  }
+
+  /** Stops the caller's retransmissions with a 100: one would start a second call, if a Service led it to another pod. */
+  #sendForCaller(pod: string, invite: SipMessage, message: Handle): void {
+    const { marks, wire } = this.#parts;
+    const readMs = this.#runtime.monotonicMs();
+    wire.send(message.flow, buildResponse(invite, 100));
+    wire.afterSending(() => {
+      if (marks.checkLate(invite, this.#runtime.monotonicMs() - readMs)) message.isLate = true;
+      this.#sendCopy(pod, invite, message);
+    });
+  }
+
+  #sendCopy(pod: string, invite: SipMessage, message: Handle): void {
+    const { forwarded, mesh, peers } = this.#parts;
+    if (peers.send(pod, message)) forwarded.noteCopy(invite, mesh.framesTo(pod));
+  }
+
+  /**
+   * Repeats an INVITE in place of its caller, since a stream of the mesh may break, and answers a request that gets nowhere. A pod that
+   * hears this one may be holding it, and gets more time.
+   */
+  #watch(pod: string, request: SipMessage, message: Handle): void {
+    const { forwarded, responder, stalled } = this.#parts;
+    let limitMs = POD_WAIT_MS;
+    const check = (waitedMs: number): void => {
+      if (!forwarded.isUnanswered(request, pod)) return;
+      if (waitedMs >= limitMs) {
+        forwarded.giveUp(request);
+        responder.answer(request, message.flow, overloaded('unavailable'), true);
+        return;
+      }
+      if (waitedMs === FIRST_REPEAT_MS)
+        stalled.wait(pod, (hasAnswered) => {
+          if (hasAnswered) limitMs = LONGEST_WAIT_MS;
+        });
+      if (request.method === 'INVITE') this.#sendCopy(pod, request, { ...message, isLate: true });
+      const intervalMs = Math.min(waitedMs + FIRST_REPEAT_MS, limitMs - waitedMs);
+      new SilenceTimer(this.#runtime, intervalMs, check.bind(undefined, waitedMs + intervalMs));
+    };
+    this.#runtime.wheel.set(FIRST_REPEAT_MS, check, FIRST_REPEAT_MS);
+  }
+}

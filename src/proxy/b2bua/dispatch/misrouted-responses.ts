@@ -1,0 +1,117 @@
+import { TokenBucket } from '../../../common/token-bucket.ts';
+import { SIP_PORT } from '../../../common/transport.ts';
+import type { SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { SourceTable } from '../../base/source-table.ts';
+import type { Calls } from '../../calls/call-table.ts';
+import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { SharedConnections } from '../../cluster/flows/shared-connections.ts';
+import { acceptsInvite, isValidResponse } from '../../transactions/responses.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { NamedSources } from '../../transport/named-sources.ts';
+
+/**
+ * Responses that are forwarded per second, of all strangers and of one: anyone can send a response that names another pod.
+ * The sources that the config names share a higher limit, since behind one address all responses of a trunk may reach one pod.
+ */
+export const MAX_PER_SECOND = { total: 500, source: 100, named: 5_000 } as const;
+/** Longer responses are not forwarded. */
+export const MAX_BYTES = 16_000;
+const BURST_MS = 1_000;
+
+export interface MisroutedResponsesParts {
+  readonly addresses: ClusterAddresses;
+  readonly calls: Calls;
+  readonly mesh: MeshView;
+  readonly named: NamedSources;
+  readonly peers: Peers;
+  readonly requests: OwnRequests;
+  readonly sharedConnections: SharedConnections;
+}
+
+/**
+ * Forwards responses that belong to another pod. A request to an endpoint may appear to come from the Service through which that endpoint
+ * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5). The same
+ * happens to a response over a new connection (RFC 3261 §18.2.2), and behind a NAT that all pods share.
+ */
+export class MisroutedResponses {
+  readonly #runtime: Runtime;
+  readonly #parts: MisroutedResponsesParts;
+  readonly #total: TokenBucket;
+  readonly #named: TokenBucket;
+  readonly #bySource = new SourceTable<TokenBucket>();
+
+  constructor(runtime: Runtime, parts: MisroutedResponsesParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#named = new TokenBucket(MAX_PER_SECOND.named, runtime.monotonicMs(), BURST_MS);
+    this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);
+  }
+
+  /** Sends a response that matches no request here to the pods that its top Via may stand for; false if it is dropped. */
+  forward(response: SipMessage, flow: Flow): boolean {
+    const { addresses, sharedConnections } = this.#parts;
+    const { text, via } = response;
+    if (!via || text.length > MAX_BYTES) return false;
+    const port = via.port ?? SIP_PORT;
+    const isAmbiguous = addresses.isAmbiguous(via.host, port);
+    if (!(isAmbiguous || addresses.has(via.host, port)) || !this.#admits(flow)) return false;
+    if (flow.via !== undefined)
+      // The Via of a request that has left through a gateway names that pod.
+      return sharedConnections.passBack(response, flow) || this.#acknowledge(response);
+    if (!isAmbiguous) return this.#sendTo(addresses.podAt(via.host, port), response, flow);
+    this.#acknowledge(response);
+    return this.#sendToAll(response, flow);
+  }
+
+  /** If the process that has written the Via is gone, the next owner owes an ACK, or has sent that CANCEL. A response names no shard. */
+  #sendTo(pod: string | undefined, response: SipMessage, flow: Flow): boolean {
+    const { mesh, peers } = this.#parts;
+    const isSent = pod !== undefined && peers.send(pod, { kind: 'handle', flow, text: response.text });
+    if (isSent) this.#runtime.metrics.forwardedMessages.inc();
+    if (response.method === 'CANCEL' && !mesh.isAlive(pod ?? '')) return this.#sendToAll(response, flow);
+    return (
+      isSent || this.#acknowledge(response) || (acceptsInvite(response) && this.#sendToAll(response, flow))
+    );
+  }
+
+  #sendToAll({ text }: SipMessage, flow: Flow): boolean {
+    const { mesh, peers } = this.#parts;
+    const { length } = mesh.alivePods();
+    peers.broadcast({ kind: 'handle', flow, text });
+    if (length > 0) this.#runtime.metrics.forwardedMessages.inc();
+    return length > 0;
+  }
+
+  /** Acknowledges a 2xx to an INVITE of a former owner; false if it is none, or its call is not here. */
+  #acknowledge(response: SipMessage): boolean {
+    const { calls, requests } = this.#parts;
+    if (!acceptsInvite(response) || !isValidResponse(response)) return false;
+    const { callId, fromTag, toTag } = response;
+    const call = calls.findByTags({ callId, fromTag: toTag, toTag: fromTag });
+    if (call?.phase.name !== 'up') return false;
+    requests.acknowledgeInstead(call, call.record.legs[0].remoteTag === toTag ? 0 : 1, response);
+    return true;
+  }
+
+  #admits(flow: Flow): boolean {
+    const nowMs = this.#runtime.monotonicMs();
+    if (this.#parts.named.has(flow)) {
+      const hasRoom = this.#named.has(nowMs);
+      if (hasRoom) this.#named.take(nowMs);
+      return hasRoom;
+    }
+    if (!this.#total.has(nowMs)) return false;
+    const source = this.#bySource.use(
+      flow.address,
+      () => new TokenBucket(MAX_PER_SECOND.source, nowMs, BURST_MS),
+    );
+    if (!source.has(nowMs)) return false;
+    source.take(nowMs);
+    this.#total.take(nowMs);
+    return true;
+  }
+}

@@ -1,0 +1,67 @@
+import type { SipMessage } from '../../../sip/index.ts';
+import type { LimitReports } from '../../base/limit-reports.ts';
+import type { ReplacedCalls } from '../../calls/replaced-calls.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { StalledPods } from '../../cluster/stalled-pods.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { ForwardedRequests } from './forwarded-requests.ts';
+import type { RequestLocator } from './locate-request.ts';
+import type { PendingRequest } from './pending-request.ts';
+import type { RequestLocation } from './request-location.ts';
+
+export interface RequestOfferParts {
+  readonly forwarded: ForwardedRequests;
+  readonly limitReports: LimitReports;
+  readonly locator: RequestLocator;
+  readonly peers: Peers;
+  readonly reachability: Reachability;
+  readonly replaced: ReplacedCalls;
+  readonly stalled: StalledPods;
+}
+
+/** What becomes of a request that no other pod takes. */
+export interface OfferOutcomes {
+  /** Has it handled here. */
+  readonly act: (location: RequestLocation) => void;
+  /** Keeps it until every pod can say whether it knows the request. */
+  readonly hold: () => void;
+  readonly retry: () => void;
+  /** No pod knows it. */
+  readonly unknown: () => void;
+}
+
+/** Asks the other pods about requests that this one cannot place. */
+export class RequestOffers {
+  readonly #parts: RequestOfferParts;
+
+  constructor(parts: RequestOfferParts) {
+    this.#parts = parts;
+  }
+
+  ask(
+    { isTransfer, otherwise }: RequestLocation & { kind: 'offer' },
+    { flow, request }: PendingRequest,
+    outcomes: OfferOutcomes,
+  ): void {
+    const { peers, replaced } = this.#parts;
+    const goOn = otherwise && outcomes.act.bind(undefined, otherwise);
+    if (isTransfer) replaced.ask(request, outcomes.retry);
+    else if (!goOn) this.#offer(request, flow, outcomes);
+    else if (!peers.offer(request, flow, { declined: goOn, unanswered: goOn })) goOn();
+  }
+
+  /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
+  #offer(request: SipMessage, flow: Flow, { hold, unknown }: OfferOutcomes): void {
+    const { forwarded, limitReports, locator, peers, stalled, reachability } = this.#parts;
+    const declined = (): void => {
+      // An INVITE that this pod has forwarded may still wait somewhere, without a transaction.
+      const mayFindInvite =
+        stalled.areCallsUnconfirmed || reachability.hasOutage || forwarded.podOf(request) !== undefined;
+      if ((request.method === 'CANCEL' && mayFindInvite) || !locator.isSettled) hold();
+      else unknown();
+    };
+    if (!peers.offer(request, flow, { declined, unanswered: hold }))
+      limitReports.add('offer_limit', flow.address);
+  }
+}

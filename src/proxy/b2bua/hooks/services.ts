@@ -1,0 +1,24 @@
+import { urlToHttpOptions } from 'node:url';
+import type { Core } from '../../calls/core.ts';
+import type { TargetChooser } from '../../routing/routes/target-chooser.ts';
+import { HttpHookClient, type HookClient } from './hook-client.ts';
+import { HookReach } from './hook-reach.ts';
+import { ServiceChooser } from './hook-chooser.ts';
+
+/** The services that routes ask about new requests: HTTP hooks and SIP redirect servers. */
+export interface AskingServices {
+  readonly chooser: TargetChooser;
+}
+
+export function buildAsking(given: Core, hooks: HookClient = newHttpClient(given)): AskingServices {
+  return { chooser: new ServiceChooser({ ...given, hookReach: new HookReach(given, hooks) }, hooks) };
+}
+
+/** The names of the hooks are resolved before the first call needs them. */
+function newHttpClient({ hostNames, live, monotonicMs }: Core): HookClient {
+  const names = hostNames.of('hook');
+  live.follow(['routes'], ({ routes }) => {
+    names.keep(routes.flatMap(({ hook }) => (hook && urlToHttpOptions(new URL(hook.url)).hostname) ?? []));
+  });
+  return new HttpHookClient(monotonicMs, names.find);
+}

@@ -1,0 +1,64 @@
+import { plainName, type CsvFormat } from '../../../numbers/csv-file.ts';
+import { isStateColumn } from './account-state.ts';
+
+/** The names of each column, without separators. Of several that a file has, the earlier one counts. */
+const NAMES = {
+  name: ['username', 'user', 'account', 'login'],
+  password: ['password', 'passwd', 'secret'],
+  ha1: ['ha1'],
+  ha1b: ['ha1b'],
+  sha256: ['ha1sha256'],
+  domain: ['domain'],
+  maxCalls: ['maxcalls'],
+  number: ['number', 'numbers'],
+} as const;
+
+export type Column = keyof typeof NAMES;
+
+/** Positions; -1 for a column that the file lacks. */
+export type Columns = (column: Column) => number;
+
+/** The further columns of the table `subscriber` of Kamailio and OpenSIPS. They say nothing about a login. */
+const OF_SUBSCRIBERS: readonly string[] = ['id', 'emailaddress', 'rpid', 'ha1sha512t256'];
+
+/** Recognises the header of a table of accounts. */
+export const FORMAT: CsvFormat<Columns> = {
+  columnsIn: (cells) => {
+    const names = cells.map((cell) => plainName(cell));
+    const found = new Map(
+      Object.entries(NAMES).map(([column, wanted]) => [
+        column,
+        names.indexOf(wanted.find((name) => names.includes(name)) ?? '-'),
+      ]),
+    );
+    const columns: Columns = (column) => found.get(column) ?? -1;
+    const hasSecret = Math.max(columns('password'), columns('ha1'), columns('sha256')) >= 0;
+    return hasSecret && columns('name') >= 0 ? columns : undefined;
+  },
+  unique: (columns) => [columns('name'), columns('password'), columns('ha1')],
+  needed: 'the columns username and password, or username and ha1',
+};
+
+/** What the reader takes from a column. */
+export type ColumnUse = Column | 'state' | 'unread';
+
+/** A column of a file. */
+export interface UsedColumn {
+  readonly name: string;
+  readonly use: ColumnUse;
+}
+
+export function usesOf(names: readonly string[], columns: Columns): UsedColumn[] {
+  const known = Object.keys(NAMES) as Column[];
+  return names.map((name, at) => ({
+    name,
+    use: known.find((column) => columns(column) === at) ?? (isStateColumn(name) ? 'state' : 'unread'),
+  }));
+}
+
+/** The names in a header that have no meaning for the reader. */
+export function ignoredIn(columns: readonly UsedColumn[]): string[] {
+  return columns
+    .filter(({ name, use }) => use === 'unread' && name !== '' && !OF_SUBSCRIBERS.includes(plainName(name)))
+    .map(({ name }) => name);
+}

@@ -1,0 +1,655 @@
+import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../../dialog/apply.ts';
+import { hasReferrerLeft, replacementAt } from '../../../dialog/either-leg.ts';
+import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
+import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../../dialog/forward-request.ts';
+import { forwardResponse } from '../../../dialog/forward-response.ts';
+import { hasStableContact, viaOver, type Hop, type LegHop } from '../../../dialog/hop.ts';
+import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../../dialog/in-dialog-check.ts';
+import { forgetPassed, notePassed } from '../../../dialog/passed-requests.ts';
+import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../../dialog/record.ts';
+import { standInResponse } from '../../../dialog/stand-in-response.ts';
+import { asRelayed } from '../../../dialog/unavailable.ts';
+import { formatReason, H, type SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Sites } from '../../base/sites.ts';
+import { connectionOf, type AbsentEndpoints } from '../../calls/absent-endpoints.ts';
+import type { Call, WaitingRequest } from '../../calls/call.ts';
+import type { CallCloser } from '../../calls/call-closer.ts';
+import { noteResult } from '../../calls/call-signs.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import { OutgoingInvite, TIMER_C_MS } from '../../calls/outgoing-invite.ts';
+import type { OwedAnswers } from '../../calls/owed-answers.ts';
+import type { OwnRequests } from '../../calls/own-requests.ts';
+import { withHeader } from '../../calls/replaced-calls.ts';
+import type { Gateways } from '../../cluster/reach/gateways.ts';
+import { allowingTransfers } from '../../calls/transferred-calls.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { MediaSessions } from '../../media/media-sessions.ts';
+import { PHONE_WAIT_MS } from '../../routing/location/flow-probes.ts';
+import type { Credentials, SentRequest } from '../../routing/targets/credentials.ts';
+import { LogIn } from '../../routing/targets/log-in.ts';
+import type { NextHops } from '../../routing/next-hop/next-hop.ts';
+import type { ClientUser, ServerHandle } from '../../transactions/handles.ts';
+import { acceptsInvite } from '../../transactions/responses.ts';
+import type { Transactions } from '../../transactions/transactions.ts';
+import { sourceOf, type Flow } from '../../transport/flow.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import { entersDialog } from './enter-dialog.ts';
+import type { RequestMarks } from './request-marks.ts';
+import type { Responder } from './responder.ts';
+import { judgeUnknown, mayFollowAnswer, type UnknownDialogParts } from './unknown-dialog.ts';
+
+/** A request is passed on this often at most. */
+const MAX_SENDINGS = 4;
+
+/** Requests that would do harm twice, such as digits or the result of a transfer. */
+const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'REFER']);
+
+const OWNER_CHECK_MS = 50;
+
+/** A BYE from the endpoint of leg `from`. */
+interface Bye {
+  readonly call: Call;
+  readonly from: LegIndex;
+  readonly server: ServerHandle;
+}
+
+/** A request of an endpoint, and how the pod has passed it on. */
+interface PassedRequest {
+  readonly from: LegIndex;
+  readonly request: SipMessage;
+  /** Its last CSeq on the other leg. */
+  readonly cseq: number;
+  readonly sendings: number;
+}
+
+/** What this pod knows of the call's shard. */
+interface Ownership {
+  /** Also true without the lease, if no other pod can have sent a request to that endpoint. */
+  readonly hasLease: boolean;
+  /** The call has no owner any more: it was ending at a handover, or the next owner has ended it. */
+  readonly hasEnded: boolean;
+}
+
+/**
+ * `refuse`: the sender gets 491 and tries again. `confirm`: it gets 200, since the call has ended anyway. `repeat`: with the next CSeq.
+ * `postpone`: until the pod has its lease or knows the new owner.
+ */
+type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
+
+/** Brings the content of a request to its receiver in another way, and tells `use` whether that has worked. */
+export type OtherDelivery = (use: (isDelivered: boolean) => void) => void;
+
+/** A request inside a dialog that may pass. */
+export interface ExchangeStart {
+  readonly call: Call;
+  readonly from: LegIndex;
+  readonly server: ServerHandle;
+  /** The request for the other endpoint, without the headers that its leg will set. */
+  readonly request: SipMessage;
+  /** The Refer-To for the other endpoint, if it differs. */
+  readonly referTo: string | undefined;
+  /** Tried if the other endpoint refuses the request. */
+  readonly deliverOtherwise: OtherDelivery | undefined;
+  /** This pod's address as the sender sees it. */
+  readonly back: LegHop;
+  /** Has the request located again, once this pod has a lease, knows the new owner, or has the callee's 2xx. */
+  readonly postpone: () => void;
+}
+
+/** A request as it is sent to the other endpoint. */
+type Written = Pick<ForwardedRequest, 'branch' | 'text'>;
+
+const UNUSABLE = formatReason({ protocol: 'SIP', cause: 502, text: 'Malformed answer' });
+const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an endpoint' });
+
+export interface InDialogExchangeParts extends UnknownDialogParts {
+  readonly absent: AbsentEndpoints;
+  readonly closer: CallCloser;
+  readonly credentials: Credentials;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly marks: RequestMarks;
+  readonly media: MediaSessions;
+  readonly nextHops: NextHops;
+  readonly owedAnswers: OwedAnswers;
+  readonly reachability: Reachability;
+  readonly requests: OwnRequests;
+  readonly responder: Responder;
+  readonly runtime: Runtime;
+  readonly sites: Sites;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
+}
+
+/** One request inside a dialog and its responses: a server transaction on one leg, and a client transaction on the other. */
+export class InDialogExchange implements WaitingRequest {
+  readonly #runtime: Runtime;
+  readonly #parts: InDialogExchangeParts;
+  readonly #start: ExchangeStart;
+  readonly #logIn: LogIn;
+
+  /** The CSeq with which the request was last sent, and how often it was sent. */
+  #cseqOut = 0;
+  #sendings = 0;
+  /** The request has waited until its receiver connected again. */
+  #wasHeld = false;
+  #isInterrupted = false;
+
+  constructor(runtime: Runtime, parts: InDialogExchangeParts, start: ExchangeStart) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#start = start;
+    this.#logIn = new LogIn(parts.credentials);
+  }
+
+  /** Finds the next hop, and sends the request there. */
+  start(): void {
+    this.#withNextHop(this.#forward.bind(this));
+  }
+
+  #withNextHop(use: (onward: Flow) => void): void {
+    const { call, from } = this.#start;
+    const { nextHops } = this.#parts;
+    call.outbox.after(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), use);
+  }
+
+  interrupt(): void {
+    const { request } = this.#start.server;
+    if (this.#isInterrupted) return;
+    if (request.method === 'BYE') {
+      this.#failed('transport');
+    } else {
+      this.#giveUp();
+      this.#refuse(statusOfWait(request));
+    }
+    this.#isInterrupted = true;
+  }
+
+  #forward(onward: Flow): void {
+    const { call, from, request, server } = this.#start;
+    const { listeners, writer } = this.#parts;
+    const hop = listeners.newHop(onward.listener, onward.transport);
+    if (!hop || server.isCancelled) {
+      this.#parts.media.refused(call, request);
+      this.#refuse(503);
+      return;
+    }
+    // Another phone may have rung while the next hop was looked up.
+    entersDialog(this.#parts.writer, call, from, request);
+    hop.credentials = this.#logIn.credentials;
+    const { applied, forwarded } = writer.edit(call, (record) => this.#applyRequest(record, hop));
+    this.#cseqOut = forwarded.cseqOut;
+    this.#sendings++;
+    const { referTo } = this.#start;
+    const shown = this.#withOwnAllow(otherLeg(this.#start.from), this.#start.request, forwarded.text);
+    const text = referTo === undefined ? shown : withHeader(shown, H.ReferTo, referTo);
+    const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
+    if (needsCopy(this.#start)) writer.save(call, 'request', deliver);
+    else writer.saveApplied(call, applied, deliver);
+  }
+
+  #applyRequest(record: EditableRecord, hop: Hop): { applied: Applied; forwarded: ForwardedRequest } {
+    const { call, from, request, server } = this.#start;
+    const { closer, gateways, marks, mesh } = this.#parts;
+    const sender = record.legs[from];
+    const forwarded = forwardRequest(record, from, request, hop);
+    if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
+    if (needsSubstitute(this.#start)) notePassed(record, from, server.request);
+    gateways.noteRequest(sender, server.flow);
+    const { connectedTo, peer, receiver, transport } = sourceOf(server.flow, sender, mesh);
+    const context = { ...forwarded, vias: request.vias, connectedTo, peer, receiver, transport };
+    return { applied: applyRequest(record, from, request, context), forwarded };
+  }
+
+  #open(sent: Written, flow: Flow): void {
+    const { call, server } = this.#start;
+    const { method } = server.request;
+    if (method === 'BYE') beginHangUp(this.#parts, this.#start);
+    const connection = connectionOf(call.record.legs[otherLeg(this.#start.from)]);
+    if (replacementAt(call.record, otherLeg(this.#start.from))) {
+      (call.waitingRequests ??= new Set()).add(this);
+      call.slot.change?.notify();
+    }
+    const mayBeEarly = mayFollowAnswer(call, server.request);
+    const user = {
+      response: (message: SipMessage): void => {
+        const answered = { text: sent.text, flow };
+        if (message.status !== 481) this.#receiveResponse(message, answered);
+        else if (mayBeEarly && method !== 'BYE' && !this.#parts.marks.isResumed(server.request))
+          this.#postpone();
+        else this.#receiveUnknown(message, answered);
+      },
+      failed: (cause: 'timeout' | 'transport'): void => {
+        if (this.#isInterrupted) return;
+        if (cause === 'timeout' || !this.#hold(sent, connection)) this.#failed(cause);
+      },
+      unusable: (success: SipMessage): void => {
+        if (!this.#isInterrupted) this.#endUnusable(success);
+      },
+    };
+    this.#parts.transactions.legs.inTurn(call.record.legs[otherLeg(this.#start.from)], flow, () => {
+      if (!this.#isInterrupted) this.#send(sent, flow, user);
+    });
+  }
+
+  #send(sent: Written, flow: Flow, user: ClientUser): void {
+    const { call, from, server } = this.#start;
+    const { method } = server.request;
+    const { absent, mesh, transactions } = this.#parts;
+    const client = { transactions, wheel: this.#runtime.wheel };
+    const isOffer = makesOffer(server.request);
+    const mayRetransmit = (): boolean =>
+      (!isOffer || this.#mayOffer()) && !mesh.hasLostLeaseInStall(call.record.shard);
+    const request = {
+      text: sent.text,
+      method,
+      branch: sent.branch,
+      flow,
+      account: call.transactions,
+      leg: call.record.legs[otherLeg(from)],
+      mayRetransmit,
+    };
+    const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
+
+    if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
+    if (isOffer && !this.#mayOffer()) return;
+    const to = otherLeg(from);
+    const standIn =
+      isOffer && hasReferrerLeft(call.record, to) && standInResponse(sent.text, call.record.legs[to]);
+    if (server.isCancelled) this.#failed('transport');
+    else if (standIn) user.response(standIn);
+    else if (absent.isHolding(call, to)) user.failed('transport');
+    else if (invite) invite.send(user);
+    else transactions.openClient(request, user);
+  }
+
+  /** The Contact of a pod that has lost the call would undo its re-home. The sender tries again at the next owner. */
+  #mayOffer(): boolean {
+    const { isTakenOver, phase } = this.#start.call;
+    if (!isTakenOver || phase.name !== 'finishing') return true;
+    this.#runtime.wheel.set(0, () => {
+      if (this.#start.server.tx.state !== 'accepted') this.interrupt();
+    });
+    return false;
+  }
+
+  /** Keeps a request that could not be sent until its receiver has connected again. False if it cannot be kept. */
+  #hold(sent: Written, connection: string): boolean {
+    const { call, server } = this.#start;
+    if (this.#wasHeld || server.request.method === 'BYE') return false;
+    this.#wasHeld = true;
+    const { absent, mesh } = this.#parts;
+    const to = otherLeg(this.#start.from);
+    const over = (isBack: boolean): void => {
+      // Only that pod knows whether the endpoint has connected to it again from the same port.
+      const mayBeBack = isBack || mesh.isAlive(call.record.legs[to].connectedTo);
+      if (!mayBeBack || call.phase.name === 'ended') this.#failed('transport');
+      else
+        this.#withNextHop((flow) => {
+          this.#open({ ...sent, text: viaOver(sent.text, flow.transport) }, flow);
+        });
+    };
+    const bytes = call.bytes + sent.text.length;
+    const untilMs = this.#runtime.monotonicMs() + PHONE_WAIT_MS;
+    return absent.hold(call, to, { bytes, connection, untilMs, over });
+  }
+
+  #receiveUnknown(response: SipMessage, sent: SentRequest): void {
+    const { call, from } = this.#start;
+    if (this.#isInterrupted) return;
+    judgeUnknown(this.#parts, { call, from, response }, (isPassedOn) => {
+      if (isPassedOn) this.#receiveResponse(response, sent);
+      else this.interrupt();
+    });
+  }
+
+  #receiveResponse(response: SipMessage, sent: SentRequest): void {
+    const { call, from } = this.#start;
+    if (this.#isInterrupted) {
+      this.#acceptLate(response);
+      return;
+    }
+    call.noteHeard(otherLeg(from));
+    if (response.status === 100) return;
+    if (makesOffer(response)) awaitOwner(this.#parts, call);
+    if (call.outbox.isWaiting) {
+      // The transaction reports any other response only once.
+      const mayRecur = response.status < 200 || acceptsInvite(response);
+      call.outbox[mayRecur ? 'admit' : 'add'](this.#receiveResponse.bind(this, response, sent));
+      return;
+    }
+    if (!acceptsInvite(response) || !this.#isOfFormerServer(response)) this.#take(response, sent);
+    // An endpoint repeats a 2xx that its former server can no longer acknowledge.
+    else this.#acceptLate(response);
+  }
+
+  #isOfFormerServer(response: SipMessage): boolean {
+    const { call, from, request } = this.#start;
+    return isReplaced(call.record, from, request) || isReplaced(call.record, otherLeg(from), response);
+  }
+
+  #take(response: SipMessage, sent: SentRequest): void {
+    const { call, from, server } = this.#start;
+    if (server.tx.state === 'accepted' && this.#parts.owedAnswers.takeRepeat(call, from, server, response))
+      return;
+    if (response.status >= 200) call.waitingRequests?.delete(this);
+    if (response.status === 500 && this.#mendOrder()) return;
+    const step = this.#logIn.next(response, sent);
+    if (step !== 'relay') this.#answerChallenge(step);
+    else if (makesOffer(response) && response.status < 300 && !this.#mayOffer()) this.#acceptLate(response);
+    else this.#settle(response, sent.flow);
+  }
+
+  #settle(response: SipMessage, onward: Flow): void {
+    const { deliverOtherwise, server } = this.#start;
+    if (!deliverOtherwise || !refusesOnlyRequest(response)) {
+      this.#passOn(response, onward);
+      return;
+    }
+    deliverOtherwise((isDelivered) => {
+      this.#forgetPassed();
+      if (isDelivered) this.#parts.responder.respond(server, 200);
+      else this.#passOn(response, onward);
+    });
+  }
+
+  #passOn(response: SipMessage, onward: Flow): void {
+    const { call, from, server } = this.#start;
+    const { gateways, writer } = this.#parts;
+    writer.edit(call, ({ legs }) => {
+      gateways.noteOwnResponse(legs[from], server.flow, response);
+      gateways.noteResponse(legs[otherLeg(from)], onward, response);
+    });
+    // Another phone may have rung since the request was sent.
+    entersDialog(this.#parts.writer, call, from, server.request);
+    this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
+      this.#deliver(asRelayed(translated));
+    });
+    if (call.phase.name === 'ended') this.#acceptLate(response);
+    if (response.method === 'BYE') this.#parts.closer.cancelEnd(call);
+    // A 2xx to an UPDATE proves nothing: some endpoints keep the old target.
+    if (acceptsInvite(response)) call.slot.offers?.answered(otherLeg(from));
+  }
+
+  /** Sends a request again with credentials and the next CSeq number (RFC 3261 §22.2), unless nobody waits for it any more. */
+  #answerChallenge(step: 'repeat' | 'refused'): void {
+    const { call, from, server } = this.#start;
+    const { request } = server;
+    if (
+      step === 'repeat' &&
+      !server.isCancelled &&
+      call.phase.name !== 'ended' &&
+      entersDialog(this.#parts.writer, call, from, request)
+    ) {
+      // The repeated request is another one to its receiver.
+      this.#parts.writer.edit(call, (record) => applyNoResponse(record, from, request));
+      this.#sendAgain();
+    } else if (request.method === 'BYE') {
+      this.#failed('transport');
+    } else {
+      this.#giveUp();
+      this.#refuse(403);
+    }
+  }
+
+  /** Acknowledges a 2xx to a re-INVITE whose sender will not, or whose call has ended (RFC 3261 §13.2.2.4). */
+  #acceptLate(response: SipMessage): void {
+    const { call, from } = this.#start;
+    if (isReplaced(call.record, otherLeg(from), response)) return;
+    if (acceptsInvite(response)) this.#parts.requests.acknowledge(call, otherLeg(from), response);
+  }
+
+  #deliver(response: SipMessage): void {
+    const { call, server } = this.#start;
+    if (response.status >= 300) this.#noteRefusal();
+    const { text, applied } = this.#translate(response);
+    if (response.status >= 200) noteResult(call, otherLeg(this.#start.from), server.request, response.status);
+    if (applied.completesOfferAnswer && this.#parts.sites.exist)
+      this.#parts.writer.change(call, (record) => (record.negotiatedMs = this.#runtime.wallMs()), 'local');
+    const deliver = (): void => {
+      this.#parts.transactions.respond(server, response.status, text);
+      if (call.record.passed && response.status >= 200) this.#forgetPassed();
+    };
+    if (applied.ends) {
+      deliver();
+      if (response.status === 481) this.#parts.lateByes.note(call, otherLeg(this.#start.from));
+      if (server.request.method === 'BYE') this.#parts.closer.close(call, 'bye');
+      else this.#endUnknown();
+    } else if (call.phase.name === 'ringing') {
+      deliver();
+    } else {
+      this.#parts.writer.saveApplied(call, applied, deliver);
+      if (acceptsInvite(response) && applied.completesOfferAnswer)
+        this.#parts.owedAnswers.sent(call, this.#start.from, server.flow);
+    }
+  }
+
+  #noteRefusal(): void {
+    const { call, from, request } = this.#start;
+    this.#parts.media.refused(call, request);
+    this.#parts.writer.edit(call, (record) => {
+      noteFailedRefer(record, from, request);
+    });
+  }
+
+  #sendAgain(): void {
+    const { call, from, request } = this.#start;
+    // The leg of the new server would take the CSeq and the source of the old one's request.
+    if (isReplaced(call.record, from, request)) this.#refuse(statusOfWait(request));
+    else this.#withNextHop(this.#forward.bind(this));
+  }
+
+  /** Deals with a 500 that is due to the CSeq of this pod, not to the sender's request; false if there is no sign of that. */
+  #mendOrder(): boolean {
+    const { call, from, server } = this.#start;
+    const { mesh, responder } = this.#parts;
+    const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
+    const { id, shard } = call.record;
+    const remedy = remedyFor500(call, sent, {
+      hasLease: this.#parts.reachability.isOnlySender(call.record, otherLeg(from)),
+      hasEnded: mesh.hasEnded(shard, id),
+    });
+    if (remedy === undefined) return false;
+    this.#giveUp();
+    if (remedy === 'refuse') {
+      responder.respond(server, 491);
+    } else if (remedy === 'confirm') {
+      responder.respond(server, 200);
+      if (call.phase.name !== 'ended') this.#parts.closer.close(call, 'bye');
+    } else if (remedy === 'repeat') {
+      this.#sendAgain();
+    } else {
+      if (server.request.method === 'BYE') this.#parts.closer.cancelEnd(call);
+      call.needsLease = true;
+      this.#postpone();
+    }
+    return true;
+  }
+
+  #postpone(): void {
+    this.#giveUp();
+    this.#parts.transactions.abandon(this.#start.server);
+    this.#start.postpone();
+  }
+
+  /** Makes an endpoint's response into the other one's, and applies it to the record. */
+  #translate(response: SipMessage): { text: string; applied: Applied } {
+    const { call, from, request, back } = this.#start;
+    const exchange = { response, request, vias: request.vias };
+    const nowMs = this.#runtime.wallMs();
+    return this.#parts.writer.edit(call, (record) => {
+      const text = this.#withOwnAllow(
+        from,
+        response,
+        forwardResponse(record, otherLeg(from), exchange, back),
+      );
+      return { text, applied: applyResponse(record, otherLeg(from), exchange, { text, nowMs }) };
+    });
+  }
+
+  /** An endpoint goes by the last Allow that it has got. */
+  #withOwnAllow(to: LegIndex, given: SipMessage, text: string): string {
+    return given.has(H.Allow)
+      ? allowingTransfers(this.#parts.knownTargets, this.#start.call, to, text)
+      : text;
+  }
+
+  #failed(cause: 'timeout' | 'transport'): void {
+    const { call, from, server } = this.#start;
+    const { method } = server.request;
+    this.#giveUp();
+    if (method !== 'BYE' && !server.isCancelled) noteResult(call, otherLeg(from), server.request, 408);
+    if (method === 'BYE') {
+      finishUndelivered(this.#parts, this.#start, cause);
+    } else if (cause === 'timeout' && method !== 'INVITE') {
+      // RFC 4320 §4.2: no 408 to a non-INVITE request; its sender has given up by now.
+      this.#parts.transactions.abandon(server);
+    } else {
+      this.#refuse(cause === 'timeout' ? 408 : 503);
+    }
+  }
+
+  #refuse(status: number): void {
+    const { server } = this.#start;
+    this.#parts.responder.respond(server, server.isCancelled ? 487 : status);
+  }
+
+  /** Ends a call on both legs: one endpoint has changed the session, and the other one cannot be shown how. */
+  #endUnusable({ cseq }: SipMessage): void {
+    const { call, from, server } = this.#start;
+    const { requests, responder } = this.#parts;
+    requests.acknowledge(call, otherLeg(from), { cseq });
+    responder.respond(server, 502);
+    if (call.phase.name !== 'ended') this.#parts.closer.hangUp(call, { cause: 'lost', reason: UNUSABLE });
+  }
+
+  #endUnknown(): void {
+    this.#parts.lateByes.note(this.#start.call, otherLeg(this.#start.from));
+    this.#parts.closer.close(this.#start.call, 'left', UNKNOWN);
+  }
+
+  /** The other endpoint will not answer this request. */
+  #giveUp(): void {
+    const { call, from, server } = this.#start;
+    const { changed } = this.#parts.writer.edit(call, (record) =>
+      applyNoResponse(record, from, server.request),
+    );
+    call.waitingRequests?.delete(this);
+    this.#parts.media.refused(call, server.request);
+    if (changed) this.#parts.writer.save(call);
+    this.#forgetPassed();
+  }
+
+  #forgetPassed(): void {
+    const { call, from, server } = this.#start;
+    const { writer } = this.#parts;
+    const hasChanged = writer.edit(call, (record) => forgetPassed(record, from, server.request));
+    if (hasChanged && call.phase.name === 'up') writer.save(call);
+  }
+}
+
+/** 408 and 481 say that the dialog is gone (RFC 3261 §12.2.1.2). */
+function refusesOnlyRequest({ status }: SipMessage): boolean {
+  return status >= 400 && status !== 408 && status !== 481;
+}
+
+/**
+ * What to do about a 500, by which an endpoint rejects a CSeq below its last one (RFC 3261 §12.2.2). A later request of this pod may have
+ * overtaken this one; without the lease, also one of a new owner (protocol §4). Undefined if the sender gets the 500.
+ */
+function remedyFor500(
+  call: Call,
+  passed: PassedRequest,
+  { hasEnded, hasLease }: Ownership,
+): Remedy | undefined {
+  const { phase, record } = call;
+  const { cseq, from, request } = passed;
+  const ended = request.method === 'BYE' ? 'confirm' : undefined;
+  if (phase.name === 'ended') return ended;
+  if (phase.name === 'ringing') return undefined;
+  const isLast = nextCSeq(record.legs[otherLeg(from)], record.epoch) === cseq + 1;
+  if (isLast && hasEnded) return ended;
+  if (isLast && hasLease) return undefined;
+  if (makesOffer(request)) return 'refuse';
+  return hasLease || hasEnded || mayBeOwnFault(call, passed)
+    ? repeatUnlessOutdated(record, passed)
+    : 'postpone';
+}
+
+/** Without the lease, only a second 500 tells a new owner from a datagram that this pod's next one has overtaken. */
+function mayBeOwnFault({ phase, record }: Call, { cseq, from, sendings }: PassedRequest): boolean {
+  return phase.name === 'up' && sendings === 1 && record.legs[otherLeg(from)].localCSeq > cseq;
+}
+
+function repeatUnlessOutdated(
+  record: DialogRecord,
+  { from, request, sendings }: PassedRequest,
+): Remedy | undefined {
+  // The state in a NOTIFY must not replace a newer one.
+  const isOutdated = request.method === 'NOTIFY' && record.legs[from].remoteCSeq > request.cseq;
+  return isOutdated || sendings >= MAX_SENDINGS ? undefined : 'repeat';
+}
+
+/**
+ * Whether a request waits until a standby has it. The next owner would take its retransmission for a new request, or could not answer it.
+ * A BYE never waits, since its timeout does no harm.
+ */
+function needsCopy(start: ExchangeStart): boolean {
+  const { phase, record } = start.call;
+  const { method } = start.server.request;
+  if (phase.name !== 'up' || record.subscription || method === 'BYE') return false;
+  return method === 'INVITE' || CARRIED_OUT_ONCE.has(method) || !reachesNextOwner(start);
+}
+
+/** Whether the next owner would have to answer a request unasked. It finds offers among the open requests. */
+function needsSubstitute(start: ExchangeStart): boolean {
+  const { phase, record } = start.call;
+  const { flow, request } = start.server;
+  if (request.method === 'BYE' && flow.transport === 'UDP') return false;
+  return phase.name === 'up' && !record.subscription && !makesOffer(request) && !reachesNextOwner(start);
+}
+
+/** Whether the sender repeats a request to an address that outlives this pod. */
+function reachesNextOwner({ call, from, server }: ExchangeStart): boolean {
+  return server.flow.transport === 'UDP' && hasStableContact(call.record.legs[from]);
+}
+
+/** Lets the outbox of a call wait a moment if this pod may have lost the call during a pause, and is about to learn that. */
+function awaitOwner({ mesh, runtime }: InDialogExchangeParts, { outbox, phase, record }: Call): void {
+  if (outbox.isWaiting || phase.name !== 'up' || !mesh.hasLostLeaseInStall(record.shard)) return;
+  outbox.after(
+    (done) => runtime.wheel.set(OWNER_CHECK_MS, done),
+    () => undefined,
+  );
+}
+
+/** A BYE is about to be passed on. Its sender must not wait for a site that is probably dead. */
+function beginHangUp(
+  { closer, responder, reachability }: InDialogExchangeParts,
+  { call, from, server }: Bye,
+): void {
+  closer.beginEnd(call);
+  if (reachability.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
+}
+
+/** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
+function finishUndelivered(
+  { closer, reachability, requests, responder }: InDialogExchangeParts,
+  { call, from, server }: Bye,
+  cause: 'timeout' | 'transport',
+): void {
+  const { record } = call;
+  responder.respond(server, 200);
+  if (!endsCall(record, server.request)) return;
+  call.slot.clear();
+  // An end would win over the call that the caller may have with a new server by now (protocol §11).
+  if (call.phase.name === 'ending' && reachability.mayBeTakenOver(record)) {
+    closer.finishUnderLease(call);
+    return;
+  }
+  requests.hangUp(call, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
+  closer.close(call, 'unreachable');
+}

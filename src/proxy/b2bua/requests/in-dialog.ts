@@ -1,0 +1,220 @@
+import { applyRequest } from '../../../dialog/apply.ts';
+import { hasReferrerLeft } from '../../../dialog/either-leg.ts';
+import { forwardRequest } from '../../../dialog/forward-request.ts';
+import { withBranch } from '../../../dialog/hop.ts';
+import { ANY_REFER, legOfRequest } from '../../../dialog/in-dialog-check.ts';
+import { allows } from '../../../dialog/peer-capabilities.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
+import { noteRemoteCSeq } from '../../../dialog/skipped-cseqs.ts';
+import { keyPressIn, MAGIC_COOKIE, type SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import type { OwedAnswers } from '../../calls/owed-answers.ts';
+import type { OwedResponses } from '../../calls/owed-responses.ts';
+import type { ReplacedCalls } from '../../calls/replaced-calls.ts';
+import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { MediaSessions } from '../../media/media-sessions.ts';
+import type { NextHops } from '../../routing/next-hop/next-hop.ts';
+import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
+import type { ServerHandle } from '../../transactions/handles.ts';
+import { requestHash } from '../../transactions/request-hash.ts';
+import type { Transactions } from '../../transactions/transactions.ts';
+import { sourceOf, type Flow, type Send } from '../../transport/flow.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import type { InDialogExchange } from './in-dialog-exchange.ts';
+import { type ExchangeStart, type OtherDelivery } from './in-dialog-exchange.ts';
+import { statusOfRefusal } from './refused-request.ts';
+import type { ConsentTaker, ReceivedRequest, ReferTaker } from './request-takers.ts';
+import type { Responder } from './responder.ts';
+import type { ReconnectedCallers } from './reconnected-callers.ts';
+
+/** A re-INVITE gets its 100 as late as RFC 3261 §17.2.1 allows, in ms: until then, its sender would repeat it to a pod that has restarted. */
+const TRYING_MS = 200;
+
+export interface InDialogParts {
+  readonly consents: ConsentTaker;
+  readonly formerLegs: FormerLegs;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newExchange: (start: ExchangeStart) => InDialogExchange;
+  readonly nextHops: NextHops;
+  readonly owedAnswers: OwedAnswers;
+  readonly owedResponses: OwedResponses;
+  readonly reconnected: ReconnectedCallers;
+  readonly referrals: ReferTaker;
+  readonly replaced: ReplacedCalls;
+  readonly responder: Responder;
+  readonly send: Send;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
+}
+
+/** A request of one of the endpoints. */
+type OwnRequest = ReceivedRequest & { readonly from: LegIndex };
+
+/** Takes the requests inside dialogs: refuses those that may not pass, passes on each ACK, and starts an exchange for any other. */
+export class InDialogRequests {
+  readonly #runtime: Runtime;
+  readonly #parts: InDialogParts;
+
+  constructor(runtime: Runtime, parts: InDialogParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Takes a request of a call that this pod acts for. `postpone` is called if only the holder of the lease can do that. */
+  receive(call: Call, request: SipMessage, flow: Flow, postpone: () => void): void {
+    if (call.phase.name !== 'finishing') call.needsLease = false;
+    const from = legOfRequest(call.record, request);
+    if (from !== undefined) {
+      call.noteHeard(from);
+      call.rehomed?.requested(from, request, flow);
+    }
+    if (request.method === 'ACK') {
+      if (from !== undefined) this.#acknowledge(call, from, request, flow);
+      else this.#runtime.metrics.drops.inc({ reason: 'stray_ack' });
+      return;
+    }
+    const back = from === undefined ? flow : this.#parts.gateways.fromLeg(call.record.legs[from], flow);
+    const server = this.#parts.transactions.openServer(request, back, call.transactions);
+    if (!server) return;
+    if (flow.via !== undefined && from !== undefined) this.#parts.owedResponses.watch(call, from, server);
+    this.#take({ call, from, server, postpone });
+  }
+
+  #take(received: ReceivedRequest): void {
+    const { call, from, postpone, server } = received;
+    const { request } = server;
+    const passOn = (sender: LegIndex): void => {
+      this.#passOn({ call, from: sender, server, postpone });
+    };
+    const mayConcern =
+      call.record.transfer ?? (request.method === 'SUBSCRIBE' || ANY_REFER.test(request.method));
+    if (mayConcern && this.#parts.referrals.take(received, passOn)) return;
+    if (from === undefined)
+      this.#parts.responder.respond(server, this.#parts.formerLegs.answer(call, request));
+    else passOn(from);
+  }
+
+  /** Passes a request on to the other endpoint, if the call can take it. */
+  #passOn(received: OwnRequest): void {
+    const { call, from, server } = received;
+    const { consents, responder } = this.#parts;
+    const { request } = server;
+    if (request.method === 'INVITE') {
+      this.#runtime.wheel.set(TRYING_MS, sayTrying.bind(undefined, responder, server));
+      this.#parts.reconnected.watch(call, from, server);
+    }
+    const refusal =
+      statusOfRefusal(this.#parts.writer, call, from, request) ?? call.slot.refusal(from, request);
+    if (refusal !== undefined) {
+      responder.respond(server, refusal);
+      return;
+    }
+    call.slot.offers?.reached(from, request);
+    if (consents.isConsent(call, from, request)) {
+      consents.receive(call, from, request, (status) => {
+        responder.respond(server, status);
+      });
+      return;
+    }
+    if (request.method === 'INFO') playKey(this.#parts, received, this.#relay.bind(this, received));
+    else this.#relay(received);
+  }
+
+  #relay({ call, from, server, postpone }: OwnRequest, deliverOtherwise?: OtherDelivery): void {
+    const { listeners, media, newExchange, referrals, replaced, responder } = this.#parts;
+    const { request } = server;
+    const leg = call.record.legs[from];
+    const back = listeners.hop(leg.listener, leg.transport);
+    if (!back) {
+      responder.respond(server, 503);
+      return;
+    }
+    media.translate(call, from, request, (translated) => {
+      const start = (referTo?: string): void => {
+        newExchange({
+          call,
+          from,
+          server,
+          postpone,
+          back,
+          referTo,
+          deliverOtherwise,
+          request: translated,
+        }).start();
+      };
+      if (request.method !== 'REFER') start();
+      else
+        call.outbox.after<string | undefined>(replaced.translate.bind(replaced, translated), (referTo) => {
+          start(referTo ?? referrals.referToFor(call, from, translated));
+        });
+    });
+  }
+
+  #acknowledge(call: Call, from: LegIndex, given: SipMessage, flow: Flow): void {
+    const { listeners, media, mesh, nextHops, writer, send } = this.#parts;
+    media.translate(call, from, given, (ack) => {
+      call.outbox.after<Flow>(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), (onward) => {
+        const hop = listeners.hop(onward.listener, onward.transport);
+        if (!hop) return;
+        if (from === 0) this.#parts.owedAnswers.noteAck(call);
+        // So that its receiver recognises a repeat (RFC 3261 §16.11).
+        const branch = MAGIC_COOKIE + requestHash(given);
+        const { applied, text } = writer.edit(call, (record) => {
+          const forwarded = forwardRequest(record, from, ack, withBranch(hop, branch));
+          this.#parts.gateways.noteRequest(record.legs[from], flow);
+          const { connectedTo, peer, receiver, transport } = sourceOf(flow, record.legs[from], mesh);
+          const context = { ...forwarded, vias: [], connectedTo, peer, receiver, transport };
+          return { applied: applyRequest(record, from, ack, context), text: forwarded.text };
+        });
+        call.slot.offers?.reached(from, ack);
+        writer.saveApplied(call, applied, () => {
+          if (!call.record.transfer || !hasReferrerLeft(call.record, otherLeg(from))) send(onward, text);
+          if (call.repeats) this.#parts.owedAnswers.review(call);
+        });
+      });
+    });
+  }
+}
+
+function sayTrying(responder: Responder, server: ServerHandle): void {
+  if (server.tx.state === 'proceeding' && server.tx.response === '') responder.respond(server, 100);
+}
+
+/** Has the relay play the key in an INFO to a server with `dtmf: RFC4733`. Calls `passOn` if the server has to get the INFO itself. */
+function playKey(
+  { knownTargets, media, responder, writer }: InDialogParts,
+  { call, from, server }: Pick<ExchangeStart, 'call' | 'from' | 'server'>,
+  passOn: (deliverOtherwise?: OtherDelivery) => void,
+): void {
+  const { record, servers } = call;
+  const to = otherLeg(from);
+  const { sharedSource, target } = record.legs[to];
+  const settings = sharedSource === '' ? servers[to]?.settings : knownTargets.named(target);
+  const takesEvents = settings?.dtmf === 'RFC4733' && /telephone-event/i.test(record.legs[to].sdpOriginal);
+  const key = takesEvents ? keyPressIn(server.request) : undefined;
+  if (!key) {
+    passOn();
+    return;
+  }
+  // During a pause in the audio, the INFO is the faster way, if the server takes it.
+  const mayWait = record.legs[to].allow !== '' && !allows(record.legs[to], 'INFO');
+  media.play(call, { from, key, mayWait }, (isPlayed) => {
+    if (!isPlayed) {
+      passOn(mayWait ? undefined : media.play.bind(media, call, { from, key, mayWait: true }));
+      return;
+    }
+    responder.respond(server, 200);
+    if (call.phase.name === 'up')
+      writer.change(call, ({ legs }) => {
+        noteRemoteCSeq(legs[from], server.request.cseq);
+      });
+  });
+}

@@ -1,0 +1,133 @@
+import { noteFailedAttempt } from '../../../dialog/billing.ts';
+import { startCall, type LegStart } from '../../../dialog/call-start.ts';
+import type { LegHop } from '../../../dialog/hop.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
+import { SECRET_DIGITS } from '../../../dialog/token.ts';
+import type { ProxyConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import type { SipMessage } from '../../../sip/index.ts';
+import type { RandomSource, Runtime } from '../../base/runtime.ts';
+import { headersForCdr } from '../../cdr/cdr-extras.ts';
+import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { RouteTable } from '../../routing/routes/routes.ts';
+import type { ServerHandle } from '../../transactions/handles.ts';
+import { legAt } from '../../transport/flow.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import type { RequestTargets } from './request-targets.ts';
+
+/** How a call or subscription starts, besides its request. */
+export interface NewCall {
+  targets: RequestTargets;
+  shard: string;
+  /** Set if the pod has given up the shard since the request came: the epoch in which it owned it. */
+  epoch?: number | undefined;
+  /** Id of the new dialog, from `mintToken`. */
+  id: string;
+  /** This pod's address as the caller sees it. */
+  callerHop: LegHop;
+  /** The callee may have had an INVITE with this Call-ID from a pod that died, and would reject another one (RFC 3261 §8.2.2.2). */
+  isResumed: boolean;
+  /** Called when the call has ended, or has moved to another pod. */
+  left: () => void;
+}
+
+/** What the record of a call is made from. */
+export type RecordStart = Pick<NewCall, 'epoch' | 'id' | 'isResumed' | 'shard'> & {
+  targets: Pick<RequestTargets, 'current'>;
+};
+
+/** A Call-ID and a From tag for a target that must not see those of the sender. */
+export function newMask(random: RandomSource): { callId: string; tag: string } {
+  return { callId: random.hex(32), tag: random.hex(16) };
+}
+
+/** `newRecord` with the services of a pod. */
+export type NewRecord = (
+  source: Pick<ServerHandle, 'flow' | 'request'>,
+  start: RecordStart,
+) => EditableRecord;
+
+export interface NewCallParts {
+  readonly config: ProxyConfig;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly routes: RouteTable;
+}
+
+/** Creates the record of the dialog that a request begins. */
+export function newRecord(
+  { clock, random, wallMs }: Runtime,
+  { config, gateways, knownTargets, listeners, mesh, routes }: NewCallParts,
+  { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
+  { epoch, id, shard, targets, isResumed }: RecordStart,
+): EditableRecord {
+  const destination = targets.current;
+  const callerLeg = legAt(flow, mesh.pod);
+  noteSender(callerLeg, knownTargets.senderOf(request, flow));
+  callerLeg.serverName = flow.serverName;
+  gateways.locate(callerLeg, flow);
+  const [firstHop] = destination.hops;
+  const record = startCall({
+    ...destination,
+    invite: request,
+    id,
+    secrets: [random.hex(SECRET_DIGITS), random.hex(SECRET_DIGITS)],
+    shard,
+    epoch: epoch ?? epochOf(shard, mesh),
+    pod: mesh.pod,
+    callerLeg,
+    calleeLeg: firstHop ?? callerLeg,
+    requestUri: (firstHop ?? request).requestUri,
+    nowMs: wallMs(),
+    mask: isResumed || needsMask(config, request) ? newMask(random) : undefined,
+  });
+  record.legs[0].stableContact = knownTargets.contactOf(record.legs[0].target, flow.listener);
+  if (listeners.contacts.size > 0) listeners.noteContacts(record);
+  record.legs[0].gateway = gateways.ofCaller(flow, record.legs[0]);
+  // No route has read a call to a phone.
+  if (destination.target === '') record.numbers ??= routes.dialings.read(request, flow).numbers;
+  if (config.cdr?.headers) record.cdrHeaders = headersForCdr(request, config.cdr.headers);
+  record.clock = clock.stamp;
+  return record;
+}
+
+function noteSender(leg: LegStart, sender: TargetConfig | undefined): void {
+  leg.target = sender?.name ?? '';
+  if (sender?.sources) leg.sharedSource = leg.peer.address;
+}
+
+/** Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by. */
+function needsMask({ topologyHiding }: ProxyConfig, { fromTag }: SipMessage): boolean {
+  return topologyHiding.callId === 'mask' || fromTag === '';
+}
+
+/** A call that is begun again keeps the past that its CDR tells. */
+export function continueRecord(former: DialogRecord, nowMs: number, record: EditableRecord): void {
+  const { attempts, createdMs, formerPods, isBetweenAttempts, legs, ringMs } = former;
+  const callee = {
+    ...record.legs[1],
+    localCSeq: legs[1].localCSeq,
+    peer: legs[1].peer,
+    target: legs[1].target,
+  };
+  const interrupted: EditableRecord = {
+    ...record,
+    attempts,
+    createdMs,
+    isBetweenAttempts,
+    legs: [record.legs[0], callee],
+  };
+  noteFailedAttempt(interrupted, { outcome: 'failover', status: 487 }, nowMs);
+  record.attempts = interrupted.attempts;
+  record.createdMs = createdMs;
+  record.ringMs = ringMs;
+  record.formerPods = formerPods;
+}
+
+/** The epoch of a shard's owner; 0 without one. */
+export function epochOf(shard: string, mesh: MeshView): number {
+  return mesh.ownerOf(shard)?.epoch ?? 0;
+}

@@ -1,0 +1,255 @@
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
+import { NO_SITE } from '../../../policy/sites/view.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Sites } from '../../base/sites.ts';
+import type { ServerCalls } from '../../calls/server-calls.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodInbox } from '../../cluster/pod-inbox.ts';
+import { REACH_TABLE_LEVEL, type PodMessage } from '../../cluster/pod-message.ts';
+import type { ReachTable } from '../../cluster/reach/reach-table.ts';
+import type { ServerNote } from '../../cluster/server-messages.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../../routing/targets/server.ts';
+import type { Servers } from '../../routing/targets/servers.ts';
+
+/** Delay before a pod sends changes to the others, in ms. */
+const ROUND_MS = 100;
+/** A pod sends unchanged notes again after this time, in ms. */
+const REPEAT_MS = 1_000;
+/** How long the notes of a living pod are valid, in ms. */
+const TTL_MS = 3_000;
+/** How long a server that has left its target is kept without calls, in ms: its last ones may be on their way between pods. */
+const LINGER_MS = 1_000;
+
+/** What another pod has said last. */
+interface Heard {
+  readonly boot: string;
+  readonly atMs: number;
+  readonly shards: readonly string[];
+  readonly notes: ReadonlyMap<Server, ServerNote>;
+}
+
+export interface ServerAnnouncementsParts {
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly reach: ReachTable;
+  readonly reachability: Reachability;
+  readonly serverCalls: ServerCalls;
+  readonly servers: Servers;
+  readonly sites: Sites;
+}
+
+/** Tells the other pods how many calls this one has at each server, sums up what they tell, and finds the servers that no pod hears. */
+export class ServerAnnouncements {
+  readonly #runtime: Runtime;
+  readonly #parts: ServerAnnouncementsParts;
+  readonly #rounds: RepeatedTask;
+  readonly #heard = new Map<string, Heard>();
+  /** The servers with calls on other pods. */
+  #counted: ReadonlySet<Server> = new Set();
+  /** Since when servers that have left their targets have had no calls. */
+  #idleSince: ReadonlyMap<Server, number> = new Map();
+  #hasChanged = false;
+  #sent = { atMs: -Infinity, wasEmpty: true };
+
+  constructor(runtime: Runtime, parts: ServerAnnouncementsParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    const changed = (): void => {
+      this.#hasChanged = true;
+      this.#rounds.wake();
+    };
+    parts.inbox.on('servers', this.#learn.bind(this));
+    parts.serverCalls.onChange(changed);
+    parts.servers.onAnnouncement(changed);
+    parts.mesh.onAlive(changed);
+    parts.reach.onChange((_key, pod) => {
+      if (pod !== parts.mesh.pod && parts.servers.probes.unanswering.size > 0) this.#rounds.wake();
+    });
+    if (parts.sites.exist) parts.servers.onChange(changed);
+  }
+
+  /** Takes the notes of another pod. A server that has calls there is known here from now on, even if no target lists it. */
+  #learn(pod: string, { notes, shards }: PodMessage & { kind: 'servers' }): void {
+    const { mesh, servers } = this.#parts;
+    const known = new Map<Server, ServerNote>();
+    for (const note of notes) {
+      const { calls, hasAnswered, target } = note;
+      const server =
+        calls > 0 && this.#concernsSite(pod, note)
+          ? servers.ofCall(target, note, () => pathIn(note), note)
+          : servers.get(target, note, note);
+      if (!server) continue;
+      server.hasAnswered ||= hasAnswered;
+      known.set(server, note);
+    }
+    this.#heard.set(pod, { boot: mesh.bootOf(pod), atMs: this.#runtime.monotonicMs(), shards, notes: known });
+    this.#sumUp();
+    this.#rounds.wake();
+  }
+
+  /** Of the servers that another site has calls at, this one needs to know its own, and those at which it may join a conference. */
+  #concernsSite(pod: string, { address, site, target }: ServerNote): boolean {
+    const { servers, sites } = this.#parts;
+    if (sites.isLocal(pod) || site === sites.own) return true;
+    return site !== NO_SITE && sites.reaches(site, address) && servers.hasTarget(target);
+  }
+
+  /** Sends the current notes to one pod. */
+  tell(pod: string): void {
+    const announcements = this.#announcements();
+    // Those notes must be withdrawn even if the calls end before the next round.
+    if (announcements.notes.length > 0) this.#sent.wasEmpty = false;
+    this.#parts.peers.send(pod, announcements);
+  }
+
+  /** Returns whether another round is needed. */
+  #round(): boolean {
+    this.#announce();
+    this.#sumUp();
+    this.#forgetIdle();
+    const isRepeated = !this.#sent.wasEmpty && this.#parts.mesh.alivePods().length > 0;
+    return isRepeated || this.#heard.size > 0 || this.#idleSince.size > 0;
+  }
+
+  #announce(): void {
+    const nowMs = this.#runtime.monotonicMs();
+    if (!this.#hasChanged && nowMs - this.#sent.atMs < REPEAT_MS) return;
+    this.#hasChanged = false;
+    const announcements = this.#announcements();
+    const isEmpty = announcements.notes.length === 0;
+    if (isEmpty && this.#sent.wasEmpty) return;
+    this.#parts.peers.broadcastToCurrent(announcements);
+    this.#sent = { atMs: nowMs, wasEmpty: isEmpty };
+  }
+
+  #announcements(): PodMessage & { kind: 'servers' } {
+    const { mesh, serverCalls, servers, sites } = this.#parts;
+    // Other sites cannot find out the state of these by themselves.
+    const troubled = sites.exist ? [...servers.troubled].filter(({ site }) => site === sites.own) : [];
+    // Nor can they tell the death of these from the loss of their own uplink.
+    const common = sites.exist
+      ? [...this.#counted].filter(({ otherCalls, site }) => site === NO_SITE && otherCalls > 0)
+      : [];
+    const noted = new Set([...serverCalls.busy, ...servers.probes.unanswering, ...troubled, ...common]);
+    const notes = [...noted].map((server) => noteOf(server, servers));
+    return { kind: 'servers', notes, shards: [...mesh.ownedShards()] };
+  }
+
+  #sumUp(): void {
+    const { servers, reachability } = this.#parts;
+    const counted = new Set<Server>();
+    for (const server of this.#counted) server.otherCalls = 0;
+    for (const [pod, heard] of this.#heard) if (!this.#isValid(pod, heard)) this.#heard.delete(pod);
+    for (const { notes } of this.#heard.values())
+      for (const [server, { calls }] of notes) {
+        server.otherCalls += calls;
+        counted.add(server);
+      }
+    for (const server of new Set([...this.#counted, ...counted]))
+      if (server.isRemote) this.#takeState(server);
+    this.#counted = counted;
+    for (const server of servers.probes.unanswering) {
+      const isTelling = servers.probes.isSilent(server) && !reachability.isPartitioned(server);
+      servers.setLost(server, isTelling && !this.#answersOthers(server));
+    }
+  }
+
+  /** Only the living pods of its own site say whether a remote server drains or is lost. */
+  #takeState(server: Server): void {
+    const { servers, reachability } = this.#parts;
+    const notes = reachability.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
+    servers.setTold(server, {
+      drainCause: notes.map(({ drainCause }) => drainCause).find(isDrainCause),
+      isLost: notes.some(({ isLost }) => isLost),
+    });
+  }
+
+  /** The calls of a dead pod count with it until other pods take its shards. */
+  #isValid(pod: string, { atMs, boot, shards }: Heard): boolean {
+    const { mesh } = this.#parts;
+    if (mesh.isAlive(pod)) return mesh.bootOf(pod) === boot && this.#runtime.monotonicMs() - atMs < TTL_MS;
+    return shards.length > 0 && shards.every((shard) => mesh.ownerOf(shard)?.pod === pod);
+  }
+
+  /** A server that another pod still hears is not lost: the fault is on the way from this one. */
+  #answersOthers(server: Server): boolean {
+    const { mesh, peers, reachability } = this.#parts;
+    return mesh.alivePods().some((pod) => {
+      const hears = this.#hears(pod, server);
+      if (reachability.isNear(pod) || reachability.isAt(server, pod))
+        return !peers.isOutdated(pod) && hears !== false;
+      // Another site has its own config, and may not probe the server at all.
+      return (
+        server.site === NO_SITE &&
+        hears === true &&
+        this.#heard.get(pod)?.notes.get(server)?.isAnswering === true
+      );
+    });
+  }
+
+  /** Undefined if a pod has not said. Before 0.7, it says so in its notes instead of the table. */
+  #hears(pod: string, server: Server): boolean | undefined {
+    const { peers, reach, servers } = this.#parts;
+    if (peers.isOutdated(pod, REACH_TABLE_LEVEL)) {
+      const note = this.#heard.get(pod)?.notes.get(server);
+      return note && !note.isUnanswered;
+    }
+    const entries = servers.probes.rowsOf(server).flatMap(({ key }) => reach.entryOf(pod, key) ?? []);
+    return entries.length === 0 ? undefined : entries.some(({ state }) => state === 'reached');
+  }
+
+  #forgetIdle(): void {
+    const { servers } = this.#parts;
+    const nowMs = this.#runtime.monotonicMs();
+    const idleSince = new Map<Server, number>();
+    for (const server of servers.unlisted) {
+      if (server.calls > 0) continue;
+      const sinceMs = this.#idleSince.get(server) ?? nowMs;
+      if (nowMs - sinceMs < LINGER_MS) idleSince.set(server, sinceMs);
+      else servers.remove(server);
+    }
+    this.#idleSince = idleSince;
+  }
+}
+
+function noteOf(server: Server, servers: Servers): ServerNote {
+  const isUnanswered = servers.probes.unanswering.has(server);
+  const { hasAnswered, identity, ownCalls: calls, paths, site } = server;
+  const { via = '', address: reached } = paths[0] ?? {};
+  const { serverName = '', transport = 'UDP' } = reached ?? {};
+  const isAtHome = site !== NO_SITE && !server.isRemote;
+  return {
+    ...identity,
+    via,
+    transport,
+    serverName,
+    calls,
+    isUnanswered,
+    isAnswering: servers.probes.has(server) && !isUnanswered,
+    hasAnswered,
+    isLost: isAtHome && server.isLost,
+    drainCause: isAtHome ? (server.drainCause ?? '') : '',
+  };
+}
+
+function isDrainCause(word: string): word is DrainCause {
+  return Object.hasOwn(DRAIN_CAUSES, word);
+}
+
+function pathIn({ address, port, serverName, site, transport, via }: ServerNote): ServerPath {
+  return {
+    via,
+    address: {
+      address,
+      port,
+      transport,
+      ...(serverName !== '' && { serverName }),
+      ...(site !== NO_SITE && { site }),
+    },
+    calls: { rewrites: [], stableContact: undefined },
+  };
+}

@@ -1,0 +1,199 @@
+import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
+import { withTokenOf } from '../../../dialog/hop.ts';
+import type { EditableRecord } from '../../../dialog/record.ts';
+import { decodeRecord } from '../../../dialog/snapshot.ts';
+import type { Dialling, JoinedLeg } from '../../../dialog/transfer-record.ts';
+import { sdpOf, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { InheritedCallee } from '../../calls/inherited-callee.ts';
+import type { Run } from '../../calls/operation-run.ts';
+import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { CallEnd } from '../../cdr/cdr.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { PartyReport } from '../../cluster/pod-message.ts';
+import type { RouteTable } from '../../routing/routes/routes.ts';
+import type { LeftParties } from './left-parties.ts';
+import { answeredParty, INTERRUPTED, type Party, type PartyAnswer, type StoredParty } from './party.ts';
+import { untilCopied, type RunningTransfer, type RunningTransferParts } from './running-transfer.ts';
+
+/** A party that has picked up waits longer than this for its ACK, in ms (RFC 3261 §13.3.1.4). */
+const ACK_PATIENCE_MS = 30_000;
+
+export interface InheritedPartyParts extends RunningTransferParts {
+  readonly endJoinedCall: (joined: JoinedLeg) => void;
+  readonly leftParties: LeftParties;
+  readonly mesh: MeshView;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly requests: OwnRequests;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+}
+
+/** One dialog that the party may have. */
+interface Branch {
+  readonly record: EditableRecord;
+  readonly callee: InheritedCallee;
+  /** With which it has refused the re-INVITE; 0 for no response. */
+  status?: number;
+}
+
+/** A party whose dialog this pod has not begun for this call: a former owner has dialled it, or it comes from another call. */
+export class InheritedParty implements Party {
+  record: EditableRecord;
+  answer: PartyAnswer | undefined;
+  failure: CallEnd | undefined;
+  /** Nobody has picked up, and nobody has refused the call. */
+  mayRingAgain = false;
+  readonly #parts: InheritedPartyParts;
+  readonly #run: Run;
+  readonly #running: RunningTransfer;
+  #dialling: Dialling;
+  /** Empty while the party rings on for the pod that has dialled it. */
+  #branches: Branch[] = [];
+  #connected: Branch | undefined;
+  /** How that pod has seen the INVITE fail. */
+  #outcome: PartyReport | undefined;
+
+  constructor(
+    parts: InheritedPartyParts,
+    run: Run,
+    running: RunningTransfer,
+    { dialling, record }: StoredParty,
+  ) {
+    this.#parts = parts;
+    this.#run = run;
+    this.#running = running;
+    this.#dialling = dialling;
+    const formerCSeq = record.epoch < running.call.record.epoch ? nextCSeq(record.legs[1], record.epoch) : 0;
+    this.record = this.#adopted(record);
+    const isOpen = record.state === 'early';
+    if (dialling.joined !== undefined) this.#join(dialling.joined, formerCSeq);
+    else if (isOpen && dialling.pod !== undefined)
+      parts.leftParties.follow(record.id, dialling.pod, this.#follow.bind(this));
+    else this.#settle();
+  }
+
+  #adopted(record: EditableRecord): EditableRecord {
+    const { mesh, routes, runtime } = this.#parts;
+    runtime.clock.adopt(record);
+    routes.completeRewrites(record);
+    record.epoch = this.#running.call.record.epoch;
+    record.legs[1].home = { pod: mesh.pod, epoch: record.epoch };
+    return record;
+  }
+
+  /** The re-INVITE takes the party from its call for good, so a successor must know of it, and acknowledges that of the former owner. */
+  #join(joined: JoinedLeg, formerCSeq: number): void {
+    untilCopied(this.#parts, this.#running, (isCopied) => {
+      if (!isCopied || this.#branches.length > 0) return;
+      this.#parts.endJoinedCall(joined);
+      this.#settle((branch) => {
+        branch.callee.firstCSeq = formerCSeq;
+        this.#ask(branch);
+      });
+    });
+  }
+
+  #follow(report: PartyReport | undefined): void {
+    const record = report && decodeRecord(report.dialling.call);
+    if (record) {
+      this.#dialling = report.dialling;
+      this.record = this.#adopted(record);
+      this.#outcome = report.status >= 300 ? report : undefined;
+    }
+    if (record && report.status === 0) this.#run.wake();
+    else this.#settle();
+  }
+
+  /** Cancels the INVITE, and then asks each dialog whether somebody has picked up. */
+  #settle(then: (branch: Branch) => void = this.#ask.bind(this)): void {
+    const { branches = [], cancel } = this.#dialling;
+    const [caller, callee] = this.record.legs;
+    const others = branches.map((branch): EditableRecord => ({
+      ...this.record,
+      legs: [caller, { ...callee, ...branch }],
+    }));
+    this.#branches = [this.record, ...others].map((record) => ({
+      record,
+      callee: this.#parts.newInheritedCallee(record, cancel),
+    }));
+    this.#branches[0]?.callee.cancel(() => {
+      for (const branch of this.#branches) then(branch);
+    });
+  }
+
+  #ask(branch: Branch): void {
+    const { callee, record } = branch;
+    const { call, transfer } = this.#running;
+    if (!callee.mayHaveDialog) {
+      this.#refused(branch, 0);
+      return;
+    }
+    callee.ask({
+      offer: record.legs[1].sdpSent,
+      edit: (text) => withTokenOf(text, record, call.record.id, transfer.leg),
+      answered: this.#succeeded.bind(this, branch),
+      failed: this.#refused.bind(this, branch),
+    });
+  }
+
+  #refused(branch: Branch, status: number): void {
+    branch.status = status;
+    if (this.answer ?? this.#branches.some((each) => each.status === undefined)) return;
+    const outcome = this.#outcome;
+    this.mayRingAgain = outcome ? outcome.mayGoOn : this.#hasOnlyRung();
+    const seen = this.#dialling.joined === undefined ? (outcome?.status ?? 0) : status;
+    const cause = seen === 408 ? 'unanswered' : 'rejected';
+    this.failure = seen === 0 ? INTERRUPTED : { status: seen, cause, isGuess: false };
+    this.#run.wake();
+  }
+
+  /** A proxy may have branches that have not rung. For a caller who has nobody else, it is enough that no known one has picked up. */
+  #hasOnlyRung(): boolean {
+    const { answeredMs, createdMs, state } = this.record;
+    if (state === 'ended' || answeredMs > 0 || this.#dialling.joined !== undefined) return false;
+    if (this.#running.transfer.hasLeft)
+      return this.#branches.every(({ record, status }) => status === 481 || record.legs[1].remoteTag === '');
+    const isInTime = this.#parts.runtime.wallMs() - createdMs < ACK_PATIENCE_MS;
+    return (
+      isInTime &&
+      this.#branches[0]?.callee.isCancelled === true &&
+      this.#branches.every(({ status }) => status === 481)
+    );
+  }
+
+  #succeeded(branch: Branch, success: SipMessage, credentials: readonly HeaderLine[]): void {
+    const { requests, runtime } = this.#parts;
+    const { callee, record } = branch;
+    requests.acknowledge(record, 1, { cseq: success.cseq });
+    this.#connected ??= branch;
+    if (this.#connected !== branch) callee.hangUp();
+    if (this.answer) return;
+    this.answer = { success, sdp: sdpOf(success), credentials };
+    this.record = answeredParty(record, success, runtime.wallMs());
+    this.record.legs[1].routeSet = record.legs[1].routeSet;
+    this.#run.wake();
+  }
+
+  handOver(): () => void {
+    this.#connected?.callee.leave();
+    for (const branch of this.#branches)
+      if (branch !== this.#connected && branch.status !== 481) branch.callee.hangUp();
+    return () => undefined;
+  }
+
+  abandon(): void {
+    const { joined } = this.#dialling;
+    this.#parts.leftParties.unfollow(this.record.id);
+    if (this.#branches.length === 0) {
+      if (joined !== undefined) this.#parts.endJoinedCall(joined);
+      this.#settle(() => undefined);
+    }
+    for (const { callee } of this.#branches) callee.hangUp();
+  }
+
+  leave(): void {
+    this.#parts.leftParties.unfollow(this.record.id);
+    for (const { callee } of this.#branches) callee.leave();
+  }
+}

@@ -1,0 +1,48 @@
+import { otherLeg } from '../../../dialog/record.ts';
+import type { JoinedLeg } from '../../../dialog/transfer-record.ts';
+import { formatReason } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { CallCloser } from '../../calls/call-closer.ts';
+import type { Calls } from '../../calls/call-table.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessage } from '../../cluster/pod-message.ts';
+
+/** The owner of the call may be changing. */
+const MAX_QUESTIONS = 8;
+const QUESTION_PAUSE_MS = 1_000;
+const JOINED = formatReason({ protocol: 'SIP', cause: 200, text: 'Call transferred' });
+
+export interface JoinedCallsParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+}
+
+/** Ends a call, at whichever pod, from which a transfer has taken this leg. Only the other endpoint gets a BYE. */
+export function endJoinedCall(parts: JoinedCallsParts, joined: JoinedLeg, asked = 1): void {
+  if (endHere(parts, joined)) return;
+  parts.peers.endJoined(joined, (isEnded) => {
+    if (isEnded || asked === MAX_QUESTIONS) return;
+    parts.runtime.wheel.set(QUESTION_PAUSE_MS, () => {
+      endJoinedCall(parts, joined, asked + 1);
+    });
+  });
+}
+
+/** Does the same for another pod. */
+export function answerForJoined(
+  parts: JoinedCallsParts,
+  from: string,
+  { offerId, ...joined }: PodMessage & { kind: 'joined' },
+): void {
+  parts.peers.send(from, endHere(parts, joined) ? { kind: 'accept', offerId } : { kind: 'decline', offerId });
+}
+
+function endHere({ calls, closer, runtime }: JoinedCallsParts, { id, leg: by }: JoinedLeg): boolean {
+  const call = calls.get(id);
+  if (call?.phase.name !== 'up') return false;
+  if (!closer.mayHangUp(call, { cause: 'bye', legs: [otherLeg(by)], reason: JOINED })) return false;
+  closer.finishHangUp(call, { by, atMs: runtime.wallMs(), reason: JOINED });
+  return true;
+}

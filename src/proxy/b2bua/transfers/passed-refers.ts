@@ -1,0 +1,127 @@
+import { MIN_PUBLIC_DIGITS } from '../../../common/phone-number.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record.ts';
+import { tokenOfUri } from '../../../dialog/token.ts';
+import type { Transfer } from '../../../dialog/transfer-record.ts';
+import { inviteFor, referredInvite, transferIn } from '../../../policy/replacement/referral.ts';
+import { H, parseNameAddr, withUser, type SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Answer } from '../requests/responder.ts';
+import { formOf } from '../../routing/routes/number-forms.ts';
+import type { Route, RouteTable } from '../../routing/routes/routes.ts';
+import type { TargetChooser } from '../../routing/routes/target-chooser.ts';
+import type { ServerHandle } from '../../transactions/handles.ts';
+import { flowTo, type Flow } from '../../transport/flow.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+
+// A REFER that the pod passes on makes its recipient dial. With `transfers: Handle`, it has to pass the routes as that call would.
+
+/** Where the endpoint is that gets a REFER. */
+interface Recipient {
+  readonly target?: string;
+  readonly listener: string;
+}
+
+/** A route may answer with 404 or 604, which would end the dialog of the REFER (RFC 5057 §5.1). */
+const FORBIDDEN = 403;
+
+export interface PassedRefersParts {
+  readonly chooser: TargetChooser;
+  readonly knownTargets: KnownTargets;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+}
+
+/** Calls `use` once, with the refusal of a REFER in a call, or with undefined if it may be passed on. The services of its route are asked. */
+export function judgeRefer(
+  parts: PassedRefersParts,
+  { from, record, refer }: { from: LegIndex; record: DialogRecord; refer: SipMessage },
+  use: (refusal: Answer | undefined) => void,
+): void {
+  const transfer = clearTransferIn(refer, from);
+  const flow = flowTo(record.legs[from]);
+  const invite =
+    typeof transfer === 'number'
+      ? transfer
+      : (referredInvite(record, transfer, { offer: '', tag: parts.runtime.random.hex(16) }) ?? 400);
+  const found = verdictOn(parts, invite, flow, record.legs[otherLeg(from)]);
+  if (typeof invite === 'number' || !found || 'status' in found) {
+    use(found && 'status' in found ? found : undefined);
+    return;
+  }
+  let isChosen = false;
+  parts.chooser.choose(found, invite, flow, (choice) => {
+    if (isChosen) return;
+    isChosen = true;
+    use(choice.kind === 'refusal' ? forbidden(choice.answer) : undefined);
+  });
+}
+
+/** The refusal of a REFER outside dialogs; undefined if it may be passed on. It waits for no hook, so a route with one does not take it. */
+export function refusalOfNewRefer(
+  parts: PassedRefersParts,
+  { flow, request }: ServerHandle,
+  recipient: Recipient = { listener: '' },
+): Answer | undefined {
+  if (parts.knownTargets.senderOf(request, flow)?.transfers !== 'Handle') return undefined;
+  const transfer = clearTransferIn(request, 0);
+  const invite = typeof transfer === 'number' ? transfer : (inviteFor(request, transfer.referTo) ?? 400);
+  const found = verdictOn(parts, invite, flow, recipient);
+  if (!found || 'status' in found) return found;
+  return found.origin.config.hook && forbidden({ rule: 'service_failure', chosenBy: found.chosenBy });
+}
+
+/** The route of the call that a REFER asks for, or its refusal; undefined if it needs no route. `invite` is a status if there is no such call. */
+function verdictOn(
+  { routes }: PassedRefersParts,
+  invite: SipMessage | number,
+  flow: Flow,
+  recipient: Recipient,
+): Route | Answer | undefined {
+  if (typeof invite === 'number') return { status: invite, rule: 'invalid_request', reason: 'Refer-To' };
+  const found = routes.find(invite, flow);
+  if (!found || 'status' in found) {
+    const refusal = forbidden(found ?? { rule: 'no_route' });
+    return namesOnlyCall(invite) && refusal.chosenBy === chooserWithoutUser(routes, invite, flow)
+      ? undefined
+      : refusal;
+  }
+  const block = blockAt(recipient, found, routes);
+  if (block) return forbidden(block);
+  return namesOnlyCall(invite) ? undefined : found;
+}
+
+/** The recipient gets the number without the rewrites of the route, and reads it in its own way. */
+function blockAt(
+  { listener, target = '' }: Recipient,
+  { origin }: Route,
+  routes: RouteTable,
+): Answer | undefined {
+  const { blocks, position, request } = origin;
+  const uri = request?.message.target;
+  const receiver = { name: 'the other endpoint', dialing: routes.dialingAt(target, listener) };
+  return uri && blocks?.refusalOf([formOf(uri)], { position, request }, receiver);
+}
+
+/** The transfer in a REFER, or the status that refuses it. Its recipient must not find another URI in Refer-To than the pod. */
+export function clearTransferIn(refer: SipMessage, from: LegIndex): Transfer | number {
+  const referTo = refer.get(H.ReferTo) ?? '';
+  const isClear = parseNameAddr(referTo) !== undefined && referTo.indexOf('<') === referTo.lastIndexOf('<');
+  return isClear ? transferIn(refer, from) : 400;
+}
+
+/** An attended transfer names a Contact of a pod, whose user no route has to take. Many carriers dial a public number at any host. */
+function namesOnlyCall(invite: SipMessage): boolean {
+  const { requestUri, target } = invite;
+  if (!target || !invite.has(H.Replaces) || !tokenOfUri(requestUri)) return false;
+  return formOf(target).user.replace(/\D/g, '').length < MIN_PUBLIC_DIGITS;
+}
+
+/** The route that refuses any user, if there is one. */
+function chooserWithoutUser(routes: RouteTable, invite: SipMessage, flow: Flow): string | undefined {
+  const anyone = inviteFor(invite, withUser(invite.requestUri, 'anyone'));
+  return anyone && routes.find(anyone, flow)?.chosenBy;
+}
+
+function forbidden({ chosenBy, rule = 'route_reject' }: Partial<Answer>): Answer {
+  return { status: FORBIDDEN, rule, ...(chosenBy !== undefined && { chosenBy }) };
+}

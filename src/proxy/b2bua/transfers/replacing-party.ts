@@ -1,0 +1,76 @@
+import { replacementAt, rewritesTo } from '../../../dialog/either-leg.ts';
+import { emptyRehomeResult } from '../../../dialog/empty-record.ts';
+import { legInOtherShard } from '../../../dialog/epoch-cseq.ts';
+import { removes } from '../../../dialog/lasting-privacy.ts';
+import { supports } from '../../../dialog/peer-capabilities.ts';
+import { otherLeg, type EditableRecord } from '../../../dialog/record.ts';
+import { withholdsByRule } from '../../../dialog/withheld-identity.ts';
+import { WITHHELD_USER } from '../../../dialog/hop.ts';
+import { storedCall } from '../../../policy/replacement/transfer-steps.ts';
+import {
+  flat,
+  followingDescription,
+  H,
+  inOrderOf,
+  MessageEdit,
+  parseMessage,
+  SipMessage,
+} from '../../../sip/index.ts';
+import { diallingOf } from '../../routing/called-endpoint.ts';
+import type { Addressee } from '../../routing/destinations.ts';
+import type { Destination } from '../../routing/next-hop/next-hop.ts';
+import type { StoredParty } from './party.ts';
+
+// What the new party of an attended transfer takes along from the call that is replaced.
+
+/** A leg that replaces a call goes on with its relays. */
+export function asReplacing(destination: Destination, addressee: Addressee): Destination {
+  if (addressee.kind !== 'endpoint') return destination;
+  return { ...destination, media: addressee.record.media?.target ?? '' };
+}
+
+/** The INVITE with the To that the party has in that call, before any rules. No route has judged Refer-To, and some carriers dial To. */
+export function addressedTo(addressee: Addressee, invite: SipMessage): SipMessage {
+  if (addressee.kind !== 'endpoint') return invite;
+  const to = diallingOf(addressee)?.legs[0].local ?? addressee.record.legs[0].remote;
+  const changed = parseMessage(new MessageEdit(invite).set(H.To, to).toString());
+  return changed instanceof SipMessage ? changed : invite;
+}
+
+/** Whether the identity of the party is withheld there, or removed. Its answer to the new INVITE need not say so. */
+export function isWithheldParty(addressee: Addressee): boolean {
+  if (addressee.kind !== 'endpoint') return false;
+  const { leg, record } = addressee;
+  const rewrites = rewritesTo(record, otherLeg(leg));
+  return (
+    replacementAt(record, otherLeg(leg))?.isOtherWithheld === true ||
+    withholdsByRule(rewrites) ||
+    removes(rewrites, H.PAssertedIdentity)
+  );
+}
+
+/**
+ * The call to a party that has refused Replaces, with the dialog that it has already in place of a new one (RFC 3725). Undefined if the
+ * party knows Replaces, and so has meant its refusal.
+ */
+export function joinedParty(
+  addressee: Addressee,
+  party: EditableRecord,
+  { epoch, status }: { epoch: number; status: number },
+): StoredParty | undefined {
+  if (addressee.kind !== 'endpoint') return undefined;
+  const known = addressee.record.legs[addressee.leg];
+  const [caller, { contactUser, sdpSent: offer }] = party.legs;
+  if (addressee.record.state !== 'confirmed' || (status !== 420 && supports(known, 'replaces')))
+    return undefined;
+
+  const callee = {
+    ...legInOtherShard(known, epoch - 1),
+    contactUser: known.contactUser === WITHHELD_USER ? WITHHELD_USER : contactUser,
+    rehomeResult: emptyRehomeResult(),
+    sdpSent: flat(followingDescription(inOrderOf(offer, known.sdpSent), known.sdpSent, '')),
+  };
+  const record: EditableRecord = { ...party, epoch, hangUp: undefined, legs: [caller, callee] };
+  const joined = { id: addressee.record.id, leg: addressee.leg };
+  return { record, dialling: { call: storedCall(record), cancel: '', joined } };
+}

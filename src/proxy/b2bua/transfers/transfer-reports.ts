@@ -1,0 +1,208 @@
+import { replacementOf, withLeg } from '../../../dialog/either-leg.ts';
+import { takeCSeq } from '../../../dialog/epoch-cseq.ts';
+import { contactOf, type Hop } from '../../../dialog/hop.ts';
+import { buildLegRequest } from '../../../dialog/local-request.ts';
+import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import type { Transfer } from '../../../dialog/transfer-record.ts';
+import { forgetLeg } from '../../../policy/replacement/steps.ts';
+import { referrerOf } from '../../../policy/replacement/transfer-steps.ts';
+import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
+import { formatReason, H, reasonPhrase, type HeaderLine } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
+import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import type { Operations } from '../../calls/operations.ts';
+import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { Pacer, Turn } from '../../calls/pacer.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import { untilCopied, type RunningTransfer } from './running-transfer.ts';
+
+/** How long a transfer may take at most, and so its subscription. */
+export const LONGEST_TRANSFER_MS = 600_000;
+/** How often the last NOTIFY is sent at most, if it is challenged, overtaken or unanswered. */
+const MAX_SENDINGS = 3;
+const REPEAT_MS = 500;
+/** In any other phase, the next owner reports. */
+const AT_THIS_POD: readonly string[] = ['up', 'ending', 'ended'];
+
+/** One NOTIFY. */
+interface Report extends RunningTransfer {
+  readonly referrer: EditableLeg;
+  readonly status: number;
+  readonly sendings: number;
+  /** What is left of the subscription, if the referrer has asked for less than all. */
+  readonly seconds?: number | undefined;
+  /** When it is given up in any case, by the monotonic clock. */
+  readonly untilMs: number;
+  readonly credentials?: readonly HeaderLine[] | undefined;
+}
+
+export interface TransferReportsParts {
+  readonly closer: CallCloser;
+  readonly formerLegs: FormerLegs;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly operations: Operations;
+  readonly pacer: Pacer;
+  readonly reachability: Reachability;
+  readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly wheel: TimingWheel;
+  readonly writer: CallWriter;
+}
+
+/** Tells referrers how their transfers go (RFC 3515 §2.4.4), and then lets go of whoever is left over. */
+export class TransferReports {
+  readonly #parts: TransferReportsParts;
+  readonly #concluding = new WeakSet<Transfer>();
+
+  constructor(parts: TransferReportsParts) {
+    this.#parts = parts;
+  }
+
+  begin(running: RunningTransfer): void {
+    this.#report(running, 100);
+  }
+
+  /** The referrer has renewed its subscription, or ended it with 0 seconds (RFC 6665 §4.2.1.2). */
+  renew(running: RunningTransfer, seconds: number): void {
+    this.#report(running, 100, seconds);
+    if (seconds === 0) this.#parts.writer.change(running.call, () => (running.transfer.isUnreported = true));
+  }
+
+  /** The Contact of this pod for a referrer; '' if it lacks the listener. */
+  contactFor({ record }: Call, index: LegIndex, { listener, transport }: Leg): string {
+    const hop = this.#parts.listeners.hop(listener, transport);
+    return hop ? contactOf(record, index, hop, { contactParams: '' }) : '';
+  }
+
+  /** Reports the status of a transfer, once no successor can come to another one. */
+  conclude(running: RunningTransfer): void {
+    const { call, transfer } = running;
+    if (this.#concluding.has(transfer)) return;
+    this.#concluding.add(transfer);
+    const { record } = call;
+    untilCopied(this.#parts, running, (isCopied) => {
+      // The record of another pod has its own result.
+      if (call.record !== record) return;
+      this.#report(running, transfer.status);
+      if (!isCopied || !transfer.hasLeft || transfer.status < 300 || call.phase.name !== 'up') return;
+      const reason = formatReason({ protocol: 'SIP', cause: transfer.status, text: 'Transfer failed' });
+      this.#parts.closer.finishHangUp(call, { by: transfer.leg, atMs: this.#parts.runtime.wallMs(), reason });
+    });
+  }
+
+  #report(running: RunningTransfer, status: number, seconds?: number): void {
+    const referrer = this.#parts.writer.edit(running.call, (record) => referrerOf(record, running.transfer));
+    const untilMs = this.#parts.monotonicMs() + LONGEST_TRANSFER_MS;
+    if (referrer && !running.transfer.isUnreported)
+      this.#queue({ ...running, referrer, seconds, status, sendings: 1, untilMs });
+    else if (status >= 200) this.#release(running);
+  }
+
+  #queue(report: Report): void {
+    const { mesh, pacer } = this.#parts;
+    const { call, referrer, transfer } = report;
+    const run = (): Turn => {
+      const { outbox, phase, record } = call;
+      if (report.status < 200 && record.transfer !== transfer) return 'needless';
+      if (!AT_THIS_POD.includes(phase.name)) {
+        this.#concluding.delete(transfer);
+        return 'needless';
+      }
+      if ((phase.name !== 'ended' && !mesh.mayAct(record.shard)) || this.#isPartitioned(report))
+        return 'later';
+      outbox.add(this.#send.bind(this, report));
+      return 'sent';
+    };
+    pacer.add({ priority: 'call', peers: [referrer.peer], run });
+  }
+
+  #isPartitioned({ referrer, sendings, untilMs }: Report): boolean {
+    const { monotonicMs, reachability } = this.#parts;
+    return (
+      (sendings === 1 ? reachability.to(referrer) === 'wait' : reachability.isPartitioned(referrer)) &&
+      monotonicMs() < untilMs
+    );
+  }
+
+  #send(report: Report): void {
+    const { listeners, requests, wheel, writer } = this.#parts;
+    const { call, sendings, status, transfer } = report;
+    const dialog = writer.edit(call, (record) =>
+      withLeg(record, transfer.leg, referrerOf(record, transfer) ?? report.referrer),
+    );
+    const referrer = dialog.legs[transfer.leg];
+    const hop = listeners.newHop(referrer.listener, referrer.transport);
+    const settle = (isRepeated: boolean, credentials?: readonly HeaderLine[]): void => {
+      if (status < 200) return;
+      if (isRepeated && sendings < MAX_SENDINGS)
+        wheel.set(REPEAT_MS, this.#queue.bind(this, { ...report, credentials, sendings: sendings + 1 }));
+      else this.#release(report);
+    };
+    if (!hop) {
+      settle(false);
+      return;
+    }
+    const request = {
+      method: 'NOTIFY',
+      text: writeNotify(dialog, report, hop),
+      branch: hop.branch,
+      isPrivate: call.phase.name === 'ended',
+    };
+    if (call.record.transfer === transfer && ['up', 'ending'].includes(call.phase.name)) writer.save(call);
+    requests.open(dialog, transfer.leg, request, {
+      response: (response, _flow, credentials) => {
+        // The NOTIFY may have overtaken a BYE of the pod, which then gets 500.
+        if (response.status === 200 && request.isPrivate && !dialog.hangUp)
+          requests.hangUp(dialog, transfer.leg, { isPrivate: true });
+        if (response.status >= 200) settle(credentials !== undefined || response.status === 500, credentials);
+      },
+      failed: () => {
+        settle(
+          !this.#parts.mesh.mayAct(dialog.shard) ||
+            this.#parts.reachability.hasOutage ||
+            this.#parts.reachability.to(referrer) !== 'send',
+        );
+      },
+    });
+  }
+
+  #release({ call, transfer }: RunningTransfer): void {
+    this.#concluding.delete(transfer);
+    if (call.phase.name !== 'up') return;
+    this.#parts.writer.change(call, (record) => {
+      if (record.transfer === transfer) record.transfer = undefined;
+      if (transfer.hasLeft) forgetLeg(replacementOf(record, transfer.leg), transfer);
+    });
+    this.#parts.formerLegs.end(call, transfer.leg);
+  }
+}
+
+function writeNotify(
+  dialog: EditableRecord,
+  { credentials = [], seconds = LONGEST_TRANSFER_MS / 1_000, status, transfer }: Report,
+  hop: Hop,
+): string {
+  const whileOpen = seconds > 0 ? `active;expires=${String(seconds)}` : 'terminated;reason=timeout';
+  const state = status < 200 ? whileOpen : 'terminated;reason=noresource';
+  return buildLegRequest(dialog, transfer.leg, {
+    method: 'NOTIFY',
+    hop,
+    cseq: takeCSeq(dialog.legs[transfer.leg], dialog.epoch),
+    extraHeaders: [
+      [H.Event, `refer;id=${String(transfer.cseq)}`],
+      [H.SubscriptionState, state],
+      ...credentials,
+    ],
+    body: {
+      type: 'message/sipfrag;version=2.0',
+      text: `SIP/2.0 ${String(status)} ${reasonPhrase(status)}\r\n`,
+    },
+  });
+}

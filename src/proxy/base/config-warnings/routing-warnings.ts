@@ -1,0 +1,38 @@
+import { printable } from '../../../common/printable.ts';
+import { unknownPlaceholders } from '../../../dialog/placeholders.ts';
+import { openListeners, type ListenerAccess } from '../open-listeners.ts';
+import type { RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import { blockedRewrites } from './blocked-rewrites.ts';
+import { contactWarnings, registerWarnings, type ListenerContact } from './contact-warnings.ts';
+import { sourceWarnings } from './source-warnings.ts';
+
+/** What a config file and a SipCluster have in common. */
+interface Routing {
+  readonly listeners: readonly (ListenerAccess & ListenerContact)[];
+  readonly routes: readonly RouteConfig[];
+  readonly targets: readonly Pick<TargetConfig, 'name' | 'register' | 'rewrite' | 'sources'>[];
+}
+
+/** One line for each valid setting that probably treats calls otherwise than its author expects. */
+export function routingWarnings({ listeners, routes, targets }: Routing): string[] {
+  return [
+    ...openListeners(listeners).map(
+      ({ what }) => `${what}: remove that entry, since accounts can log in from anywhere without it`,
+    ),
+    ...listeners.flatMap(contactWarnings),
+    ...targets.flatMap((target) => registerWarnings(target, listeners)),
+    ...sourceWarnings({ listeners, routes, targets }),
+    ...blockedRewrites(routes, targets),
+    ...routes.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `routes[${index}]`)),
+    ...targets.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `targets[${index}]`)),
+  ].map((line) => printable(line));
+}
+
+function placeholderWarnings(rewrite: RouteConfig['rewrite'], path: string): string[] {
+  return (rewrite?.setHeaders ?? []).flatMap(({ value }, index) =>
+    unknownPlaceholders(value).map(
+      (unknown) =>
+        `${path}.rewrite.setHeaders[${index}]: ${unknown} is not a placeholder, and is sent as it is written: the placeholders are {caller}, {called}, {account} and {header:Name}`,
+    ),
+  );
+}

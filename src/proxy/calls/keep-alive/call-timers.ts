@@ -1,0 +1,286 @@
+import { maxDurationOf } from '../../../dialog/billing.ts';
+import type { DialogRecord, LegIndex } from '../../../dialog/record.ts';
+import { refreshDueAtMs, sessionEndsAtMs } from '../../../dialog/session-timer.ts';
+import { isExpired } from '../../../dialog/subscription.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import { formatReason } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { CallCloser, Ending } from '../call-closer.ts';
+import { type Call, BOTH_LEGS } from '../call.ts';
+import type { Calls } from '../call-table.ts';
+import type { CallWriter } from '../call-writer.ts';
+import type { DialogChecks } from '../dialog-checks.ts';
+import type { LostCalls } from '../lost-calls.ts';
+import type { OwnRequests } from '../own-requests.ts';
+import { peersOf, type Pacer } from '../pacer.ts';
+import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Reconnections } from '../../cluster/flows/reconnections.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { NextHops } from '../../routing/next-hop/next-hop.ts';
+import type { SilentEndpoints } from '../../routing/health/silent-endpoints.ts';
+import { CallRounds } from './call-rounds.ts';
+import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
+import type { LostConnections } from './lost-connections.ts';
+import type { MediaWatch } from './media-watch.ts';
+import type { PhoneLegs } from './phone-legs.ts';
+import type { RehomeChecks } from './rehome-checks.ts';
+
+/** Delay before the pod refreshes a session again after a failed attempt, in ms. */
+const REFRESH_RETRY_MS = 33_000;
+
+const SESSION_EXPIRED: Ending = {
+  cause: 'session_expired',
+  reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Session expired' }),
+};
+const MAX_DURATION: Ending = {
+  cause: 'max_duration',
+  reason: formatReason({ protocol: 'Q.850', cause: 16, text: 'Maximum call duration reached' }),
+};
+const NO_MEDIA: Ending = {
+  cause: 'no_media',
+  reason: formatReason({ protocol: 'Q.850', cause: 102, text: 'No media' }),
+};
+
+export interface CallTimerParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly config: ProxyConfig;
+  readonly dialogChecks: DialogChecks;
+  readonly gateways: Gateways;
+  readonly lostCalls: LostCalls;
+  readonly lostConnections: LostConnections;
+  readonly mediaWatch: MediaWatch;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly pacer: Pacer;
+  readonly phoneLegs: PhoneLegs;
+  readonly reachability: Reachability;
+  readonly reconnections: Reconnections;
+  readonly rehomeChecks: RehomeChecks;
+  readonly rehoming: Rehoming;
+  readonly requests: OwnRequests;
+  readonly silentEndpoints: SilentEndpoints;
+  readonly writer: CallWriter;
+}
+
+/**
+ * Refreshes sessions where the pod is the refresher, and ends calls that are over: by session timer, maximum duration or
+ * keep-alive; subscriptions too. All deadlines follow from the records, so no call has a timer of its own: rounds over all calls find what is due.
+ */
+export class CallTimers {
+  readonly #runtime: Runtime;
+  readonly #parts: CallTimerParts;
+  readonly #keepAlive: KeepAlive;
+  /** Since when this pod has owned each shard, by its wall clock. */
+  readonly #owned = new Map<string, { epoch: number; sinceMs: number }>();
+  readonly #deadlines: CallRounds;
+  /** Counts the results of refreshes. */
+  readonly #observer: RehomeObserver = {
+    leg: (call, effect) => {
+      if (effect.type === 'home' && effect.by === 'endpoint') return;
+      if (effect.type === 'home') call.slot.pause('refresh', 0, 0);
+      const result = effect.type === 'home' ? 'accepted' : effect.rehomeResult.state;
+      this.#runtime.metrics.sessionRefreshes.inc({ result });
+    },
+  };
+
+  constructor(runtime: Runtime, parts: CallTimerParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    const { calls, pacer, reachability } = parts;
+    calls.onAdded(this.#wake.bind(this));
+    this.#deadlines = new CallRounds(runtime, {
+      calls,
+      pacer,
+      begin: this.#newRound.bind(this),
+      visit: (call, nowMs) => {
+        this.#check(call, nowMs);
+        if (call.rehomed) parts.rehomeChecks.visit(call, nowMs);
+      },
+    });
+    const lost = (call: Call, ending: Ending): void => {
+      if (reachability.silenceCounts(call.record)) this.#end(call, ending);
+    };
+    const refresh: KeepAliveParts['refresh'] = (call, leg, done) =>
+      this.#refresh(call, leg, {
+        leg: (_call, effect) => {
+          this.#observer.leg?.(call, effect);
+          const hasResponded = effect.type === 'home' || effect.rehomeResult.state !== 'unreached';
+          runtime.wheel.set(0, () => {
+            if (call.phase.name === 'up') done(hasResponded);
+          });
+        },
+      });
+    this.#keepAlive = new KeepAlive(runtime, { ...parts, lost, refresh });
+  }
+
+  /** Starts to check all calls at intervals. */
+  start(): void {
+    this.#deadlines.start();
+    this.#keepAlive.rounds.start();
+  }
+
+  /** The checks pause while there is no call. */
+  #wake(): void {
+    this.#deadlines.wake();
+    this.#keepAlive.rounds.wake();
+  }
+
+  #newRound(): Iterator<Call> {
+    const { calls, mesh } = this.#parts;
+    this.#runtime.clock.follow();
+    for (const shard of mesh.ownedShards()) {
+      const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
+      if (this.#owned.get(shard)?.epoch !== epoch)
+        this.#owned.set(shard, { epoch, sinceMs: this.#runtime.wallMs() });
+    }
+    return calls.values();
+  }
+
+  /** Whether anything may be due for a call. This is asked for every call in every round, so it reads neither a clock nor the lease. */
+  #mayBeDue(record: DialogRecord, nowMs: number): boolean {
+    const { legs, subscription } = record;
+    const { reconnections } = this.#parts;
+    if (record.clock !== this.#runtime.clock.stamp) return true;
+    if (reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1])) return true;
+    if (subscription) return isExpired(subscription, nowMs) || this.#needsGateway(record);
+    if (this.#endingOf(record, 0, nowMs)) return true;
+    return this.#needsRefresh(record, 0, nowMs) || this.#needsRefresh(record, 1, nowMs);
+  }
+
+  #check(call: Call, nowMs: number): void {
+    const { mesh, phoneLegs } = this.#parts;
+    const { record } = call;
+    phoneLegs.check(record);
+    if (record.media && this.#parts.mediaWatch.isSilent(call) && mesh.mayAct(record.shard))
+      this.#end(call, NO_MEDIA);
+    if (this.#parts.reachability.isGivenUp(record)) this.#endAfterOutage(call);
+    if (record.formerPods.length > 0) this.#parts.lostConnections.checkAnswer(call, nowMs);
+    if (this.#mayBeDue(record, nowMs)) this.#checkDeadlines(call, nowMs);
+  }
+
+  #checkDeadlines(call: Call, nowMs: number): void {
+    const { mesh } = this.#parts;
+    const { record } = call;
+    const owned = this.#owned.get(record.shard);
+    // A call that was taken over after the round began waits for the next one.
+    if (owned === undefined || owned.epoch < record.epoch) return;
+    if (call.phase.name !== 'up') return;
+    if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
+    else if (!record.subscription && this.#parts.reachability.mayRefresh(record))
+      this.#refreshDue(call, nowMs);
+  }
+
+  #act(call: Call, ownedSinceMs: number, nowMs: number): void {
+    const { record } = call;
+    const { closer, reachability } = this.#parts;
+    this.#follow(call);
+    // The endpoints may send their refreshes to a pod that is partitioned, or cannot reach this one.
+    if (!reachability.silenceCounts(record)) call.unconfirmedMs = nowMs;
+    const { unconfirmedMs } = call;
+    if (record.subscription) {
+      if (unconfirmedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');
+      // The NOTIFY that follows reaches the subscriber.
+      else if (this.#needsGateway(record) && !call.slot.current) this.#refresh(call, 1);
+      return;
+    }
+    const ending = this.#endingOf(record, Math.max(ownedSinceMs, unconfirmedMs), nowMs);
+    if (ending === SESSION_EXPIRED) this.#expire(call, nowMs);
+    else if (ending) this.#end(call, ending);
+    else this.#refreshDue(call, nowMs);
+  }
+
+  /** The refreshes may have been lost on a path that is broken only at this pod. The session then gets another interval. */
+  #expire(call: Call, nowMs: number): void {
+    const { record } = call;
+    const expired = BOTH_LEGS.filter((leg) => sessionEndsAtMs(record.legs[leg], 0) <= nowMs);
+    const silences = expired.map((leg) => this.#parts.silentEndpoints.of(record, leg));
+    if (silences.includes('onlyHere')) call.unconfirmedMs = nowMs;
+    else if (!silences.includes('open')) this.#end(call, SESSION_EXPIRED);
+  }
+
+  /** The next owner may have started after the phone had connected again, or the system clock was set, so it learns that from the record. */
+  #follow(call: Call): void {
+    const { reconnections, writer } = this.#parts;
+    const { clock } = this.#runtime;
+    const moved = writer.edit(call, ({ legs }) => BOTH_LEGS.filter((leg) => reconnections.follow(legs[leg])));
+    if (moved.length === 0 && call.record.clock === clock.stamp) return;
+    writer.change(call, clock.adopt.bind(clock));
+    for (const leg of moved) {
+      this.#parts.lostConnections.repeatAck(call, leg);
+      offersOf(call)?.moved(leg);
+    }
+  }
+
+  /** Ends the call of a dead site without a BYE: it may be alive after all (protocol §11). */
+  #endAfterOutage(call: Call): void {
+    const { closer, mesh } = this.#parts;
+    if (call.phase.name === 'up' && mesh.mayAct(call.record.shard)) closer.close(call, 'site_lost');
+  }
+
+  /**
+   * Why a call is over now. A takeover restarts the session timers in full: the endpoints may have sent their refreshes to the
+   * dead pod, and the clocks of two pods may differ.
+   */
+  #endingOf(record: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
+    const { answeredMs, legs } = record;
+    const maxDurationMs = maxDurationOf(record, this.#parts.config.calls.maxDurationMs);
+    if (maxDurationMs > 0 && nowMs - answeredMs >= maxDurationMs) return MAX_DURATION;
+    return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
+  }
+
+  /** Ends a call in its turn. */
+  #end(call: Call, ending: Ending): void {
+    const { closer } = this.#parts;
+    this.#deadlines.pace({ priority: 'hangUp', peers: peersOf(call.record, ending.legs) }, () => {
+      if (call.phase.name !== 'up' || !closer.mayHangUp(call, ending)) return false;
+      closer.hangUp(call, ending);
+      return true;
+    });
+  }
+
+  /** Whether the session of a leg is due, or its endpoint has to connect again or needs another gateway. */
+  #needsRefresh(record: DialogRecord, leg: LegIndex, nowMs: number): boolean {
+    const { gateways, nextHops } = this.#parts;
+    const side = record.legs[leg];
+    return refreshDueAtMs(record, leg) <= nowMs || nextHops.hasLostPod(side) || gateways.needsAnother(side);
+  }
+
+  #needsGateway({ legs }: DialogRecord): boolean {
+    return legs.some((leg) => this.#parts.gateways.needsAnother(leg));
+  }
+
+  /** Starts to refresh one leg that needs it; the other one follows in a later round. */
+  #refreshDue(call: Call, nowMs: number): void {
+    const due = BOTH_LEGS.find(
+      (leg) => this.#needsRefresh(call.record, leg, nowMs) && !call.slot.offers?.isDue(leg),
+    );
+    if (due !== undefined) this.#refresh(call, due);
+  }
+
+  /** False if it has to wait, or is part of re-homing the call, which ends the call if the endpoint does not respond. */
+  #refresh(call: Call, leg: LegIndex, observer = this.#observer): boolean {
+    const { gateways, rehoming, requests } = this.#parts;
+    const { monotonicMs } = this.#runtime;
+    const { record, slot } = call;
+    const hasLostGateway = gateways.hasLost(record.legs[leg]);
+    const pause = this.#pauseOf(record, leg);
+    if (!call.isFreeFor(hasLostGateway ? 'newGateway' : 'refresh') || slot.isPaused(pause, monotonicMs()))
+      return false;
+    slot.pause(pause, monotonicMs(), REFRESH_RETRY_MS);
+    // An ACK that belongs to no INVITE is ignored.
+    if (hasLostGateway) requests.acknowledge(call, leg, { cseq: record.legs[leg].localCSeq });
+    return rehoming.refresh(call, leg, observer);
+  }
+
+  /** A registration may move again within seconds, and each leg has to follow it without waiting for an earlier refresh. */
+  #pauseOf({ legs }: DialogRecord, leg: LegIndex): string {
+    const { registered } = this.#parts.gateways;
+    const { gateway, target } = legs[leg];
+    return registered.accounts.has(target) ? `refresh ${leg} ${gateway} ${registered.changes}` : 'refresh';
+  }
+}

@@ -1,0 +1,160 @@
+import { giveUpAcks } from '../../../dialog/open-request.ts';
+import type { LegIndex } from '../../../dialog/record.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import { formatReason } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { type Call, type KeepAliveState, BOTH_LEGS } from '../call.ts';
+import type { Ending } from '../call-closer.ts';
+import type { Calls } from '../call-table.ts';
+import type { CallWriter } from '../call-writer.ts';
+import type { Answer } from '../cross-check.ts';
+import type { DialogChecks } from '../dialog-checks.ts';
+import type { LostCalls } from '../lost-calls.ts';
+import type { Pacer } from '../pacer.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { SilentEndpoints } from '../../routing/health/silent-endpoints.ts';
+import { CallRounds } from './call-rounds.ts';
+
+/** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
+const ACK_LIMIT_MS = 32_000;
+
+/** How often a call looks whether the other pods have tried its silent endpoint, in ms. */
+const OPINION_POLL_MS = 1_000;
+
+const KEEP_ALIVE: Ending = {
+  cause: 'keep_alive',
+  reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Endpoint gone' }),
+};
+
+type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
+
+export interface KeepAliveParts {
+  readonly calls: Calls;
+  readonly config: ProxyConfig;
+  readonly dialogChecks: DialogChecks;
+  /** Ends a call whose endpoint is silent. */
+  readonly lost: (call: Call, ending: Ending) => void;
+  readonly lostCalls: LostCalls;
+  readonly mesh: MeshView;
+  readonly pacer: Pacer;
+  /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
+  readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
+  readonly silentEndpoints: SilentEndpoints;
+  readonly writer: CallWriter;
+}
+
+/** Asks endpoints that have been silent for a response, and finds calls whose endpoints are gone (RFC 5057 §5.1). */
+export class KeepAlive {
+  readonly #runtime: Runtime;
+  readonly #parts: KeepAliveParts;
+  /** With many calls they take minutes, so session timers have other ones. */
+  readonly rounds: CallRounds;
+
+  constructor(runtime: Runtime, parts: KeepAliveParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    const { calls, config, pacer } = parts;
+    const begin = (): Iterator<Call> => (config.calls.keepAlive ? calls : []).values();
+    this.rounds = new CallRounds(runtime, { begin, calls, pacer, visit: this.#check.bind(this) });
+  }
+
+  /** Sends a request to each endpoint that is due. An endpoint that is being re-homed gets other requests. */
+  #check(call: Call): void {
+    const { config, dialogChecks } = this.#parts;
+    const settings = config.calls.keepAlive;
+    if (!settings || call.phase.name !== 'up' || call.record.subscription) return;
+    const states = (call.keepAlive ??= this.#newStates(settings));
+    const isDue = (leg: LegIndex): boolean =>
+      this.#isDue(states[leg], this.#runtime.monotonicMs(), settings) && dialogChecks.mayAsk(call, leg);
+    for (const leg of BOTH_LEGS.filter(isDue))
+      if (states[leg].answers === false) this.#refresh(call, leg, states[leg]);
+      else this.#ask(call, leg, states[leg]);
+  }
+
+  /** The first OPTIONS come at a random time within the interval, so that the calls of a takeover do not get them at once. */
+  #newStates({ everyMs }: Settings): readonly [KeepAliveState, KeepAliveState] {
+    const atMs = this.#runtime.monotonicMs() - this.#runtime.random.next() * everyMs;
+    const state: KeepAliveState = { isHeard: false, atMs, isAsked: false, misses: 0, answers: undefined };
+    return [state, { ...state }];
+  }
+
+  /** An endpoint that ignores OPTIONS is due when another one would count as gone. */
+  #isDue(state: KeepAliveState, nowMs: number, { everyMs, misses }: Settings): boolean {
+    if (state.isAsked) return false;
+    if (state.isHeard) noteAlive(state, nowMs);
+    return nowMs - state.atMs >= (state.answers === false ? misses * everyMs : everyMs);
+  }
+
+  #ask(call: Call, leg: LegIndex, state: KeepAliveState): void {
+    const hadTurn = this.rounds.awaitTurn();
+    let askedMs = state.atMs;
+    const isWanted = (): boolean => {
+      hadTurn();
+      askedMs = this.#runtime.monotonicMs();
+      return !state.isHeard;
+    };
+    const done = (answer: Answer | undefined): void => {
+      hadTurn();
+      state.isAsked = false;
+      if (!answer) return;
+      state.atMs = askedMs;
+      if (answer !== 'gone') this.#answered(call, leg, state, answer);
+    };
+    state.isAsked = true;
+    this.#parts.dialogChecks.ask(call, leg, { isKeepAlive: true, ending: KEEP_ALIVE, isWanted, done });
+  }
+
+  #answered(call: Call, leg: LegIndex, state: KeepAliveState, answer: Answer): void {
+    const { config, dialogChecks, mesh } = this.#parts;
+    const { misses = Infinity } = config.calls.keepAlive ?? {};
+    // A call with another server has other states.
+    if (call.keepAlive?.[leg] !== state) return;
+    if (answer !== 'silent') {
+      state.answers = !dialogChecks.deniesAll(call.record.legs[leg]);
+      noteAlive(state, state.atMs);
+    } else if (mesh.mayAct(call.record.shard)) {
+      // Silence towards a pod without the lease proves nothing about the endpoint.
+      state.misses++;
+      if (state.isHeard) noteAlive(state, this.#runtime.monotonicMs());
+      else if (state.misses < misses) return;
+      else if (state.answers) this.#silent(call, leg, state);
+      else if (!this.#refresh(call, leg, state)) state.misses--;
+    }
+  }
+
+  /**
+   * Some endpoints ignore OPTIONS within calls, such as Asterisk without res_pjsip_dlg_options, but none a re-INVITE. False if that has to wait.
+   */
+  #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
+    // An endpoint that has vanished before its ACK would seem to be in an exchange for good.
+    if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS)
+      this.#parts.writer.edit(call, (record) => {
+        giveUpAcks(record, leg);
+      });
+    return this.#parts.refresh(call, leg, (hasResponded) => {
+      if (hasResponded) noteAlive(state, this.#runtime.monotonicMs());
+      else this.#silent(call, leg, state);
+    });
+  }
+
+  /** Ends the call unless another pod reaches the endpoint, or it is heard while that pod tries. */
+  #silent(call: Call, leg: LegIndex, state: KeepAliveState): void {
+    const { lost, lostCalls, mesh, silentEndpoints } = this.#parts;
+    if (call.phase.name !== 'up' || call.keepAlive?.[leg] !== state || !mesh.mayAct(call.record.shard))
+      return;
+    const silence = silentEndpoints.of(call.record, leg);
+    if (silence === 'confirmed' && !lostCalls.serverGone(call, leg, 'silent')) lost(call, KEEP_ALIVE);
+    if (silence !== 'open') return;
+    state.isAsked = true;
+    this.#runtime.wheel.set(OPINION_POLL_MS, () => {
+      state.isAsked = false;
+      if (!state.isHeard) this.#silent(call, leg, state);
+    });
+  }
+}
+
+/** The endpoint has sent something. If it has ignored every OPTIONS so far, it gets re-INVITEs instead. */
+function noteAlive(state: KeepAliveState, atMs: number): void {
+  if (state.misses > 0) state.answers ??= false;
+  Object.assign(state, { isHeard: false, atMs, misses: 0 } satisfies Partial<KeepAliveState>);
+}

@@ -1,0 +1,177 @@
+import { hasStableContact } from '../../../dialog/hop.ts';
+import { lacksFirstAck } from '../../../dialog/open-request.ts';
+import type { LegIndex } from '../../../dialog/record.ts';
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import { formatReason } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { BOTH_LEGS, type Call } from '../call.ts';
+import type { CallCloser, Ending } from '../call-closer.ts';
+import type { Calls } from '../call-table.ts';
+import type { DialogChecks } from '../dialog-checks.ts';
+import type { OwedResponses } from '../owed-responses.ts';
+import type { OwnRequests } from '../own-requests.ts';
+import type { LeavingPods } from '../../cluster/leaving-pods.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { StalledPods } from '../../cluster/stalled-pods.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import { SENDER_TIMEOUT_MS } from '../../transactions/handles.ts';
+
+const ROUND_MS = 100;
+/** So many re-homes begin in one round. */
+const MAX_PER_ROUND = 1_000;
+/** An ACK that takes longer counts as missing, in ms. */
+const LATE_ACK_MS = 1_000;
+/** By then, a balancer has ended the connections of a lost node, and their endpoints have new ones, in ms. */
+const BALANCER_MS = 12_000;
+
+const NO_ACK: Ending = {
+  cause: 'lost',
+  reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Caller gone' }),
+};
+
+export interface LostConnectionsParts {
+  readonly calls: Calls;
+  readonly closer: CallCloser;
+  readonly config: ProxyConfig;
+  readonly dialogChecks: DialogChecks;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly owedResponses: OwedResponses;
+  readonly reachability: Reachability;
+  readonly rehoming: Rehoming;
+  readonly requests: OwnRequests;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+}
+
+interface LostLeg {
+  readonly call: Call;
+  readonly leg: LegIndex;
+  /** By the wall clock. A re-home since then makes another one needless. */
+  readonly lostMs: number;
+}
+
+/**
+ * Re-homes the legs whose connection has died with a pod that did not own their call (protocol §5). That repeats a lost 2xx or ACK, and
+ * a 481 shows a lost BYE, or a caller that has given up.
+ */
+export class LostConnections {
+  readonly #parts: LostConnectionsParts;
+  readonly #lost = new Set<LostLeg>();
+  readonly #rounds: RepeatedTask;
+
+  constructor(parts: LostConnectionsParts) {
+    const { leaving, mesh, runtime, stalled } = parts;
+    this.#parts = parts;
+    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, this.#round.bind(this));
+    mesh.onDeath((pod) => {
+      // A pod that has drained has passed on all that it has read.
+      if (leaving.has(pod) && mesh.bootOf(pod) === '') return;
+      if (mesh.bootOf(pod) !== '') runtime.wheel.set(BALANCER_MS, this.#askBalanced.bind(this, pod));
+      const lostMs = runtime.wallMs();
+      const done = (isBack: boolean): void => {
+        if (!isBack) this.#podDied(pod, lostMs);
+      };
+      // By then, the pod counts as stalled if it may come back.
+      runtime.wheel.set(0, () => {
+        stalled.wait(pod, done);
+      });
+    });
+  }
+
+  /** To be called at intervals for a call that has come from another pod. If it rang there, its caller may have left with the connection. */
+  checkAnswer(call: Call, nowMs: number): void {
+    const { record } = call;
+    const ageMs = nowMs - record.answeredMs;
+    if (!lacksFirstAck(record) || ageMs <= LATE_ACK_MS) return;
+    if (record.legs[0].transport !== 'UDP') this.#rehome(call, 0);
+    else if (ageMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
+  }
+
+  /**
+   * A phone has replaced its connection, perhaps because a balancer has closed it. Some stacks retransmit no 2xx after that, and still
+   * hang up without the ACK.
+   */
+  repeatAck(call: Call, leg: LegIndex): void {
+    const { requests, runtime } = this.#parts;
+    const { lastInvite, transport } = call.record.legs[leg];
+    if (transport === 'UDP' || !lastInvite || runtime.wallMs() - lastInvite.atMs > SENDER_TIMEOUT_MS) return;
+    requests.acknowledgeInstead(call, leg, lastInvite);
+  }
+
+  #repeatAnswer(call: Call): void {
+    const { mesh, owedResponses } = this.#parts;
+    const { outbox, phase, record } = call;
+    const [first] = record.open;
+    if (first && phase.name === 'up' && !outbox.isWaiting && mesh.mayAct(record.shard))
+      owedResponses.copyToOtherPaths(call, 0, first.answer);
+  }
+
+  /** Until it had found the node lost, a balancer may have led the BYE of any call there, even after a re-home. */
+  #askBalanced(pod: string): void {
+    const { calls, config, dialogChecks, mesh } = this.#parts;
+    if (mesh.isAlive(pod) || config.rehoming.checkCalls === false) return;
+    for (const call of calls.values())
+      for (const leg of BOTH_LEGS) {
+        const side = call.record.legs[leg];
+        if (side.transport !== 'UDP' && hasStableContact(side))
+          dialogChecks.ask(call, leg, { priority: 'retry' });
+      }
+  }
+
+  #podDied(pod: string, lostMs: number): void {
+    for (const call of this.#parts.calls.values())
+      for (const leg of BOTH_LEGS) {
+        const { connectedTo, transport } = call.record.legs[leg];
+        if (connectedTo === pod && transport !== 'UDP') this.#lost.add({ call, leg, lostMs });
+      }
+    this.#rounds.wake();
+  }
+
+  #round(): boolean {
+    let begun = 0;
+    for (const lost of this.#lost) {
+      if (!this.#isNeeded(lost)) {
+        this.#lost.delete(lost);
+      } else if (this.#rehome(lost.call, lost.leg)) {
+        this.#lost.delete(lost);
+        if (++begun === MAX_PER_ROUND) break;
+      }
+    }
+    return this.#lost.size > 0;
+  }
+
+  /** The next owner of a call re-homes both legs anyway. */
+  #isNeeded({ call: { phase, record, slot }, leg, lostMs }: LostLeg): boolean {
+    if (record.subscription || (phase.name !== 'up' && phase.name !== 'ringing')) return false;
+    return slot.offers?.isDue(leg) !== true && record.legs[leg].rehomeResult.sinceMs < lostMs;
+  }
+
+  /** False if that has to wait. */
+  #rehome(call: Call, leg: LegIndex): boolean {
+    const { mesh, rehoming, runtime } = this.#parts;
+    const { outbox, record } = call;
+    if (!call.isFreeFor('newConnection') || outbox.isWaiting || !mesh.mayAct(record.shard)) return false;
+    const side = leg === 0 ? 'caller' : 'callee';
+    runtime.decisions.aboutCall(
+      record,
+      'takeover',
+      `re-homes the ${side}: its connection has died with a pod`,
+    );
+    if (leg === 0 && lacksFirstAck(record))
+      runtime.wheel.set(SENDER_TIMEOUT_MS, this.#endIfUnreached.bind(this, record.id));
+    rehoming.reconnect(call, leg);
+    return true;
+  }
+
+  /** The re-home has acknowledged the callee's answer, so the pod has to give up in its place (RFC 3261 §13.3.1.4). */
+  #endIfUnreached(id: string): void {
+    const { calls, closer, reachability } = this.#parts;
+    const call = calls.get(id);
+    if (call?.phase.name !== 'up' || call.record.legs[0].rehomeResult.state !== 'unreached') return;
+    if (reachability.silenceCounts(call.record) && closer.mayHangUp(call, NO_ACK))
+      closer.hangUp(call, NO_ACK);
+  }
+}

@@ -1,0 +1,67 @@
+import { mayBeSilent } from '../../../dialog/may-be-silent.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import type { Call } from '../call.ts';
+import { QuestionQueue } from '../../media/question-queue.ts';
+import type { SessionCommands } from '../../media/session-commands.ts';
+
+/** The relay is asked so often within `calls.mediaTimeout`. */
+const QUESTIONS = 4;
+
+/** What the relay has said about a call. */
+interface Watch {
+  /** When it was last asked; Infinity until it has answered. */
+  askedMs: number;
+  /** The packets of both endpoints; undefined if it has not said. */
+  packets: number | undefined;
+  /** Only the time between two equal counts is silence, so that a relay's failure ends no call. */
+  silentMs: number;
+}
+
+/** Finds the calls whose relay gets no RTP from either endpoint (`calls.mediaTimeout`). A next owner begins anew. */
+export class MediaWatch {
+  readonly #config: Pick<ProxyConfig, 'calls'>;
+  readonly #commands: Pick<SessionCommands, 'measure'>;
+  readonly #nowMs: () => number;
+  readonly #watches = new WeakMap<Call, Watch>();
+  readonly #questions = new QuestionQueue();
+
+  constructor(
+    config: Pick<ProxyConfig, 'calls'>,
+    commands: Pick<SessionCommands, 'measure'>,
+    nowMs: () => number,
+  ) {
+    this.#config = config;
+    this.#commands = commands;
+    this.#nowMs = nowMs;
+  }
+
+  /** To be called at intervals for each call with a relay. */
+  isSilent(call: Call): boolean {
+    const { mediaTimeoutMs } = this.#config.calls;
+    if (mediaTimeoutMs === undefined) return false;
+    if (call.phase.name !== 'up' || mayBeSilent(call.record)) {
+      this.#watches.delete(call);
+      return false;
+    }
+    const watch = this.#watches.get(call) ?? { askedMs: -Infinity, packets: undefined, silentMs: 0 };
+    this.#watches.set(call, watch);
+    if (this.#nowMs() - watch.askedMs >= mediaTimeoutMs / QUESTIONS) this.#ask(call, watch);
+    return watch.silentMs >= mediaTimeoutMs;
+  }
+
+  #ask({ record }: Call, watch: Watch): void {
+    const lastMs = watch.askedMs;
+    watch.askedMs = Infinity;
+    this.#questions.add((done) => {
+      this.#commands.measure(record, (quality) => {
+        const packets = quality && quality.callerPackets + quality.calleePackets;
+        watch.askedMs = this.#nowMs();
+        // A new session counts from 0.
+        if (packets !== undefined && packets === watch.packets) watch.silentMs += watch.askedMs - lastMs;
+        else if (packets) watch.silentMs = 0;
+        watch.packets = packets;
+        done();
+      });
+    });
+  }
+}

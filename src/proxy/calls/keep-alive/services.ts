@@ -1,0 +1,24 @@
+import type { Core } from '../core.ts';
+import type { RehomingServices } from '../rehoming/services.ts';
+import { CallTimers } from './call-timers.ts';
+import { LostConnections } from './lost-connections.ts';
+import { MediaWatch } from './media-watch.ts';
+import { PhoneLegs } from './phone-legs.ts';
+import { RehomeChecks } from './rehome-checks.ts';
+
+/** Refreshes sessions, and ends the calls that are over. */
+export interface UpkeepServices {
+  readonly timers: CallTimers;
+}
+
+type Given = Core & RehomingServices;
+
+export function buildUpkeep(given: Given): UpkeepServices {
+  const phoneLegs = new PhoneLegs(given);
+  const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
+  const lostConnections = new LostConnections(given);
+  const rehomeChecks = new RehomeChecks(given);
+  return {
+    timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs, rehomeChecks }),
+  };
+}

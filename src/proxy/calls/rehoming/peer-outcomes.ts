@@ -1,0 +1,144 @@
+import { BoundedMap } from '../../../common/bounded-map.ts';
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
+import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodInbox } from '../../cluster/pod-inbox.ts';
+import { OUTCOME_LEVEL, RELAY_OUTCOME_LEVEL } from '../../cluster/pod-message.ts';
+
+const MAX_PEERS = 256;
+const MAX_OF_PEER = 50;
+const MAX_IN_MESSAGE = 500;
+/** Changes within this time go into one message, in ms. */
+const SEND_MS = 100;
+/** By this time, a pod that has appeared has a stream and has announced its level, in ms. */
+const GREET_MS = 2_000;
+/** The messages for moves between pods and between relays. A peer may follow only one kind of move, so each kind has its own outcomes. */
+const LEVELS = { outcomes: OUTCOME_LEVEL, relayOutcomes: RELAY_OUTCOME_LEVEL };
+
+/** An outcome, and when its re-home began, by the monotonic clock. */
+export interface DatedOutcome {
+  readonly outcome: RehomeOutcome;
+  readonly beganMs: number;
+}
+
+export interface PeerOutcomesParts {
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+}
+
+/**
+ * The latest outcomes of re-homing for each peer, on any pod. Every pod has all of them, so they outlast a rollout. They are ordered by the
+ * start of their re-homes: a failure takes longer than a success, and would otherwise displace it.
+ */
+export class PeerOutcomes {
+  readonly #parts: PeerOutcomesParts;
+  readonly #kind: keyof typeof LEVELS;
+  readonly #byPeer = new BoundedMap<string, DatedOutcome[]>({ count: MAX_PEERS });
+  /** For each change that the other pods lack, whether one of them waits for it. */
+  readonly #unsent = new Map<DatedOutcome, boolean>();
+  readonly #listeners: ((outcome: RehomeOutcome) => void)[] = [];
+  readonly #sending: RepeatedTask;
+  /** The processes that have got all outcomes, by pod. */
+  readonly #greeted = new Map<string, string>();
+
+  constructor(parts: PeerOutcomesParts, kind: keyof typeof LEVELS = 'outcomes') {
+    const { inbox, mesh, runtime } = parts;
+    this.#parts = parts;
+    this.#kind = kind;
+    this.#sending = new RepeatedTask(runtime.wheel, SEND_MS, this.#sendChanges.bind(this));
+    const greeting = new RepeatedTask(runtime.wheel, GREET_MS, this.#greet.bind(this));
+    mesh.onAlive(() => {
+      if (this.#byPeer.size > 0) greeting.wake();
+    });
+    mesh.onDeath((pod) => this.#greeted.delete(pod));
+    inbox.on(kind, (_from, { outcomes }) => {
+      for (const { ageMs, outcome } of outcomes)
+        this.#keep({ outcome, beganMs: runtime.monotonicMs() - ageMs });
+    });
+  }
+
+  /** The oldest first. */
+  of(peer: string): readonly DatedOutcome[] {
+    return this.#byPeer.get(peer) ?? [];
+  }
+
+  ofCall(id: string): RehomeOutcome[] {
+    const own = this.#all().filter(({ outcome }) => outcome.call === id);
+    return own.sort((one, other) => one.beganMs - other.beganMs).map(({ outcome }) => outcome);
+  }
+
+  /** Calls `listener` for each outcome of which this pod learns. */
+  listen(listener: (outcome: RehomeOutcome) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Takes a new or changed outcome of this pod. If it `isAwaited`, the other pods get it even if later ones displace it. */
+  note(dated: DatedOutcome, isAwaited: boolean): void {
+    dated.outcome.version++;
+    this.#unsent.set(dated, isAwaited);
+    this.#keep(dated);
+    this.#sending.wake();
+  }
+
+  /** Lets the unproven failures of one endpoint in planned moves count. */
+  removeDoubts(peer: string, address: string): void {
+    for (const { beganMs, outcome } of [...this.of(peer)]) {
+      const { doubt, ...proven } = outcome;
+      if (doubt === 'unproven' && outcome.isPlanned && outcome.address === address)
+        this.note({ beganMs, outcome: proven }, false);
+    }
+  }
+
+  #keep(dated: DatedOutcome): void {
+    const { beganMs, outcome } = dated;
+    const kept = this.#byPeer.get(outcome.peer) ?? [];
+    if (kept.length === 0) this.#byPeer.set(outcome.peer, kept);
+    const known = kept.find((each) => isSameAttempt(each.outcome, outcome));
+    if (!known) kept.splice(kept.findLastIndex((each) => each.beganMs <= beganMs) + 1, 0, dated);
+    else if (known.outcome.version <= outcome.version) kept[kept.indexOf(known)] = { ...known, outcome };
+    const displaced = kept.length > MAX_OF_PEER ? kept.shift() : undefined;
+    if (displaced && this.#unsent.get(displaced) === false) this.#unsent.delete(displaced);
+    for (const listener of this.#listeners) listener(outcome);
+  }
+
+  #all(): DatedOutcome[] {
+    return [...this.#byPeer].flatMap(([, kept]) => kept);
+  }
+
+  #sendChanges(): boolean {
+    const changes = [...this.#unsent.keys()];
+    this.#unsent.clear();
+    for (const pod of this.#parts.mesh.alivePods()) this.#send(pod, changes);
+    return false;
+  }
+
+  /** Returns whether a pod has yet to get the outcomes. */
+  #greet(): boolean {
+    const { mesh } = this.#parts;
+    const isNew = (pod: string): boolean => this.#greeted.get(pod) !== mesh.bootOf(pod);
+    for (const pod of mesh.alivePods().filter(isNew))
+      if (this.#send(pod, this.#all())) this.#greeted.set(pod, mesh.bootOf(pod));
+    return mesh.alivePods().some(isNew);
+  }
+
+  /** False if the pod cannot be reached now. */
+  #send(pod: string, all: readonly DatedOutcome[]): boolean {
+    const { peers, runtime } = this.#parts;
+    if (peers.isOutdated(pod, LEVELS[this.#kind])) return true;
+    const nowMs = runtime.monotonicMs();
+    const aged = all.map(({ beganMs, outcome }) => ({ outcome, ageMs: Math.round(nowMs - beganMs) }));
+    while (aged.length > 0)
+      if (!peers.send(pod, { kind: this.#kind, outcomes: aged.splice(0, MAX_IN_MESSAGE) })) return false;
+    return true;
+  }
+}
+
+function isSameAttempt(one: RehomeOutcome, other: RehomeOutcome): boolean {
+  return (
+    one.call === other.call && one.leg === other.leg && one.pod === other.pod && one.attempt === other.attempt
+  );
+}

@@ -1,0 +1,216 @@
+import { formatHostPort } from '../../../common/host-port.ts';
+import { hasStableContact } from '../../../dialog/hop.ts';
+import { peerOf } from '../../../dialog/peer-of.ts';
+import type { LegIndex } from '../../../dialog/record.ts';
+import { publicPartOf } from '../../../dialog/token.ts';
+import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import type { FollowResult } from '../../../schema/reports/rehome-outcome.ts';
+import type { SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call, RequestWatcher } from '../call.ts';
+import { isPhoneLeg } from '../../routing/next-hop/phone-leg.ts';
+import type { RouteTable } from '../../routing/routes/routes.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import { counterCheck, type CounterCheckParts } from './counter-check.ts';
+import type { DatedOutcome, PeerOutcomes } from './peer-outcomes.ts';
+
+/** For so long, a request may be older than the re-home, in ms. A request to a dead pod is repeated for 64*T1. */
+const CROSSING_MS = { planned: 2_000, failover: 32_000 };
+/**
+ * For so long after the start of a re-home, these refusals are retried and do not count, in ms. The endpoint may wait for the response to a
+ * request of its own. In a planned move, a 488 is more often about the offer, so it has only one retry.
+ */
+const RETRIED_MS: Readonly<Record<'failover' | 'planned', Partial<Record<number, number>>>> = {
+  planned: { 488: 5_000, 491: 33_000, 500: 33_000 },
+  failover: { 488: 37_000, 491: 37_000, 500: 37_000 },
+};
+
+export interface RehomedCallParts extends CounterCheckParts {
+  readonly config: ProxyConfig;
+  readonly listeners: Listeners;
+  readonly outcomes: PeerOutcomes;
+  readonly routes: RouteTable;
+  readonly runtime: Runtime;
+}
+
+interface WatchedLeg extends DatedOutcome {
+  /** Tells the endpoint from another one that has got its leg since. */
+  readonly remoteTag: string;
+  /** When it has accepted the re-home; Infinity before that. */
+  followedMs: number;
+  /** The pod that has handed the call over; undefined after a failover. */
+  readonly formerPod: string | undefined;
+  /** Whether the endpoint was still in the call when the re-home began. */
+  life: 'unknown' | 'checking' | 'unproven' | 'proven';
+}
+
+/** Undefined unless this pod has re-homed the call, or is doing so. */
+export function rehomedOf({ rehomed }: Call): RehomedCall | undefined {
+  return rehomed instanceof RehomedCall ? rehomed : undefined;
+}
+
+/** Finds the outcomes of one re-home, from the responses of the endpoints and from where their later requests go. */
+export class RehomedCall implements RequestWatcher {
+  readonly #parts: RehomedCallParts;
+  readonly #call: Call;
+  readonly #legs: readonly [WatchedLeg, WatchedLeg];
+
+  constructor(parts: RehomedCallParts, call: Call, isPlanned: boolean) {
+    this.#parts = parts;
+    this.#call = call;
+    this.#legs = [this.#watch(0, isPlanned), this.#watch(1, isPlanned)];
+  }
+
+  /** Whether the endpoint has accepted the re-home, and yet its BYE might go to a former pod. */
+  mayStray(leg: LegIndex): boolean {
+    const { followedMs, outcome } = this.#legs[leg];
+    return followedMs < Infinity && !outcome.hasStableContact && this.#isSameEndpoint(leg);
+  }
+
+  /** A request of the re-home that has left along `flow` has got this response. */
+  responded(leg: LegIndex, { status }: SipMessage, { via = '', way }: Flow): void {
+    const { followedMs, outcome } = this.#legs[leg];
+    if (status < 200 || (followedMs < Infinity && status !== 481)) return;
+    outcome.status = status;
+    outcome.sentThrough = way === undefined && this.#isOtherPod(via, leg) ? via : '';
+  }
+
+  attempted(effect: RehomeEffect & { type: 'home' | 'kept' }): void {
+    const { mesh, runtime } = this.#parts;
+    const watched = this.#legs[effect.leg];
+    if (watched.followedMs < Infinity) return;
+    const isRefused = effect.type === 'kept' && effect.rehomeResult.state === 'refused';
+    if (effect.type === 'home' || (isRefused && watched.outcome.hasStableContact)) {
+      watched.followedMs = runtime.monotonicMs();
+      this.#note(effect.leg, 'followed');
+    } else if (mesh.mayAct(this.#call.record.shard)) {
+      if (isRefused) this.#refused(effect.leg, effect.rehomeResult.status);
+      else this.#failed(effect.leg, 'unreachable');
+    }
+  }
+
+  /** The endpoint is silent towards this pod, but another pod reaches it. */
+  noteAlive(leg: LegIndex): void {
+    this.#legs[leg].life = 'proven';
+  }
+
+  #refused(leg: LegIndex, status: number): void {
+    const { monotonicMs, wheel } = this.#parts.runtime;
+    const { beganMs, followedMs, outcome } = this.#legs[leg];
+    if (followedMs < Infinity || this.#call.rehomed !== this || this.#call.phase.name !== 'up') return;
+    const leftMs =
+      beganMs + (RETRIED_MS[outcome.isPlanned ? 'planned' : 'failover'][status] ?? 0) - monotonicMs();
+    if (leftMs > 0) wheel.set(leftMs, this.#refused.bind(this, leg, 0));
+    else this.#note(leg, 'refused');
+  }
+
+  /** A drop is reported at once. Silence is reported after its counter-check, because the former pod then takes the call back. */
+  #failed(leg: LegIndex, result: 'dropped' | 'unreachable'): void {
+    const watched = this.#legs[leg];
+    const { formerPod, outcome } = watched;
+    outcome.result = result;
+    if (watched.life === 'unknown' && !outcome.isReturn && this.#parts.config.rehoming.checkCalls !== false) {
+      watched.life = 'checking';
+      const failed = { call: this.#call, formerPod, isDenied: outcome.status === 481, leg };
+      counterCheck(this.#parts, failed, (wasAlive) => {
+        if (watched.life === 'checking') watched.life = wasAlive ? 'proven' : 'unproven';
+        this.#note(leg, outcome.result);
+      });
+    }
+    if (result === 'dropped' || watched.life !== 'checking') this.#note(leg, result);
+  }
+
+  /** The re-home has ended the call, because of this endpoint. */
+  dropped(leg: LegIndex): void {
+    // The former owner has passed a BYE on, so nothing was lost.
+    if (this.#call.record.hangUp) return;
+    this.#parts.runtime.metrics.callsLost.inc({ reason: 'rehome' });
+    this.#failed(leg, 'dropped');
+  }
+
+  /** The endpoint has left the call, and its BYE has reached no pod. */
+  missedBye(leg: LegIndex): void {
+    this.#note(leg, 'stale');
+  }
+
+  requested(leg: LegIndex, request: SipMessage, flow: Flow): void {
+    const { listeners, runtime } = this.#parts;
+    const { followedMs, outcome } = this.#legs[leg];
+    if (request.method === 'ACK' || followedMs === Infinity || this.#call.phase.name !== 'up') return;
+    const isOwnUri = listeners.isOwnUri(request.requestUri);
+    const pod = this.#addresseeOf(leg, flow, isOwnUri);
+    const crossingMs = CROSSING_MS[outcome.isPlanned ? 'planned' : 'failover'];
+    // With the new Request-URI, a load balancer may have chosen the other pod.
+    const isStale = pod !== outcome.pod && !isOwnUri && runtime.monotonicMs() - followedMs >= crossingMs;
+    this.#noteRequest(leg, request, pod, isStale ? 'stale' : outcome.result);
+  }
+
+  #noteRequest(leg: LegIndex, { method }: SipMessage, pod: string, result: FollowResult): void {
+    const { outcome } = this.#legs[leg];
+    const field = method === 'BYE' ? 'byeTo' : 'requestTo';
+    if (!this.#isSameEndpoint(leg) || (outcome[field] === pod && outcome.result === result)) return;
+    outcome[field] = pod;
+    this.#note(leg, result);
+  }
+
+  /** An endpoint may use its connection to a former pod for as long as that lasts. Its Request-URI says where it would connect to. */
+  #addresseeOf(leg: LegIndex, { transport, via = '' }: Flow, isOwnUri: boolean): string {
+    const isAstray = this.mayStray(leg) && this.#isOtherPod(via, leg) && (transport === 'UDP' || !isOwnUri);
+    return isAstray ? via : this.#parts.mesh.pod;
+  }
+
+  /** A gateway is no former pod: if it dies, another one takes its place. */
+  #isOtherPod(pod: string, leg: LegIndex): boolean {
+    const { mesh } = this.#parts;
+    const { gateway } = this.#call.record.legs[leg];
+    return pod !== '' && pod !== mesh.pod && (gateway === '' || gateway === mesh.pod);
+  }
+
+  #isSameEndpoint(leg: LegIndex): boolean {
+    return this.#legs[leg].remoteTag === this.#call.record.legs[leg].remoteTag;
+  }
+
+  #note(leg: LegIndex, result: FollowResult): void {
+    const watched = this.#legs[leg];
+    const { life, outcome } = watched;
+    const needsProof = result === 'dropped' || result === 'unreachable';
+    outcome.result = result;
+    if (needsProof && (life === 'checking' || life === 'unproven')) outcome.doubt = life;
+    else if (outcome.doubt) delete outcome.doubt;
+    this.#parts.outcomes.note(watched, outcome.isPlanned && this.#call.record.formerShards.length > 0);
+  }
+
+  #watch(index: LegIndex, isPlanned: boolean): WatchedLeg {
+    const { id, legs, version } = this.#call.record;
+    const leg = legs[index];
+    return {
+      beganMs: this.#parts.runtime.monotonicMs(),
+      followedMs: Infinity,
+      formerPod: isPlanned ? leg.home.pod : undefined,
+      life: 'unknown',
+      remoteTag: leg.remoteTag,
+      outcome: {
+        peer: peerOf(leg),
+        call: publicPartOf(id),
+        leg: index,
+        address: formatHostPort(leg.peer.address, leg.peer.port),
+        pod: this.#parts.mesh.pod,
+        attempt: version,
+        version: 0,
+        isPlanned,
+        isReturn: legs.some(
+          ({ home, rehomeResult }) => home.pod === this.#parts.mesh.pod && rehomeResult.state !== 'settled',
+        ),
+        result: 'unreachable',
+        status: 0,
+        sentThrough: '',
+        hasStableContact: hasStableContact(leg),
+        ...(isPhoneLeg(leg, this.#parts.routes) && { isPhone: true }),
+        byeTo: '',
+        requestTo: '',
+      },
+    };
+  }
+}

@@ -1,0 +1,180 @@
+import { flat } from '../../../common/flat.ts';
+import { formatHostPort } from '../../../common/host-port.ts';
+import { SECOND_MS } from '../../../common/time-units.ts';
+import { firstCallerOf } from '../../../dialog/either-leg.ts';
+import { peerOf } from '../../../dialog/peer-of.ts';
+import { otherLeg, type DialogRecord, type Leg } from '../../../dialog/record.ts';
+import type { Cdr } from '../../../schema/reports/cdr.ts';
+import { diagnosisText, faultOf, type CallStep, type Diagnosis } from '../../../schema/reports/diagnoses.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { NamedSources } from '../../transport/named-sources.ts';
+import { HEARD_MS, legWithPrivateMedia } from './answered-call.ts';
+import { KnownCallers, type Sender } from './known-callers.ts';
+import { failedRequest, type CallSigns, type InviteSigns } from './signs.ts';
+import type { CountKey, Example } from './step-count.ts';
+import { StepCounts } from './step-counts.ts';
+import { diagnoseAttempt } from './unanswered-call.ts';
+
+const MAX_CALL_ID = 128;
+const MAX_DETAIL = 80;
+
+/** No caller can bring these about, so they also count in the calls of strangers. */
+const BEYOND_CALLERS: ReadonlySet<Diagnosis> = new Set([
+  'no_response',
+  'unreachable',
+  'credentials_rejected',
+]);
+
+/**
+ * Gives the diagnosis of each call to the trace, the metric and the counts from which the status finds problems. A call counts as a fault
+ * at the step where it has failed, or else as a pass at each step that it has shown to work.
+ */
+export class Diagnoses {
+  readonly counts: StepCounts;
+  readonly #runtime: Runtime;
+  readonly #callers: KnownCallers;
+
+  constructor(runtime: Runtime, named: NamedSources) {
+    this.#runtime = runtime;
+    this.#callers = new KnownCallers(named);
+    this.counts = new StepCounts(runtime);
+  }
+
+  /** A call goes to an address. If it had `invite` at another one, that failure counts now, since the call may last for hours. */
+  trying(record: DialogRecord, invite: InviteSigns | undefined): void {
+    this.counts.sent(record.target);
+    const attempt = record.attempts?.at(-1);
+    if (!attempt || !invite) return;
+    const diagnosis = diagnoseAttempt(attempt, invite, record.ringMs > 0);
+    const detail = attempt.outcome === 'rejected' ? String(attempt.status) : '';
+    this.#count(record, keyOf('setup', record.legs[1]), diagnosis, detail);
+  }
+
+  /** The first ACK has come. These passes count at once, or the faulty calls, which end sooner, would seem to be the majority. */
+  established(record: DialogRecord): void {
+    const [caller] = record.legs;
+    this.#callers.add(caller.peer.address);
+    this.#passSetup(record);
+    this.counts.add(keyOf('ack', caller), 'normal');
+  }
+
+  /** The pod has refused a call before it had a record. */
+  refused(cdr: Cdr, sender: Sender): void {
+    this.#runtime.metrics.countDiagnosis(cdr.diagnosis);
+    if (cdr.rule !== '') this.#countRefusal(cdr, sender);
+  }
+
+  /** A call with a record has ended on this pod. */
+  ended(record: DialogRecord, cdr: Cdr, signs: CallSigns = {}): void {
+    const { decisions, metrics } = this.#runtime;
+    const { diagnosis, suspect } = cdr;
+    metrics.countDiagnosis(diagnosis);
+    if (diagnosis !== 'normal') decisions.aboutCall(record, 'diagnosis', diagnosisText(diagnosis, suspect));
+    // A change of pods explains most faults of such a call, and the outcomes of re-homing report those.
+    if (record.formerPods.length > 0) return;
+    if (record.answeredMs === 0) this.#countUnanswered(record, cdr);
+    else if (cdr.transferOf !== '') this.counts.add(keyOf('setup', record.legs[1]), 'normal');
+    else this.#countAnswered(record, cdr, signs);
+  }
+
+  #countUnanswered(record: DialogRecord, cdr: Cdr): void {
+    const [caller, callee] = record.legs;
+    if (cdr.diagnosis === 'refused') {
+      this.#countRefusal(cdr, senderOf(caller));
+      return;
+    }
+    const hasPassed = cdr.diagnosis === 'cancelled' && record.ringMs > 0;
+    const wasSent = cdr.destination !== '';
+    const key = keyOf('setup', wasSent ? callee : { ...callee, target: record.target, server: undefined });
+    const detail = cdr.endedBy === 'callee' ? cdr.calleeStatusLine.slice(0, 3) : '';
+    this.#count(record, key, hasPassed ? 'normal' : cdr.diagnosis, detail);
+    if (record.ringMs > 0) this.counts.add(admissionOf(caller), 'normal');
+  }
+
+  #countAnswered(record: DialogRecord, cdr: Cdr, signs: CallSigns): void {
+    const step = faultOf(cdr.diagnosis)?.step;
+    if (signs.lacksAck) this.#passSetup(record);
+    if (step) {
+      const { detail, part } = particularsOf(cdr, signs);
+      const key = keyOf(step, record.legs[cdr.suspect === 'caller' ? 0 : 1], part);
+      this.#count(record, key, cdr.diagnosis, detail);
+    }
+    if (cdr.diagnosis === 'normal' || step === 'directAudio') this.#passRest(record, cdr, signs);
+  }
+
+  #passSetup({ legs: [caller, callee] }: DialogRecord): void {
+    this.counts.add(admissionOf(caller), 'normal');
+    this.counts.add(keyOf('setup', callee), 'normal');
+  }
+
+  #passRest({ hangUp, legs }: DialogRecord, cdr: Cdr, { requests = [] }: CallSigns): void {
+    const pass = (step: CallStep, leg: Leg, part?: string): void => {
+      this.counts.add(keyOf(step, leg, part), 'normal');
+    };
+    for (const leg of legs) {
+      pass('talk', leg);
+      if (cdr.callerPackets > 0 && cdr.calleePackets > 0) pass('relayedAudio', leg, cdr.mediaRelay);
+      if (leg.session && cdr.durationMs > leg.session.intervalSeconds * SECOND_MS) pass('refresh', leg);
+    }
+    for (const { method, to } of requests) pass('request', legs[to], method);
+    const behindNat = cdr.durationMs >= HEARD_MS ? legWithPrivateMedia(cdr) : undefined;
+    if (behindNat !== undefined) pass('directAudio', legs[behindNat]);
+    if (!hangUp) return;
+    pass('ownBye', legs[hangUp.by]);
+    pass('bye', legs[otherLeg(hangUp.by)]);
+  }
+
+  #count(record: DialogRecord, key: CountKey, diagnosis: Diagnosis, detail: string): void {
+    if (!faultOf(diagnosis)) {
+      this.counts.add(key, diagnosis);
+      return;
+    }
+    const caller = firstCallerOf(record);
+    const isOfStrangers = !BEYOND_CALLERS.has(diagnosis) && !this.#callers.has(senderOf(caller));
+    this.counts.add({ ...key, isOfStrangers }, diagnosis, exampleOf(caller.callId, detail));
+  }
+
+  #countRefusal({ callId, rule }: Cdr, sender: Sender): void {
+    const key = { ...admissionOf(sender), part: rule, isOfStrangers: !this.#callers.has(sender) };
+    this.counts.add(key, 'refused', exampleOf(callId, `${sender.address} on listener ${sender.listener}`));
+  }
+}
+
+/** By default, the part of a peer is the server that has the leg. */
+function keyOf(step: CallStep, leg: Leg, part?: string): CountKey {
+  const { server } = leg;
+  return {
+    peer: peerOf(leg),
+    step,
+    part: part ?? (server ? formatHostPort(server.address, server.port) : ''),
+    isOfStrangers: false,
+  };
+}
+
+function admissionOf({ listener, target = '' }: Pick<Sender, 'listener' | 'target'>): CountKey {
+  return { peer: peerOf({ listener, target }), step: 'admission', part: '', isOfStrangers: false };
+}
+
+function senderOf({ listener, login, peer, target }: Leg): Sender {
+  return { address: peer.address, listener, login, target };
+}
+
+/** What an example shows of the fault of an answered call, and the part at which it counts if that is no server. */
+function particularsOf(
+  { diagnosis, mediaRelay, reason }: Cdr,
+  signs: CallSigns,
+): { detail: string; part?: string } {
+  const { method = '', status = 0 } = failedRequest(signs) ?? {};
+  const refusal = `${String(status)} to ${method}`;
+  if (diagnosis === 'request_failed') return { detail: refusal, part: method };
+  if (diagnosis === 'bye_refused') return { detail: refusal };
+  if (diagnosis === 'aborted') return { detail: `Reason: ${reason}` };
+  return faultOf(diagnosis)?.step === 'relayedAudio' ? { detail: '', part: mediaRelay } : { detail: '' };
+}
+
+function exampleOf(callId: string, detail: string): Example {
+  return {
+    callId: callId.length > MAX_CALL_ID ? '' : flat(callId),
+    detail: flat(detail.slice(0, MAX_DETAIL)),
+  };
+}

@@ -1,0 +1,45 @@
+import type { LegIndex } from '../../../dialog/record.ts';
+import type { Diagnosis, Suspect } from '../../../schema/reports/diagnoses.ts';
+
+/** The fields of a CDR that say how its call went. */
+export interface Diagnosed {
+  readonly diagnosis: Diagnosis;
+  readonly suspect: Suspect;
+}
+
+/** What only the pod that has sent an INVITE knows of it. */
+export interface InviteSigns {
+  /** The callee has sent at least a 100. */
+  readonly hasResponse: boolean;
+  /** It went over UDP, and may have been fragmented. */
+  readonly isLarge: boolean;
+}
+
+/** The last final response of an endpoint to requests of one method; 408 for none. */
+export interface RequestResult {
+  readonly to: LegIndex;
+  readonly method: string;
+  readonly status: number;
+}
+
+/** What the pod has seen in an answered call, and its record does not tell. It is not replicated, and a plain call has none. */
+export interface CallSigns {
+  /** The call has ended without the caller's first ACK. */
+  lacksAck?: boolean;
+  /** How often the callee has repeated its answer long after the ACK had left. */
+  lateRepeats?: number;
+  wasHeld?: boolean;
+  /** Both endpoints have sent a BYE. */
+  haveByesCrossed?: boolean;
+  /** The endpoint that no longer knew the call. */
+  unknownTo?: LegIndex;
+  /** The endpoint that has not answered the keep-alive. */
+  silent?: LegIndex;
+  /** One for each endpoint and method. Of BYEs, only those that were refused. */
+  requests?: readonly RequestResult[];
+}
+
+/** The first request that an endpoint has refused or ignored, and not accepted since. */
+export function failedRequest({ requests }: CallSigns): RequestResult | undefined {
+  return requests?.find(({ status }) => status >= 400);
+}

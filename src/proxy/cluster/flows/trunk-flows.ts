@@ -1,0 +1,144 @@
+import { BoundedMap } from '../../../common/bounded-map.ts';
+import { TokenBucket } from '../../../common/token-bucket.ts';
+import { flat, type SipMessage } from '../../../sip/index.ts';
+import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import type { SipConnections } from '../../transport/sockets.ts';
+import type { MeshView } from '../mesh-view.ts';
+import type { PeerFlows } from './peer-flows.ts';
+import { CERTIFIED, flowMark, placesIn, serverName, tenantAt, type ServerPlace } from './peer-names.ts';
+import type { Peers } from '../pod-messenger.ts';
+import { TRUNK_FLOWS_LEVEL } from '../pod-message.ts';
+import type { Reachability } from '../reach/site-reach.ts';
+
+const MAX_FLOWS = 500;
+/** Further new flows wait for the next repeat. */
+const ANNOUNCED_PER_SECOND = 50;
+/** Load balancers forget an idle flow over UDP within about this time, in ms. */
+const UDP_IDLE_MS = 120_000;
+
+/** A flow, and one name of the server that has opened it. */
+interface NamedFlow {
+  readonly name: string;
+  readonly flow: Flow;
+}
+
+type OpenFlows = BoundedMap<string, NamedFlow & { connection: object | undefined; usedMs: number }>;
+
+export interface TrunkFlowsParts {
+  readonly connections: SipConnections;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peerFlows: PeerFlows;
+  readonly peers: Peers;
+  readonly reachability: Reachability;
+  readonly targetHosts: TargetHosts;
+}
+
+/** Notices the flows that the servers of targets open to this pod, and tells the pods of its site. */
+export class TrunkFlows {
+  readonly #parts: TrunkFlowsParts;
+  readonly #here: OpenFlows = new BoundedMap({ count: MAX_FLOWS });
+  /** Apart, so that the other customers of a carrier cannot displace the flows of listed servers. */
+  readonly #fromSources: OpenFlows = new BoundedMap({ count: MAX_FLOWS });
+  readonly #announcements: TokenBucket;
+
+  constructor(parts: TrunkFlowsParts) {
+    this.#parts = parts;
+    this.#announcements = new TokenBucket(ANNOUNCED_PER_SECOND, parts.monotonicMs(), 1_000);
+  }
+
+  /** A request has reached a socket of this pod. Over UDP, a flow matters only where a lasting Contact may lead through a load balancer. */
+  note(request: SipMessage, flow: Flow): void {
+    const { connections, knownTargets, listeners, targetHosts } = this.#parts;
+    const matters =
+      flow.transport === 'UDP'
+        ? listeners.contacts.size + knownTargets.contacts.size > 0
+        : connections.isConnected(flow);
+    if (!matters || request.method === 'REGISTER' || flow.login !== undefined) return;
+    const isTarget = targetHosts.has(flow.address);
+    if (!isTarget) this.#noteTenant(request, flow);
+    if (!isTarget && flow.transport !== 'TLS') return;
+    for (const place of this.#placesOf(request, flow)) {
+      if (isTarget) this.#add(serverName(flow, flow.address, place), flow);
+      else if (this.#isCertified(flow, place)) this.#add(serverName(flow, CERTIFIED, place), flow);
+    }
+  }
+
+  /** Another pod has told its flows. */
+  learn(pod: string, flows: readonly NamedFlow[]): void {
+    for (const { flow, name } of flows) this.#parts.peerFlows.learn('trunk', name, { ...flow, via: pod });
+  }
+
+  /** Forgets the flows that have ended, and repeats the others. To be called every few seconds. */
+  repeat(): void {
+    for (const flows of [this.#here, this.#fromSources]) if (flows.size > 0) this.#repeat(flows);
+  }
+
+  #repeat(flows: OpenFlows): void {
+    const { connections, monotonicMs } = this.#parts;
+    for (const [key, { connection, flow, usedMs }] of [...flows]) {
+      const isOver = connection
+        ? connections.connectionTo(flow) !== connection
+        : monotonicMs() - usedMs > UDP_IDLE_MS;
+      if (isOver) flows.delete(key);
+    }
+    this.#announce([...flows].map(([, each]) => each));
+  }
+
+  #noteTenant(request: SipMessage, flow: Flow): void {
+    const { knownTargets } = this.#parts;
+    if (knownTargets.callingFrom(flow.address).length === 0) return;
+    const sender = knownTargets.senderOf(request, flow);
+    if (!sender) return;
+    const proof = tenantAt(flow.address, sender.name);
+    for (const place of placesIn(request, flow))
+      this.#add(serverName(flow, proof, place), flow, this.#fromSources);
+  }
+
+  /** The ping of some servers names only the port of its connection. It stands for the server at that address, if the config has only one. */
+  #placesOf(request: SipMessage, flow: Flow): ServerPlace[] {
+    const { knownTargets } = this.#parts;
+    const places = placesIn(request, flow);
+    const [only, ...others] = places;
+    const isPing = request.method === 'OPTIONS' && request.toTag === '' && flow.transport !== 'UDP';
+    if (!isPing || !only || others.length > 0 || flowMark(only) !== flowMark(flow)) return places;
+    const ports = knownTargets
+      .at(flow.address)
+      .flatMap((target) => knownTargets.portsAt(target, flow.address, flow.transport));
+    return ports.length === 1 ? ports.map((port) => ({ ...only, port })) : places;
+  }
+
+  #isCertified(flow: Flow, { address }: ServerPlace): boolean {
+    const { connections, knownTargets } = this.#parts;
+    return knownTargets.hasHost(address) && connections.isCertifiedFor?.(flow, address) === true;
+  }
+
+  #add(name: string, flow: Flow, flows: OpenFlows = this.#here): void {
+    const usedMs = this.#parts.monotonicMs();
+    const key = `${name} ${flowMark(flow)}`;
+    const connection = flow.transport === 'UDP' ? undefined : this.#parts.connections.connectionTo(flow);
+    const known = flows.get(key);
+    if (known && known.connection === connection) {
+      known.usedMs = usedMs;
+      return;
+    }
+    const added = { name: flat(name), flow, connection, usedMs };
+    flows.set(flat(key), added);
+    if (!this.#announcements.has(usedMs)) return;
+    this.#announcements.take(usedMs);
+    this.#announce([added]);
+  }
+
+  #announce(flows: NamedFlow[]): void {
+    const { mesh, peers, reachability } = this.#parts;
+    this.learn(mesh.pod, flows);
+    for (const pod of mesh.alivePods())
+      if (reachability.isNear(pod) && !peers.isOutdated(pod, TRUNK_FLOWS_LEVEL))
+        peers.send(pod, { kind: 'trunkFlows', flows });
+  }
+}

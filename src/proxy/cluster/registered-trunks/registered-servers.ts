@@ -1,0 +1,163 @@
+import type { PeerAddress } from '../../../dialog/record.ts';
+import type { MeshView } from '../mesh-view.ts';
+import type { Peers } from '../pod-messenger.ts';
+import type { PodMessage } from '../pod-message.ts';
+
+/** A pod repeats the registrations that it keeps up several times within this time, in ms. */
+const REPEATED_WITHIN_MS = 16_000;
+
+/** An account at a target. */
+export interface TargetAccount {
+  /** Name of the target. */
+  readonly target: string;
+  /** Address of record, as user@domain. */
+  readonly account: string;
+}
+
+/** How far a nonce has been used (RFC 7616 §3.4). */
+export interface NonceUse {
+  /** A hash of realm and nonce. */
+  readonly key: string;
+  /** It stays, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616 §3.4.2). */
+  readonly cnonce: string;
+  readonly nonceCount: number;
+}
+
+/** Where an account is registered. */
+export interface RegisteredServer extends PeerAddress {
+  /** Values of Route for its requests (RFC 3608). */
+  readonly serviceRoute: string[];
+  /** The name and transport by which DNS has led to the server. */
+  readonly domain?: string | undefined;
+  /** The nonces of the last REGISTER. A registrar may give the next pod the same ones. */
+  readonly nonces?: NonceUse[] | undefined;
+}
+
+/** A registration, the pod that holds it, and its times on the monotonic clock. */
+export interface Registration extends TargetAccount, RegisteredServer {
+  readonly pod: string;
+  /** The process of another pod that has reported it. */
+  readonly boot: string;
+  readonly acceptedMs: number;
+  readonly untilMs: number;
+  /** When its pod last said that it keeps it up. A pod before 0.8 never does, since it gives a registration up with one particular shard. */
+  readonly keptMs: number;
+}
+
+export interface RegisteredServersParts {
+  readonly mesh: MeshView;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+}
+
+/**
+ * The registrations of the cluster. One pod registers at a target and all send calls there, so it tells the others. They keep what it has
+ * said until the registration expires, even if that pod dies. Of two reports, that of the later REGISTER counts, as at the registrar.
+ */
+export class RegisteredServers {
+  readonly #parts: RegisteredServersParts;
+  /** By target. */
+  readonly #known = new Map<string, Registration>();
+  /** The targets at which this pod keeps a registration up. */
+  readonly #own = new Set<string>();
+  readonly #listeners: ((target: string) => void)[] = [];
+
+  constructor(parts: RegisteredServersParts) {
+    this.#parts = parts;
+  }
+
+  /** Undefined if the account is not registered. */
+  of({ account, target }: TargetAccount): Registration | undefined {
+    const known = this.#at(target);
+    return known?.account === account ? known : undefined;
+  }
+
+  /** Whether the process that has registered still runs. */
+  isAlive({ boot, pod }: Registration): boolean {
+    const { mesh } = this.#parts;
+    return pod === mesh.pod || (mesh.isAlive(pod) && mesh.bootOf(pod) === boot);
+  }
+
+  /** Whether its pod renews a registration. A pod that is not heard may still do so. */
+  isKept({ keptMs, pod, target }: Registration): boolean {
+    const { mesh, monotonicMs } = this.#parts;
+    if (pod === mesh.pod ? this.#own.has(target) : !mesh.isAlive(pod)) return keptMs > -Infinity;
+    return monotonicMs() - keptMs < REPEATED_WITHIN_MS;
+  }
+
+  /** Calls `listener` when a process has registered at a target where it had no registration. */
+  onNewHolder(listener: (target: string) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** This pod has registered the account for this time. */
+  set(account: TargetAccount, server: RegisteredServer, lastsMs: number): void {
+    const { mesh, monotonicMs } = this.#parts;
+    const acceptedMs = monotonicMs();
+    const times = { acceptedMs, untilMs: acceptedMs + lastsMs };
+    const registration = { ...server, ...account, ...times, pod: mesh.pod, boot: '', keptMs: acceptedMs };
+    this.#own.add(account.target);
+    for (const pod of mesh.alivePods()) this.#send(pod, registration);
+    this.#store(registration);
+  }
+
+  /** The registrar has refused the account. That says nothing about the registration of another living pod. */
+  end(account: TargetAccount): void {
+    const known = this.of(account);
+    if (known && (known.pod === this.#parts.mesh.pod || !this.isAlive(known))) this.set(account, known, 0);
+  }
+
+  /** This pod no longer registers at the target. Its registration counts until another pod reports one. */
+  leave(target: string): void {
+    const { mesh, monotonicMs } = this.#parts;
+    const known = this.#at(target);
+    if (this.#own.delete(target) && known?.pod === mesh.pod)
+      this.#known.set(target, { ...known, keptMs: monotonicMs() });
+  }
+
+  /** Repeats the registrations of this pod to another one, which may be new or have missed them. */
+  repeatTo(pod: string): void {
+    for (const [target, registration] of this.#known) {
+      if (!this.#at(target)) this.#known.delete(target);
+      else if (this.#own.has(target) && registration.pod === this.#parts.mesh.pod)
+        this.#send(pod, registration);
+    }
+  }
+
+  /** Takes the report of another pod. */
+  learn(pod: string, message: PodMessage & { kind: 'registered' }): void {
+    const { account, address, ageMs, domain, leftMs, nonces, port, serviceRoute, target } = message;
+    const { mesh, monotonicMs } = this.#parts;
+    const nowMs = monotonicMs();
+    const times = { acceptedMs: nowMs - (ageMs ?? 0), untilMs: nowMs + leftMs };
+    const known = this.of({ account, target });
+    // A refusal of one pod does not end the registration of another.
+    const isOutdone = known && (leftMs === 0 ? this.isAlive(known) : known.acceptedMs > times.acceptedMs);
+    if (isOutdone && known.pod !== pod) return;
+    const holder = { pod, boot: mesh.bootOf(pod), keptMs: ageMs === undefined ? -Infinity : nowMs };
+    this.#store({ target, account, address, port, serviceRoute, domain, nonces, ...times, ...holder });
+  }
+
+  #at(target: string): Registration | undefined {
+    const known = this.#known.get(target);
+    return known && known.untilMs > this.#parts.monotonicMs() ? known : undefined;
+  }
+
+  #store(registration: Registration): void {
+    const { boot, pod, target } = registration;
+    const former = this.of(registration);
+    this.#known.set(target, registration);
+    if (!this.#at(target) || (former?.pod === pod && former.boot === boot)) return;
+    for (const listener of this.#listeners) listener(target);
+  }
+
+  #send(pod: string, registration: Registration): void {
+    const { monotonicMs, peers } = this.#parts;
+    const { acceptedMs, account, address, domain, nonces, port, serviceRoute, target, untilMs } =
+      registration;
+    const nowMs = monotonicMs();
+    const times = { ageMs: Math.floor(nowMs - acceptedMs), leftMs: Math.max(0, Math.floor(untilMs - nowMs)) };
+    const server = { address, port, serviceRoute, domain, nonces };
+    if (!peers.isOutdated(pod)) peers.send(pod, { kind: 'registered', target, account, ...server, ...times });
+  }
+}

@@ -1,0 +1,276 @@
+import { groupBy } from '../../../common/group-by.ts';
+import { sumOf } from '../../../common/sum.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import { BRAKE_TEXTS, type BrakeState } from '../../../schema/reports/brake-state.ts';
+import type { MoveCause } from '../../../schema/status/move-causes.ts';
+import type { Call } from '../../calls/call.ts';
+import type { Calls } from '../../calls/call-table.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import {
+  failureIn,
+  faultText,
+  nextTrialMs,
+  peersIn,
+  RECENT_MS,
+  REMEMBERED_MS,
+  suspicionIn,
+  TRIAL_CALLS,
+  type Fault,
+} from '../../calls/rehoming/peer-verdicts.ts';
+import { peersOfCall } from './canary.ts';
+import { MoveTrials, type Load, type MoveTrialsParts } from './canaries.ts';
+import { RollCall, type RollCallParts } from './roll-call.ts';
+
+/**
+ * How the brake treats the moves of each cause.
+ * - `optional`: nobody waits for the move. It begins with a trial, and waits ever longer for the next trial of a peer that has failed.
+ * - `tried`: the move begins with a trial.
+ * - `free`: the move has no brake. For example, it leaves a pod that is worse off, or a user has named its shard.
+ */
+const BRAKING: Readonly<Record<MoveCause, 'free' | 'optional' | 'tried'>> = {
+  Rebalance: 'optional',
+  Preferred: 'optional',
+  PodCordoned: 'tried',
+  NodeCordoned: 'tried',
+  TemplateChanged: 'tried',
+  ScaleIn: 'tried',
+  NodeShared: 'tried',
+  PodDeleted: 'tried',
+  AddressChanged: 'free',
+  ByHand: 'free',
+  FirstPlacement: 'free',
+  PodDied: 'free',
+  PodRestarted: 'free',
+  PodUnready: 'free',
+  ReturnHome: 'free',
+  SiteDrained: 'free',
+  Unknown: 'free',
+};
+
+const TRYING: BrakeWait = { state: 'Trying', why: BRAKE_TEXTS.Trying };
+
+/** Moves after a longer pause get trials of their own, in ms. */
+const PAUSE_MS = 3_000;
+/** How long a list of the calls is used, in ms. */
+const CENSUS_MS = 500;
+const POLL_MS = 100;
+
+/** A handover that is due. */
+export interface BrakedMove {
+  readonly shard: string;
+  readonly to?: string;
+  readonly cause: MoveCause;
+}
+
+/** Why the brake makes a move wait. */
+export interface BrakeWait {
+  readonly state: BrakeState;
+  readonly why: string;
+}
+
+/** The answered calls of one shard. */
+type ShardCalls = Pick<Load, 'byPeer' | 'calls'>;
+
+export interface MoveBrakeParts extends MoveTrialsParts, RollCallParts {
+  readonly calls: Calls;
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+}
+
+/** Lets a few calls of each peer go ahead of a planned move, and keeps the others at this pod if the peer does not follow. */
+export class MoveBrake {
+  /** A person has ordered this pod to give up its calls anyway: for a cordon or a rollout, or for a restart. */
+  readonly forced = { byOrder: false, byRestart: false };
+  /** Until when a pod that shuts down may keep calls. */
+  stopsAtMs: number | undefined;
+  readonly #parts: MoveBrakeParts;
+  readonly #trials: MoveTrials;
+  /** The peers that have had more calls here than a trial takes, since the present moves began. */
+  readonly #busyPeers = new Set<string>();
+  readonly #rollCalls = new Map<string, RollCall>();
+  /** The peers that had a fault in the last review. */
+  #faulty: readonly string[] = [];
+  #census: Map<string, ShardCalls> | undefined;
+  /** When the present moves began, and when they were last reviewed. */
+  #beganMs = 0;
+  #reviewedMs = -Infinity;
+  #wait: BrakeWait | undefined;
+
+  constructor(parts: MoveBrakeParts) {
+    this.#parts = parts;
+    this.#trials = new MoveTrials(parts);
+    parts.outcomes.listen((outcome) => this.#rollCalls.get(outcome.peer)?.learn(outcome));
+  }
+
+  /** Why moves wait now; undefined if none does. */
+  get wait(): BrakeWait | undefined {
+    const isReviewed = this.#parts.runtime.monotonicMs() - this.#reviewedMs < PAUSE_MS;
+    return this.#isOn && isReviewed ? this.#wait : undefined;
+  }
+
+  /** The reason of that wait in words; '' if no move waits. */
+  get why(): string {
+    return this.wait?.why ?? '';
+  }
+
+  get isHolding(): boolean {
+    return this.wait?.state === 'Holding';
+  }
+
+  /** Returns why each of these shards has to wait, if it has. It must be called again and again for as long as they are due. */
+  review(moves: readonly BrakedMove[], mayHandOver = true): Map<string, BrakeWait> {
+    const braked = moves.filter(({ cause }) => BRAKING[cause] !== 'free');
+    if (braked.length === 0 || !this.#isOn) return new Map();
+    this.#noteReview();
+    const waits = new Map([...this.#holds(braked), ...(mayHandOver ? this.#pathHolds(braked) : [])]);
+    const untried = braked.filter(({ shard }) => !waits.has(shard));
+    const trying =
+      untried.length > 0 && this.#awaitsRollCall()
+        ? untried.map(({ shard }) => shard)
+        : this.#trials.advance(this.#loadsOf(untried), mayHandOver);
+    for (const shard of trying) waits.set(shard, TRYING);
+    [this.#wait] = waits.values();
+    return waits;
+  }
+
+  /** Returns a test for the calls that should not move by themselves now, because one of their peers does not follow. */
+  keeps(): (call: Call) => boolean {
+    const { config, outcomes, runtime } = this.#parts;
+    const sinceMs = runtime.monotonicMs() - REMEMBERED_MS;
+    const failing = new Set(peersIn(config).filter((peer) => failureIn(outcomes.of(peer), sinceMs)));
+    return (call) => this.#isOn && peersOfCall(call).some((peer) => failing.has(peer));
+  }
+
+  /** Makes the trials for a restart while the pod can still refuse it. Resolves to why the calls have to stay; undefined if they can go. */
+  async rehearse(): Promise<BrakeWait | undefined> {
+    const { mesh, runtime } = this.#parts;
+    const { receivers } = this.#trials;
+    const moves = mesh.ownedShards().map((shard, index): BrakedMove => ({
+      shard,
+      to: receivers[index % receivers.length] ?? '',
+      cause: 'TemplateChanged',
+    }));
+    for (;;) {
+      const [wait] = this.review(moves, false).values();
+      if (wait?.state !== 'Trying') return wait;
+      await new Promise<void>((resolve) => runtime.wheel.set(POLL_MS, resolve));
+    }
+  }
+
+  get #isOn(): boolean {
+    if (this.#parts.runtime.monotonicMs() >= (this.stopsAtMs ?? Infinity)) return false;
+    return !this.forced.byOrder && !this.forced.byRestart && this.#parts.config.rehoming.brake !== false;
+  }
+
+  #noteReview(): void {
+    const nowMs = this.#parts.runtime.monotonicMs();
+    if (nowMs - this.#reviewedMs >= PAUSE_MS) {
+      this.#beganMs = nowMs;
+      this.#forgetTrials();
+      this.#busyPeers.clear();
+    }
+    this.#reviewedMs = nowMs;
+  }
+
+  #forgetTrials(): void {
+    this.#trials.reset();
+    this.#rollCalls.clear();
+  }
+
+  /** Asks the calls of each peer whose failures would stop the moves if they were proven. */
+  #awaitsRollCall(): boolean {
+    const { config, outcomes } = this.#parts;
+    for (const peer of peersIn(config).filter((each) => !this.#rollCalls.has(each))) {
+      const planned = outcomes
+        .of(peer)
+        .filter(({ outcome }) => outcome.isPlanned && outcome.doubt !== 'checking');
+      const faults = [0, RECENT_MS].map((agoMs) => suspicionIn(planned, this.#beganMs - agoMs));
+      if (faults.some((fault) => fault?.example.doubt && fault.failed > 1))
+        this.#rollCalls.set(peer, new RollCall(this.#parts, peer));
+    }
+    for (const [peer, rollCall] of this.#rollCalls)
+      for (const { byPeer } of this.#shards().values())
+        for (const call of byPeer.get(peer) ?? []) rollCall.add(call);
+    return [...this.#rollCalls.values()].some(({ isOpen }) => isOpen);
+  }
+
+  #holds(moves: readonly BrakedMove[]): Map<string, BrakeWait> {
+    const holds = new Map<string, BrakeWait>();
+    const faulty: string[] = [];
+    for (const [isOptional, some] of groupBy(moves, ({ cause }) => BRAKING[cause] === 'optional')) {
+      const faults = peersIn(this.#parts.config).flatMap((peer) => this.#faultOf(peer, isOptional) ?? []);
+      faulty.push(...faults.map(({ example }) => example.peer));
+      for (const { shard } of some) {
+        const fault = faults.find(({ example }) => this.#shards().get(shard)?.byPeer.has(example.peer));
+        if (fault)
+          holds.set(shard, { state: 'Holding', why: `${BRAKE_TEXTS.Holding}, because ${faultText(fault)}` });
+      }
+    }
+    if (this.#faulty.some((peer) => !faulty.includes(peer))) this.#forgetTrials();
+    this.#faulty = faulty;
+    return holds;
+  }
+
+  /**
+   * A pod that is emptied may not come back, so it keeps the calls for which it would be the only gateway. Without an operator, a pod that
+   * shuts down usually restarts in place, and should do so soon.
+   */
+  #pathHolds(moves: readonly BrakedMove[]): [string, BrakeWait][] {
+    if (this.stopsAtMs !== undefined && !this.#parts.config.managed) return [];
+    return moves.flatMap(({ cause, shard, to = '' }) => {
+      const inheritance = BRAKING[cause] === 'tried' ? this.#parts.heirs.ofShard(to, shard) : undefined;
+      if (inheritance?.kind !== 'needsOwner') return [];
+      const why = `${BRAKE_TEXTS.Holding}, because no other pod reaches server ${inheritance.name}. Allow the addresses of all pods there`;
+      return [[shard, { state: 'Holding', why }]];
+    });
+  }
+
+  /** The trials also count by themselves, so that good moves just before them do not outweigh them. */
+  #faultOf(peer: string, isOptional: boolean): Fault | undefined {
+    const all = this.#parts.outcomes.of(peer).filter(({ outcome }) => isOptional || outcome.isPlanned);
+    if (isOptional && this.#parts.runtime.monotonicMs() >= nextTrialMs(all, RECENT_MS)) return undefined;
+    return [0, isOptional ? REMEMBERED_MS : RECENT_MS]
+      .map((agoMs) => failureIn(all, this.#beganMs - agoMs))
+      .find((fault) => fault && fault.failed > 1);
+  }
+
+  #loadsOf(moves: readonly BrakedMove[]): Load[] {
+    if (moves.length === 0) return [];
+    const shards = this.#shards();
+    for (const [peer, lists] of groupBy(
+      [...shards.values()].flatMap(({ byPeer }) => [...byPeer]),
+      ([name]) => name,
+    ))
+      if (sumOf(lists, ([, calls]) => calls.length) > TRIAL_CALLS) this.#busyPeers.add(peer);
+    return moves.map(({ shard, to = '' }) => {
+      const { byPeer = [], calls = [] } = shards.get(shard) ?? {};
+      const live = [...byPeer]
+        .filter(([peer]) => this.#busyPeers.has(peer))
+        .map(([peer, own]) => [peer, this.#liveAmong(own, peer)] as const);
+      return { shard, to, calls, byPeer: new Map(live.filter(([, own]) => own.length > 0)) };
+    });
+  }
+
+  /** A dead call is of no use in a trial. */
+  #liveAmong(calls: readonly Call[], peer: string): readonly Call[] {
+    const rollCall = this.#rollCalls.get(peer);
+    return rollCall ? calls.filter((call) => rollCall.isAlive(call)) : calls;
+  }
+
+  #shards(): ReadonlyMap<string, ShardCalls> {
+    const { calls, runtime } = this.#parts;
+    if (this.#census) return this.#census;
+    const up = [...calls.values()].filter(({ phase, record }) => phase.name === 'up' && !record.subscription);
+    const byShard = [...groupBy(up, ({ record }) => record.shard)];
+    this.#census = new Map(byShard.map(([shard, own]) => [shard, { calls: own, byPeer: byPeerOf(own) }]));
+    runtime.wheel.set(CENSUS_MS, () => (this.#census = undefined));
+    return this.#census;
+  }
+}
+
+function byPeerOf(calls: readonly Call[]): Map<string, Call[]> {
+  const byPeer = new Map<string, Call[]>();
+  for (const call of calls)
+    for (const peer of peersOfCall(call)) if (!byPeer.get(peer)?.push(call)) byPeer.set(peer, [call]);
+  return byPeer;
+}

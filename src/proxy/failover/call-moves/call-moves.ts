@@ -1,0 +1,110 @@
+import { changeShard } from '../../../dialog/epoch-cseq.ts';
+import type { Call } from '../../calls/call.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import type { CopyOutcome, CopyWaits } from '../../calls/copy-waits.ts';
+import type { Operations } from '../../calls/operations.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { ShardTable } from '../../cluster/placement.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { MovedCalls } from '../takeover/moved-calls.ts';
+
+export interface CallMoveParts {
+  readonly copies: CopyWaits;
+  readonly mesh: MeshView;
+  readonly moved: MovedCalls;
+  readonly operations: Operations;
+  readonly reachability: Reachability;
+  readonly shards: ShardTable;
+  readonly writer: CallWriter;
+}
+
+/** How a move ended. `interrupted`: it can be tried again, unless the call has ended or another pod acts for it. */
+export type MoveResult = 'moved' | 'failed' | 'interrupted';
+
+/** Moves single calls to other pods: each changes to a shard of that pod (protocol §5). */
+export class CallMoves {
+  readonly #parts: CallMoveParts;
+
+  constructor(parts: CallMoveParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Whether nothing is under way in a call that a move would disturb, the next owner of its shard would learn of the move, and the pod has shards. A
+   * pod that has just started has none.
+   */
+  mayMove(call: Call, pod: string): boolean {
+    const { mesh, operations } = this.#parts;
+    const { shard } = call.record;
+    const isReady = operations.mayBegin(call, 'change') && mesh.isUp(pod) && this.#hasStandby(call);
+    return isReady && this.#shardsAt(pod, shard).length > 0;
+  }
+
+  /** One of `pods` with a shard for the call that is at home there. Calls spread evenly over them. */
+  homePodFor(call: Call, pods: readonly string[]): string | undefined {
+    const { reachability } = this.#parts;
+    const able = pods.filter((pod) => {
+      const shard = this.#shardFor(call, pod);
+      return shard !== undefined && reachability.isHome(shard, pod);
+    });
+    return able[parseInt(call.record.id.slice(-6, -3), 16) % able.length];
+  }
+
+  /** Moves a call that may move. */
+  move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
+    const { copies, mesh, moved, operations, reachability, writer } = this.#parts;
+    const { record } = call;
+    const { id, shard, version } = record;
+    const to = this.#shardFor(call, pod);
+    if (to === undefined) {
+      settled('failed', 'the call has been in all shards of the pod before');
+      return;
+    }
+    const next = writer.edit(call, (own) => changeShard(own, to, mesh.ownerOf(to)?.epoch ?? 0));
+    const offer = (done: (outcome: CopyOutcome) => void): void => {
+      moved.offer(shard, next);
+      const sequence = writer.saveDeparture(shard, next, true) ?? Infinity;
+      copies.hold(call, { sequence, isRemote: reachability.mayHaveRemoteCopy(record) }, done);
+    };
+    operations.runBrief(call, offer, (outcome, mayGoOn) => {
+      const isOffered = moved.withdraw(shard, id);
+      const isUnchanged = mayGoOn && record.version === version && mesh.ownerOf(to)?.pod === pod;
+      if (outcome === 'copied' && isOffered && isUnchanged) {
+        moved.leave(shard, next, next.version);
+        settled('moved', '');
+        return;
+      }
+      if (isOffered && call.phase.name !== 'ended') writer.supersede(call, next.version);
+      settled('interrupted', '');
+    });
+  }
+
+  /** Whether a call cannot move until a lasting network partition is over. */
+  awaitsHealing(call: Call): boolean {
+    const { reachability } = this.#parts;
+    return reachability.isAnyGone && reachability.mayHaveRemoteCopy(call.record) && !this.#hasStandby(call);
+  }
+
+  /** A remote standby that took the shard over without knowing of the move could move the call a second time. */
+  #hasStandby({ record }: Call): boolean {
+    const { mesh, reachability } = this.#parts;
+    if (reachability.mayHaveRemoteCopy(record)) return (mesh.remoteCopies(record.shard)?.inSync ?? 0) > 0;
+    return mesh.inSyncStandbys(record.shard) > 0;
+  }
+
+  /** None of its former shards gets a call back: they have copies that say that the call has left. */
+  #shardFor({ record }: Call, pod: string): string | undefined {
+    const { formerShards, id, shard } = record;
+    const free = this.#shardsAt(pod, shard).filter((each) => !formerShards.includes(each));
+    // The ids are random, so the calls spread over all of them.
+    return free[parseInt(id.slice(-4), 16) % free.length];
+  }
+
+  /** The pod's shards of the same group. A shard that is not at home there would take the call along when it returns, so it is the last choice. */
+  #shardsAt(pod: string, shard: string): string[] {
+    const { mesh, shards, reachability } = this.#parts;
+    const all = shards.inGroup(shards.groupOf(shard)).filter((each) => mesh.ownerOf(each)?.pod === pod);
+    const atHome = all.filter((each) => reachability.isHome(each, pod));
+    return atHome.length > 0 || !reachability.isNear(pod) ? atHome : all;
+  }
+}

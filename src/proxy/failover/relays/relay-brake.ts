@@ -1,0 +1,124 @@
+import { peerOf } from '../../../dialog/peer-of.ts';
+import type { RelayAddress } from '../../../dialog/relay-address.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import { nameOfRelay } from '../../media/relay-client.ts';
+import type { DatedOutcome, PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';
+import {
+  callsIn,
+  DECIDING_CALLS,
+  failureIn,
+  faultText,
+  hasFailed,
+  nextTrialMs,
+  RECENT_MS,
+  REMEMBERED_MS,
+  RESULT_WITHIN_MS,
+  TRIAL_CALLS,
+  type Fault,
+} from '../../calls/rehoming/peer-verdicts.ts';
+
+/** For so long, a trial that a peer has passed lets its other calls move, in ms. */
+const PASSED_MS = 60_000;
+/** All pods learn of a removed relay at once. Each waits this much longer than the one before it, so that it knows their trials, in ms. */
+const TURN_MS = 300;
+const MAX_TURNS = 8;
+/** Trials after a longer pause are the first ones again, in ms. */
+const PAUSE_MS = 3_000;
+
+/** What the brake says about the move of a call. `wait`: other calls are on trial. */
+export type RelayVerdict =
+  | { readonly kind: 'go' | 'trial'; readonly relay: RelayAddress }
+  | { readonly kind: 'wait' }
+  | { readonly kind: 'hold'; readonly why: string };
+
+type PeerVerdict = { readonly kind: 'go' | 'trial' | 'wait' } | (RelayVerdict & { kind: 'hold' });
+
+export interface RelayBrakeParts {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly relayOutcomes: PeerOutcomes;
+  readonly runtime: Runtime;
+}
+
+/** Applies the verdicts on peers to the emptying of a relay. The trial of a peer consists of the first calls that any pod moves. */
+export class RelayBrake {
+  readonly #parts: RelayBrakeParts;
+  /** By peer and relay, until the next outcome or round. */
+  readonly #verdicts = new Map<string, PeerVerdict>();
+  #turnMs = 0;
+  #wantedMs = -Infinity;
+
+  constructor(parts: RelayBrakeParts) {
+    this.#parts = parts;
+    parts.relayOutcomes.listen(this.nextRound.bind(this));
+  }
+
+  /** Time has passed. */
+  nextRound(): void {
+    this.#verdicts.clear();
+  }
+
+  /** Decides whether a call moves now, and to which of these relays. */
+  review({ record: { legs } }: Call, relays: readonly RelayAddress[]): RelayVerdict {
+    let held: RelayVerdict = { kind: 'hold', why: 'no other relay is ready' };
+    for (const relay of relays) {
+      if (this.#parts.config.rehoming.brake === false) return { kind: 'go', relay };
+      const verdicts = legs.map((leg) => this.#verdictOn(peerOf(leg), nameOfRelay(relay)));
+      const hold = verdicts.find((verdict) => verdict.kind === 'hold');
+      if (hold) held = hold;
+      else if (verdicts.every(({ kind }) => kind === 'go')) return { kind: 'go', relay };
+      else if (!this.#isOwnTurn() || verdicts.some(({ kind }) => kind === 'wait')) return { kind: 'wait' };
+      else return { kind: 'trial', relay };
+    }
+    return held;
+  }
+
+  #isOwnTurn(): boolean {
+    const { mesh, runtime } = this.#parts;
+    const nowMs = runtime.monotonicMs();
+    if (nowMs - this.#wantedMs >= PAUSE_MS) {
+      const earlier = mesh.alivePods().filter((pod) => pod < mesh.pod);
+      this.#turnMs = nowMs + TURN_MS * (earlier.length % MAX_TURNS);
+    }
+    this.#wantedMs = nowMs;
+    return nowMs >= this.#turnMs;
+  }
+
+  #verdictOn(peer: string, relay: string): PeerVerdict {
+    const { relayOutcomes, runtime } = this.#parts;
+    const key = `${peer} ${relay}`;
+    const verdict =
+      this.#verdicts.get(key) ?? verdictIn(relayOutcomes.of(peer), relay, runtime.monotonicMs());
+    this.#verdicts.set(key, verdict);
+    return verdict;
+  }
+}
+
+function verdictIn(outcomes: readonly DatedOutcome[], relay: string, nowMs: number): PeerVerdict {
+  // Missing audio may be the fault of one relay, or of its firewall.
+  const all = outcomes.filter(({ outcome }) => outcome.result !== 'mute' || outcome.relay === relay);
+  const fault =
+    holdingFault(all, nowMs) ??
+    holdingFault(
+      all.filter(({ outcome }) => outcome.relay === relay),
+      nowMs,
+    );
+  if (fault) return { kind: 'hold', why: faultText(fault) };
+  const recent = all.filter(({ beganMs }) => beganMs > nowMs - PASSED_MS);
+  const certain = recent.map(({ outcome }) => outcome).filter(({ doubt }) => doubt === undefined);
+  const followed = certain.filter((outcome) => outcome.relay === relay && !hasFailed(outcome));
+  if (callsIn(followed) >= DECIDING_CALLS) return { kind: 'go' };
+  const open = recent
+    .filter(({ beganMs, outcome }) => outcome.doubt === 'checking' && beganMs > nowMs - RESULT_WITHIN_MS)
+    .map(({ outcome }) => outcome);
+  const isFull = open.length > 0 && callsIn([...open, ...certain.filter(hasFailed)]) >= TRIAL_CALLS;
+  return { kind: isFull ? 'wait' : 'trial' };
+}
+
+function holdingFault(all: readonly DatedOutcome[], nowMs: number): Fault | undefined {
+  const fault = nowMs < nextTrialMs(all, RECENT_MS) ? failureIn(all, nowMs - REMEMBERED_MS) : undefined;
+  return fault && fault.failed >= DECIDING_CALLS ? fault : undefined;
+}

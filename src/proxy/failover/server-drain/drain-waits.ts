@@ -1,0 +1,161 @@
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { ShardTable } from '../../cluster/placement.ts';
+import type { DrainAnswer, ServerSelector } from '../../cluster/server-messages.ts';
+import { DrainLog } from './drain-log.ts';
+import { DrainQuestions, type DrainQuestionsParts } from './drain-questions.ts';
+
+/** Time between two questions to all pods, in ms. */
+const ROUND_MS = 400;
+/** Rounds in a row in which no pod may have a call: one that moves between two pods counts at neither for a moment. */
+const QUIET_ROUNDS = 3;
+/** The same for a whole target, whose asking pod the operator may not have seen terminate yet. */
+const QUIET_ROUNDS_OF_TARGET = 12;
+/** Waits that drain their servers, and as many of those that anybody may begin. */
+export const MAX_DRAIN_WAITS = 256;
+/** How long a wait lasts at most, in ms. */
+const MAX_WAIT_MS = 24 * 3_600_000;
+/** Time until the log first says why a request waits, and between its later lines, in ms. */
+const FIRST_LOG_MS = 10_000;
+const NEXT_LOG_MS = 60_000;
+
+/** How a wait has ended. */
+export type DrainOutcome = 'drained' | 'stopping' | 'full' | 'expired';
+
+interface Wait {
+  readonly selector: ServerSelector;
+  readonly untilMs: number;
+  readonly done: (outcome: DrainOutcome) => void;
+  quietRounds: number;
+  logAtMs: number;
+}
+
+/** A question to all pods, and their answers so far. */
+interface Question {
+  readonly number: number;
+  readonly waits: readonly Wait[];
+  readonly answers: Map<string, DrainAnswer>;
+}
+
+export interface DrainWaitsParts extends DrainQuestionsParts {
+  readonly shards: ShardTable;
+}
+
+/** Waits until servers have no calls. It asks all pods again and again, and so never relies on a count from before the wait. */
+export class DrainWaits {
+  readonly log: DrainLog;
+  readonly #runtime: Runtime;
+  readonly #parts: DrainWaitsParts;
+  readonly #questions: DrainQuestions;
+  readonly #waits = new Set<Wait>();
+  readonly #rounds: RepeatedTask;
+  #question: Question = { number: 0, waits: [], answers: new Map() };
+  /** Which pod acted for which shards in the last round. */
+  #owners = '';
+  #isStopped = false;
+
+  constructor(runtime: Runtime, parts: DrainWaitsParts) {
+    this.log = new DrainLog(runtime);
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    this.#questions = new DrainQuestions(runtime, parts);
+    parts.inbox.on('drainAnswer', (pod, { answer, question }) => {
+      if (question === this.#question.number) this.#question.answers.set(pod, answer);
+    });
+  }
+
+  /** Calls `done` once, unless the function that this returns is called before. */
+  wait(selector: ServerSelector, done: (outcome: DrainOutcome) => void): () => void {
+    const nowMs = this.#runtime.monotonicMs();
+    const wait = {
+      selector,
+      done,
+      untilMs: nowMs + MAX_WAIT_MS,
+      logAtMs: nowMs + FIRST_LOG_MS,
+      quietRounds: 0,
+    };
+    const alike = [...this.#waits].filter((each) => each.selector.drains === selector.drains);
+    if (this.#isStopped || alike.length >= MAX_DRAIN_WAITS) done(this.#isStopped ? 'stopping' : 'full');
+    else this.#waits.add(wait);
+    this.#rounds.wake();
+    return () => this.#waits.delete(wait);
+  }
+
+  /** The pod is stopping: its clients have to ask another one. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const wait of this.#waits) this.#finish(wait, 'stopping');
+  }
+
+  /** Returns whether there are waits. */
+  #round(): boolean {
+    const { mesh, peers } = this.#parts;
+    this.#judge();
+    const waits = [...this.#waits];
+    const selectors = waits.map(({ selector }) => selector);
+    const number = this.#question.number + 1;
+    const answers = new Map([[mesh.pod, this.#questions.answer(selectors, mesh.pod)]]);
+    this.#question = { number, waits, answers };
+    if (waits.length > 0) peers.broadcastToCurrent({ kind: 'drainQuestion', question: number, selectors });
+    return waits.length > 0;
+  }
+
+  #judge(): void {
+    const { answers, waits } = this.#question;
+    const owners = JSON.stringify([...answers].map(([pod, { shards }]) => [pod, shards.toSorted()]).sort());
+    const coverage = this.#coverage();
+    const busy = new Set([...answers.values()].flatMap((answer) => answer.busy));
+    const nowMs = this.#runtime.monotonicMs();
+    for (const [index, wait] of waits.entries()) {
+      if (owners !== this.#owners) wait.quietRounds = 0;
+      const isSure = coverage === 'all' || (coverage === 'heard' && this.#isIdleAtHome(wait));
+      wait.quietRounds = isSure && !busy.has(index) ? wait.quietRounds + 1 : 0;
+      const needed = wait.selector.target === '' ? QUIET_ROUNDS : QUIET_ROUNDS_OF_TARGET;
+      if (wait.quietRounds >= needed) this.#finish(wait, 'drained');
+      else if (nowMs >= wait.untilMs) this.#finish(wait, 'expired');
+      else this.#explain(wait, index, nowMs);
+    }
+    this.#owners = owners;
+  }
+
+  #explain(wait: Wait, index: number, nowMs: number): void {
+    if (nowMs < wait.logAtMs || wait.quietRounds > 0) return;
+    wait.logAtMs = nowMs + NEXT_LOG_MS;
+    this.log.waiting(wait.selector, this.#obstacleOf(index));
+  }
+
+  #obstacleOf(index: number): string {
+    const { answers } = this.#question;
+    const busy = [...answers].filter(([, answer]) => answer.busy.includes(index)).map(([pod]) => pod);
+    if (busy.length > 0) return `the server has calls or does not drain yet at ${busy.join(', ')}`;
+    const silent = this.#parts.mesh.alivePods().filter((pod) => !answers.has(pod));
+    if (silent.length > 0) return `no answer from ${silent.join(', ')}`;
+    return 'a shard has no acting owner, or a silent pod may still have calls';
+  }
+
+  /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of release 0.2 give none. */
+  #coverage(): 'all' | 'heard' | 'unknown' {
+    const { mesh, shards, reachability } = this.#parts;
+    const { answers } = this.#question;
+    const acting = new Set([...answers.values()].flatMap((answer) => answer.shards));
+    if ([...answers.values()].some(({ isUnconfirmed }) => isUnconfirmed) || acting.size === 0)
+      return 'unknown';
+    if (!mesh.alivePods().every((pod) => answers.has(pod))) return 'unknown';
+    const missing = shards.all.filter((shard) => !acting.has(shard));
+    if (missing.length === 0) return 'all';
+    return missing.every((shard) => reachability.isGone(reachability.placeOf(shard))) ? 'heard' : 'unknown';
+  }
+
+  /** Whether the servers of a wait are near this pod, and the pods that are gone had no calls there when they were last heard. */
+  #isIdleAtHome({ selector }: Wait): boolean {
+    const { mesh, servers, reachability } = this.#parts;
+    return servers
+      .select(selector, mesh.pod)
+      .every((server) => reachability.isAt(server) && server.calls === 0);
+  }
+
+  #finish(wait: Wait, outcome: DrainOutcome): void {
+    if (this.#waits.delete(wait)) wait.done(outcome);
+  }
+}

@@ -1,0 +1,126 @@
+import { memoised } from '../../../common/memoised.ts';
+import type { Leg, LegIndex } from '../../../dialog/record.ts';
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
+import { DEFAULT_PROBE } from '../../../schema/config/proxy-config.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
+import type { Answer } from '../../calls/cross-check.ts';
+import type { DialogChecks } from '../../calls/dialog-checks.ts';
+import type { LostCalls } from '../../calls/lost-calls.ts';
+import type { PingMethod } from '../../calls/own-requests.ts';
+import type { ServerCalls } from '../../calls/server-calls.ts';
+import type { Server } from '../../routing/targets/server.ts';
+import type { Servers } from '../../routing/targets/servers.ts';
+
+const ROUND_MS = 500;
+/** A call whose check has told nothing is not checked again for this long, in ms. */
+const REST_MS = 60_000;
+
+/** The checks of one server. Times are in ms of the monotonic clock. */
+interface Schedule {
+  dueMs: number;
+  /** The method of the last check. */
+  method?: PingMethod | undefined;
+  resting?: { readonly id: string; readonly untilMs: number };
+}
+
+export interface RestartChecksParts {
+  readonly dialogChecks: DialogChecks;
+  readonly lostCalls: LostCalls;
+  readonly serverCalls: ServerCalls;
+  readonly servers: Servers;
+}
+
+/**
+ * Finds servers that have restarted between two probes. As often as a server is probed, it gets a request within its oldest call. If it
+ * no longer knows that one, it is asked for each of the others, because a single lost BYE has the same effect.
+ */
+export class RestartChecks {
+  readonly #runtime: Runtime;
+  readonly #parts: RestartChecksParts;
+  readonly #scheduleOf = memoised<Server, Schedule>(() => ({ dueMs: 0 }));
+  readonly #rounds: RepeatedTask;
+  /** The legs that are being asked, or that their server has forgotten. */
+  readonly #asked = new WeakSet<Leg>();
+
+  constructor(runtime: Runtime, parts: RestartChecksParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    parts.serverCalls.onChange(({ isWatched }) => {
+      if (isWatched) this.#rounds.wake();
+    });
+    parts.servers.onAnnouncement(() => {
+      this.#rounds.wake();
+    });
+  }
+
+  /** Returns whether there are servers to check. */
+  #round(): boolean {
+    const nowMs = this.#runtime.monotonicMs();
+    const busy = [...this.#parts.serverCalls.busy].filter(({ isWatched }) => isWatched);
+    for (const server of busy) {
+      // One that has never answered a probe may take an OPTIONS for an error, and end the call.
+      if (!server.hasAnswered || server.silences > 0) continue;
+      const schedule = this.#scheduleOf(server);
+      const { name } = this.#parts.dialogChecks.methods.ofServer(server);
+      if (name !== schedule.method) delete schedule.resting;
+      else if (nowMs < schedule.dueMs) continue;
+      if (!this.#askOne(server, nowMs)) continue;
+      schedule.method = name;
+      schedule.dueMs = nowMs + (server.settings?.probe ?? DEFAULT_PROBE).intervalSeconds * 1000;
+    }
+    return busy.length > 0;
+  }
+
+  /** Until the method is proven, the newest call is asked: the older ones may be from before a restart. */
+  #askOne(server: Server, nowMs: number): boolean {
+    const { dialogChecks, lostCalls, serverCalls } = this.#parts;
+    const schedule = this.#scheduleOf(server);
+    const isProven = dialogChecks.methods.ofServer(server).isProven();
+    const calls = isProven ? serverCalls.at(server) : [...serverCalls.at(server)].reverse();
+    const call = this.#first(calls, server, (leg) => !this.#asked.has(leg));
+    if (!call) return false;
+    const { id } = call.record;
+    if (!isProven && schedule.resting?.id === id && nowMs < schedule.resting.untilMs) return true;
+    const isOldest = call === this.#first(serverCalls.at(server), server, () => true);
+    this.#ask(call, server, 'call', (answer) => {
+      if (answer === 'gone') this.#askAll(server);
+      else if (answer !== 'known') schedule.resting = { id, untilMs: nowMs + REST_MS };
+      else if (isOldest) lostCalls.noteIntact(server, this.#runtime.wallMs());
+    });
+    return true;
+  }
+
+  #first(calls: Iterable<Call>, server: Server, isSought: (leg: Leg) => boolean): Call | undefined {
+    const { dialogChecks } = this.#parts;
+    for (const call of calls) {
+      const index = legAt(call, server);
+      const leg = call.record.legs[index];
+      const mayAsk = call.servers[index] === server && dialogChecks.mayAsk(call, index);
+      if (mayAsk && !dialogChecks.deniesAll(leg) && isSought(leg)) return call;
+    }
+    return undefined;
+  }
+
+  #askAll(server: Server): void {
+    for (const call of this.#parts.serverCalls.at(server)) this.#ask(call, server, 'check');
+  }
+
+  /** Some servers take a re-INVITE in a forgotten call for a new call. */
+  #ask(call: Call, server: Server, priority: 'call' | 'check', answered?: (answer: Answer) => void): void {
+    const index = legAt(call, server);
+    const leg = call.record.legs[index];
+    if (call.servers[index] !== server || this.#asked.has(leg)) return;
+    this.#asked.add(leg);
+    const done = (answer: Answer | undefined): void => {
+      if (answer !== 'gone') this.#asked.delete(leg);
+      if (answer) answered?.(answer);
+    };
+    this.#parts.dialogChecks.ask(call, index, { priority, avoidsOffers: true, done });
+  }
+}
+
+function legAt({ servers }: Call, server: Server): LegIndex {
+  return servers[1] === server ? 1 : 0;
+}

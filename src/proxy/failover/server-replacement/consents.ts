@@ -1,0 +1,112 @@
+import { replacementOf } from '../../../dialog/either-leg.ts';
+import { noteFormats } from '../../../dialog/offered-formats.ts';
+import { noteAliases } from '../../../dialog/peer-capabilities.ts';
+import type { Consent, EditableRecord, LegIndex } from '../../../dialog/record.ts';
+import { noteRemoteCSeq } from '../../../dialog/skipped-cseqs.ts';
+import { withholdsIdentity } from '../../../dialog/withheld-identity.ts';
+import {
+  consentIn,
+  hasLongKey,
+  hasToWait,
+  noteConsent,
+  STATE_HEADER,
+} from '../../../policy/replacement/consent.ts';
+import { keptHeadersOf } from '../../../policy/replacement/kept-headers.ts';
+import { userToUserIn } from '../../../policy/replacement/referred-headers.ts';
+import type { SipMessage } from '../../../sip/index.ts';
+import type { Call } from '../../calls/call.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import { handlesTransfers } from '../../calls/transferred-calls.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { ConsentTaker } from '../../b2bua/requests/request-takers.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+import { policyOf, replacesServers } from './policy-of.ts';
+import type { ReplacementNotes } from './replacement-notes.ts';
+
+export interface ConsentsParts {
+  readonly knownTargets: KnownTargets;
+  readonly notes: ReplacementNotes;
+  readonly reachability: Reachability;
+  readonly writer: CallWriter;
+}
+
+/** Stores what servers say in `X-Rehome-State`, and what else a later replacement needs of the start of a call. */
+export class Consents implements ConsentTaker {
+  readonly #parts: ConsentsParts;
+
+  constructor(parts: ConsentsParts) {
+    this.#parts = parts;
+  }
+
+  /** A server has answered the INVITE of a new call. The record gets no more than it had unless the call may be replaced. */
+  answered(call: Call, invite: SipMessage, success: SipMessage): void {
+    const [caller, callee] = call.servers;
+    this.#parts.writer.edit(call, (record) => {
+      if (caller?.settings) this.#placedByServer(call, record, invite, success);
+      const settings = callee?.settings;
+      if (!settings) return;
+      if (settings.transfers === 'Handle') {
+        const replacement = replacementOf(record, 1);
+        replacement.isOtherWithheld = withholdsIdentity(invite);
+        replacement.userToUser = userToUserIn(invite, record.rewrites);
+      }
+      const consent = consentIn(success);
+      if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
+      if (!record.replacement) return;
+      noteAliases(record.legs[0], invite);
+      noteFormats(record, 0);
+    });
+  }
+
+  #placedByServer(call: Call, record: EditableRecord, invite: SipMessage, success: SipMessage): void {
+    const ofCaller = consentIn(invite);
+    // A transfer has to know the versions of all offers.
+    if (handlesTransfers(this.#parts.knownTargets, call, 0)) replacementOf(record, 0);
+    if (ofCaller) this.#keep(call, 0, invite, ofCaller);
+    if (!record.callerReplacement) return;
+    noteAliases(record.legs[1], success);
+    noteFormats(record, 1);
+  }
+
+  #keep(call: Call, leg: LegIndex, invite: SipMessage, consent: Consent | undefined): void {
+    const keptHeaders = keptHeadersOf(invite, policyOf(call, leg).keepHeaders);
+    this.#parts.writer.edit(call, (record) =>
+      Object.assign(replacementOf(record, leg), { consent, keptHeaders }),
+    );
+    if (consent) this.#parts.notes.consent(call.record, leg);
+  }
+
+  /** Whether a request is for the pod. */
+  isConsent({ record }: Call, from: LegIndex, request: SipMessage): boolean {
+    return (
+      request.method === 'INFO' &&
+      request.named(STATE_HEADER) !== undefined &&
+      (from === 1 || record.legs[0].server !== undefined)
+    );
+  }
+
+  /** Takes such a request. It gets 200 only if the next owner of the call would know of it, also a remote one that has a copy. */
+  receive(call: Call, from: LegIndex, info: SipMessage, respond: (status: number) => void): void {
+    this.#parts.writer.edit(call, ({ legs }) => {
+      noteRemoteCSeq(legs[from], info.cseq);
+    });
+    if (hasToWait(call.record, from, info)) {
+      respond(500);
+      return;
+    }
+    const note = (changed: EditableRecord): void => {
+      noteConsent(replacementOf(changed, from), info);
+      this.#parts.notes.consent(changed, from);
+    };
+    this.#parts.writer.change(call, note, 'remote', (isSafe) => {
+      if (hasLongKey(info)) respond(400);
+      else respond(isSafe && !this.#isPartitioned(call) ? 200 : 500);
+    });
+  }
+
+  /** A local standby still acknowledges, but a pod beyond a network partition may have the call by now. */
+  #isPartitioned({ record }: Call): boolean {
+    const { reachability } = this.#parts;
+    return reachability.mayHaveLost(record.shard);
+  }
+}

@@ -1,0 +1,180 @@
+import { replacementAt, replacementOf } from '../../../dialog/either-leg.ts';
+import { emptyLeg } from '../../../dialog/empty-record.ts';
+import { otherLeg, type EditableLeg, type EditableRecord, type LegIndex } from '../../../dialog/record.ts';
+import { dropStaleConsent } from '../../../policy/replacement/consent.ts';
+import { obstacleTo } from '../../../policy/replacement/policy.ts';
+import { podNameOf } from '../../../schema/base/member-id.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
+import { parseMessage, SipMessage } from '../../../sip/index.ts';
+import { BOTH_LEGS, type Call } from '../../calls/call.ts';
+import type { InheritedCallee } from '../../calls/inherited-callee.ts';
+import type { Intent } from '../../calls/operation-rules.ts';
+import type { Resumable } from '../../calls/operations.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../../cluster/pod-message.ts';
+import type { Loss, Rescuer } from '../../calls/lost-calls.ts';
+import type { MediaSessions } from '../../media/media-sessions.ts';
+import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
+import {
+  CallReplacement,
+  type CallReplacementParts,
+  type ReplacementRequest,
+  type ReplacementResult,
+} from './call-replacement.ts';
+import type { Candidates } from './candidates.ts';
+import { policyOf, replacesServers } from './policy-of.ts';
+
+/** How long a call stays as it is after no server has taken it, in ms. */
+const PAUSE_MS = 30_000;
+
+export interface ReplacementsParts extends CallReplacementParts {
+  readonly candidates: Candidates;
+  readonly config: ProxyConfig;
+  readonly formerLegs: FormerLegs;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly peers: Peers;
+}
+
+/** Begins to give calls another server (protocol §10). */
+export class Replacements implements Rescuer, Resumable {
+  readonly #parts: ReplacementsParts;
+
+  constructor(parts: ReplacementsParts) {
+    this.#parts = parts;
+  }
+
+  /** Why no replacement begins; undefined if all pods that may take a call over understand them. */
+  get whyOff(): string | undefined {
+    const outdated = this.#parts.peers.podBelow(REPLACEMENT_LEVEL);
+    return outdated && `no server is replaced while ${podNameOf(outdated)} runs an earlier release`;
+  }
+
+  #isOn(leg: LegIndex): boolean {
+    return this.#parts.peers.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
+  }
+
+  /** The targets whose settings have no effect for that reason. */
+  get reports(): { target: string; why: string }[] {
+    const why = this.whyOff;
+    if (why === undefined) return [];
+    return this.#parts.config.targets.filter(replacesServers).map(({ name }) => ({ target: name, why }));
+  }
+
+  /** Whether a server that is not known to be lost can be replaced now. */
+  mayBegin(call: Call, leg: LegIndex, intent: Intent = 'replacement'): boolean {
+    return this.#parts.operations.mayBegin(call, intent) && this.#isOn(leg);
+  }
+
+  /** Begins to replace a server that is still there. */
+  begin(call: Call, request: ReplacementRequest): void {
+    new CallReplacement(this.#parts, call, intentOf(request), request).search();
+  }
+
+  /** The same if the call allows it, a server has room, and no earlier attempt has just failed; to be called repeatedly. */
+  attempt(call: Call, request: ReplacementRequest): void {
+    const { candidates, monotonicMs } = this.#parts;
+    const { cause, leg } = request;
+    const intent = intentOf(request);
+    if (call.slot.isPaused(intent, monotonicMs()) || !this.mayBegin(call, leg, intent)) return;
+    if (
+      obstacleTo(call.record, leg, policyOf(call, leg), cause) ||
+      candidates.of(call, leg, cause, undefined).length === 0
+    )
+      return;
+    const settled = (result: ReplacementResult): void => {
+      if (result === 'no_server') call.slot.pause(intent, monotonicMs(), PAUSE_MS);
+      // A caller that has refused one server would refuse the next.
+      if (result === 'caller_refused') call.slot.pause(intent, monotonicMs(), Infinity);
+    };
+    this.begin(call, { ...request, settled });
+  }
+
+  rescue(call: Call, loss: Loss): boolean {
+    const { current } = call.slot;
+    const { leg } = loss;
+    const known = current instanceof CallReplacement && current.leg === leg ? current : undefined;
+    if (call.record.hangUp) return false;
+    if (!known && !(this.#isReplaced(call, leg) && call.isFreeFor('rescue'))) return false;
+    // `Evacuations` looks after it.
+    if (this.#parts.lostCalls.isUnconfirmed(call, loss)) return true;
+    (known ?? new CallReplacement(this.#parts, call, 'rescue', { leg, cause: 'lost' })).lose(loss);
+    return true;
+  }
+
+  mayRescue(call: Call, leg: LegIndex): boolean {
+    if (call.slot.current?.leg === leg) return true;
+    return (
+      this.#isReplaced(call, leg) && obstacleTo(call.record, leg, policyOf(call, leg), 'lost') === undefined
+    );
+  }
+
+  #isReplaced({ record, servers }: Call, leg: LegIndex): boolean {
+    if (leg === 0 && !record.callerReplacement) return false;
+    return servers[leg]?.settings?.whenServerLost === 'Replace' && this.#isOn(leg);
+  }
+
+  resume(call: Call, isStale: boolean): void {
+    for (const leg of BOTH_LEGS) {
+      const replacement = replacementAt(call.record, leg);
+      if (!replacement) continue;
+      if (isStale)
+        this.#parts.writer.change(
+          call,
+          (record) => {
+            dropStaleConsent(replacementOf(record, leg));
+          },
+          'local',
+        );
+      this.#cancelInherited(call, leg);
+      const { switched } = replacement;
+      // Another operation may have resumed the switch.
+      if (switched && call.slot.current?.leg !== leg)
+        new CallReplacement(this.#parts, call, 'rescue', { leg, cause: switched.cause }).resume(switched);
+      else this.#parts.formerLegs.end(call, leg);
+    }
+  }
+
+  /** Whatever has caused that attempt causes the next one. The media relay may have the answer of its server. */
+  #cancelInherited(call: Call, leg: LegIndex): void {
+    const { media, mesh, writer } = this.#parts;
+    const replacement = replacementAt(call.record, leg);
+    if (!replacement?.calling) return;
+    const { cancel: text, server } = replacement.calling;
+    writer.change(call, (record) => (replacementOf(record, leg).calling = undefined));
+    const cancel = parseMessage(text);
+    if (cancel instanceof SipMessage) {
+      // The former owner may have sent a BYE, too, with a CSeq of its own epoch.
+      const called = { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch - 1 };
+      const draft = writer.edit(call, (record): EditableRecord => {
+        const rewrites = leg === 1 ? record.rewrites : [];
+        return { ...record, legs: [record.legs[otherLeg(leg)], called], rewrites };
+      });
+      const callee = this.#parts.newInheritedCallee(draft, text);
+      // A former owner that is only partitioned may be using that server.
+      const isOrphan = mesh.silentPods().length === 0;
+      callee.cancel(() => {
+        if (isOrphan) callee.hangUp();
+      });
+    }
+    media.restore(call);
+  }
+}
+
+/** The leg that the INVITE of a CANCEL has begun. Its From has the tag. */
+function calleeOf({ callId, cseq, from, requestUri, to }: SipMessage): EditableLeg {
+  return {
+    ...emptyLeg(),
+    local: from,
+    remote: to,
+    callId,
+    localCSeq: cseq,
+    remoteTarget: requestUri,
+  };
+}
+
+function intentOf({ isStranded }: ReplacementRequest): Intent {
+  return isStranded === true ? 'stranded' : 'replacement';
+}

@@ -1,0 +1,115 @@
+import { isWebSocket } from '../../../common/transport.ts';
+import type { EditableRecord } from '../../../dialog/record.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { SilenceTimer } from '../../base/silence-timer.ts';
+import type { DialogChecks } from '../../calls/dialog-checks.ts';
+import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { StalledPods } from '../../cluster/stalled-pods.ts';
+import type { NextHops } from '../../routing/next-hop/next-hop.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { SipConnections } from '../../transport/sockets.ts';
+
+/** How long a caller has to respond, how long to connect again, and how often it is tried meanwhile, in ms. */
+const LIMIT_MS = 3_000;
+const RECONNECT_MS = 6_000;
+const RETRY_MS = 700;
+
+export interface CallerSearchParts {
+  readonly connections: SipConnections;
+  readonly dialogChecks: DialogChecks;
+  readonly gateways: Gateways;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly runtime: Runtime;
+  readonly stalled: StalledPods;
+}
+
+/** The caller of a call that rang at a dead pod. */
+export interface SoughtCaller {
+  readonly record: EditableRecord;
+  /** The flow of its INVITE, and the port in the Via. */
+  readonly flow: Flow;
+  readonly viaPort: number;
+  /** Gets the flow for responses; undefined if the caller has given up or cannot be reached. */
+  readonly found: (flow: Flow | undefined) => void;
+}
+
+/**
+ * Finds out whether a caller still waits. Some stacks give up an INVITE with its connection, and others take the responses over a new one
+ * (RFC 3261 §18.2.2). An OPTIONS in the early dialog tells them apart.
+ */
+export class CallerSearch {
+  readonly #parts: CallerSearchParts;
+  readonly #caller: SoughtCaller;
+  #isOver = false;
+
+  constructor(parts: CallerSearchParts, caller: SoughtCaller) {
+    this.#parts = parts;
+    this.#caller = caller;
+  }
+
+  start(): void {
+    const { mesh, runtime, stalled } = this.#parts;
+    const { flow } = this.#caller;
+    if (flow.transport === 'UDP' || mesh.isUp(flow.via) || stalled.has(flow.via ?? '')) {
+      this.#finish(flow);
+    } else if (isWebSocket(flow.transport)) {
+      this.#finish(undefined);
+    } else {
+      new SilenceTimer(runtime, this.#mayReconnect ? RECONNECT_MS : LIMIT_MS, this.#tryVia.bind(this));
+      this.#ask();
+    }
+  }
+
+  get #mayReconnect(): boolean {
+    return this.#parts.nextHops.isAwaited(this.#caller.record.legs[0]);
+  }
+
+  #ask(): void {
+    const { dialogChecks, nextHops, runtime } = this.#parts;
+    const { record } = this.#caller;
+    const [{ localTag }] = record.legs;
+    if (this.#isOver) return;
+    dialogChecks.crossCheck(record, 0, {
+      first: 'OPTIONS',
+      // Some callers count on in the next dialog of the call, which begins with 1. A 500 for this number proves the dialog, too.
+      cseq: 0,
+      localTag: localTag || runtime.random.hex(8),
+      done: (answer) => {
+        if (answer === 'silent') runtime.wheel.set(RETRY_MS, this.#ask.bind(this));
+        // Without an early dialog, a 481 only shows that the caller can be reached.
+        else if (answer === 'gone' && localTag !== '') this.#finish(undefined);
+        else nextHops.ofLeg(record, 0, this.#reachedOver.bind(this));
+      },
+    });
+  }
+
+  /** Responses take the connection that has worked, unless that has another transport or leads to another proxy. */
+  #reachedOver({ address, port, transport, via }: Flow): void {
+    const flow = { ...this.#caller.flow, address, port };
+    if (via === undefined) delete flow.via;
+    else flow.via = via;
+    const isSender = address === this.#caller.flow.address || this.#mayReconnect;
+    if (!isSender || transport !== flow.transport) this.#tryVia();
+    else this.#finish(flow);
+  }
+
+  /** A caller that ignores OPTIONS counts as waiting if it accepts a connection. */
+  #tryVia(): void {
+    const { connections, gateways, runtime } = this.#parts;
+    const { flow, viaPort } = this.#caller;
+    if (gateways.isBeyondReach(flow)) this.#finish(undefined);
+    if (this.#isOver) return;
+    new SilenceTimer(runtime, LIMIT_MS, this.#finish.bind(this, undefined));
+    connections.open({ ...flow, port: viaPort }, (isOpen) => {
+      this.#finish(isOpen ? flow : undefined);
+    });
+  }
+
+  #finish(flow: Flow | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#caller.found(flow);
+  }
+}

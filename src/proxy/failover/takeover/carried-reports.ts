@@ -1,0 +1,92 @@
+import { hasOwnExchange, hasReplacedServer, mergeCarried } from '../../../dialog/carried-record.ts';
+import { skipLostMove } from '../../../dialog/epoch-cseq.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
+import { decodeRecord } from '../../../dialog/snapshot.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { BOTH_LEGS, type Call } from '../../calls/call.ts';
+import type { CallCloser } from '../../calls/call-closer.ts';
+import type { Calls } from '../../calls/call-table.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { CallTakeover } from './call-takeover.ts';
+import type { OwnerChanges } from './owner-changes.ts';
+
+export interface CarriedReportParts {
+  readonly calls: Calls;
+  readonly callTakeover: CallTakeover;
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
+  readonly owners: OwnerChanges;
+  readonly reachability: Reachability;
+  readonly requests: OwnRequests;
+  readonly writer: CallWriter;
+}
+
+/** Takes the records of calls that a former owner has carried during a network partition (protocol §11). */
+export class CarriedReports {
+  readonly #runtime: Runtime;
+  readonly #parts: CarriedReportParts;
+
+  constructor(runtime: Runtime, parts: CarriedReportParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Calls `confirm` with the id of the call, unless the report has to be repeated. `mayHaveEnded`: if the call is unknown, it has. */
+  take(bytes: Uint8Array, mayHaveEnded: boolean, confirm: (id: string) => void): void {
+    const { calls, mesh } = this.#parts;
+    const carried = decodeRecord(bytes);
+    if (!carried || !mesh.isReady(carried.shard) || !mesh.mayAct(carried.shard)) return;
+    const call = calls.get(carried.id);
+    if (call && this.#mustWait(call, carried)) return;
+    if (call?.phase.name === 'up') this.#merge(call, carried);
+    else if (!call && mesh.hasEnded(carried.shard, carried.id)) this.#endConfined(carried);
+    else if (!call && !mayHaveEnded) this.#add(carried, bytes);
+    confirm(carried.id);
+  }
+
+  #mustWait(call: Call, carried: DialogRecord): boolean {
+    return !call.isFreeFor('merge') || (call.phase.name === 'up' && hasOwnExchange(call.record, carried));
+  }
+
+  #add(carried: DialogRecord, bytes: Uint8Array): void {
+    const { calls, owners } = this.#parts;
+    const { epoch, hangUp, id, shard, version } = carried;
+    owners.received({ shard, id, epoch, version, bytes });
+    const call = calls.get(id);
+    if (call && hangUp) this.#parts.closer.finishHangUp(call, hangUp);
+  }
+
+  #merge(call: Call, carried: EditableRecord): void {
+    const { callTakeover } = this.#parts;
+    const { record, takenFrom } = call;
+    const { hangUp } = carried;
+    if (hangUp && !hasReplacedServer(record, carried, hangUp.by)) {
+      // The BYE must go to the server that has the call.
+      this.#parts.writer.change(call, (own) => (own.legs = mergeCarried(own, carried).legs), 'local');
+      this.#runtime.clock.adopt(carried);
+      this.#parts.closer.finishHangUp(call, hangUp);
+    } else if (takenFrom?.epoch !== carried.epoch || takenFrom.version !== carried.version) {
+      this.#runtime.clock.adopt(carried);
+      const merged = this.#parts.writer.edit(call, (own) => {
+        this.#runtime.clock.adopt(own);
+        return mergeCarried(own, carried);
+      });
+      callTakeover.renew(call, merged, carried);
+    }
+  }
+
+  /** The call has ended here, and no BYE could reach an endpoint beyond the partition. */
+  #endConfined(carried: EditableRecord): void {
+    const { mesh, requests, reachability } = this.#parts;
+    const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
+    for (const leg of BOTH_LEGS) {
+      // The numbers that this pod has used have gone with the call.
+      skipLostMove(carried.legs[leg]);
+      if (carried.hangUp?.by !== leg && reachability.isConfined(carried.legs[leg]))
+        requests.hangUp({ ...carried, epoch }, leg);
+    }
+  }
+}

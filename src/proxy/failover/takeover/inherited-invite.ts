@@ -1,0 +1,419 @@
+import { defaultPort } from '../../../common/transport.ts';
+import { confirmCallee } from '../../../dialog/early-dialogs.ts';
+import type { EditableRecord } from '../../../dialog/record.ts';
+import { podNameOf } from '../../../schema/base/member-id.ts';
+import { buildResponse, flat, parseMessage, sdpOf, serverKey, SipMessage } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import { SilenceTimer } from '../../base/silence-timer.ts';
+import type { CallCloser } from '../../calls/call-closer.ts';
+import type { Setup } from '../../calls/call-phase.ts';
+import type { Call } from '../../calls/call.ts';
+import type { Calls } from '../../calls/call-table.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import type { CallEnd } from '../../cdr/cdr.ts';
+import type { CdrWriter } from '../../cdr/cdr-writer.ts';
+import type { Answer } from '../../calls/cross-check.ts';
+import type { DialogChecks } from '../../calls/dialog-checks.ts';
+import type { InheritedCallee } from '../../calls/inherited-callee.ts';
+import type { OwedResponses } from '../../calls/owed-responses.ts';
+import { resumedKey, type RingingCall } from '../../calls/ringing-call.ts';
+import type { RingingCopies } from '../../calls/ringing-copies.ts';
+import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Dispatcher } from '../../b2bua/dispatch/dispatcher.ts';
+import type { MediaSessions } from '../../media/media-sessions.ts';
+import { applyCalleeResponse } from '../../b2bua/requests/callee-response.ts';
+import type { Consents } from '../server-replacement/consents.ts';
+import type { Challenges } from '../../routing/targets/challenges.ts';
+import { shiftedLimits } from '../../routing/routes/time-limits.ts';
+import type { ServerHandle } from '../../transactions/handles.ts';
+import type { Transactions } from '../../transactions/transactions.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import type { CallTakeover } from './call-takeover.ts';
+import type { SoughtCaller } from './caller-search.ts';
+
+/** How long a callee may take to respond to each request, in ms. That is sent four times by then. */
+const RESPONSE_LIMIT_MS = 4_000;
+
+/** By then, a 503 has been sent three times, in ms. */
+const REFUSAL_MS = 2_000;
+
+const TAG_DIGITS = 16;
+
+export interface InheritedInviteParts {
+  readonly calls: Calls;
+  readonly callTakeover: CallTakeover;
+  readonly cdrs: CdrWriter;
+  readonly challenges: Challenges;
+  readonly closer: CallCloser;
+  readonly consents: Consents;
+  readonly dialogChecks: DialogChecks;
+  readonly gateways: Gateways;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly owedResponses: OwedResponses;
+  /** Treats the INVITE as a new one, whose balancing key keeps its server. */
+  readonly resumeInvite: Dispatcher['resumeInvite'];
+  readonly ringing: RingingCopies;
+  readonly runtime: Runtime;
+  readonly seekCaller: (caller: SoughtCaller) => void;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
+}
+
+/** The INVITE of a call that was not answered when its pod died. Each method settles it in one way (design §7). */
+export class InheritedInvite {
+  readonly #parts: InheritedInviteParts;
+  readonly #ringing: RingingCall;
+  readonly #record: EditableRecord;
+  readonly #invite: SipMessage;
+  readonly #callee: InheritedCallee;
+  /** The pod at which it rang. */
+  readonly #pod: string;
+  readonly #settled: () => void;
+  /** The path that reaches a caller whose source is that of a load balancer. */
+  #otherPath: Flow | undefined;
+  /** Whether the callee has responded to the CANCEL in time, or those who wait for that; undefined before it is sent. */
+  #cancelled: boolean | ((hasResponded: boolean) => void)[] | undefined;
+
+  /** `settled` is called when the copy is no longer needed. */
+  constructor(
+    parts: InheritedInviteParts,
+    ringing: RingingCall<EditableRecord>,
+    invite: SipMessage,
+    settled: () => void,
+  ) {
+    const { record } = ringing;
+    this.#parts = parts;
+    this.#ringing = ringing;
+    this.#record = record;
+    this.#invite = invite;
+    this.#pod = record.legs[0].home.pod;
+    this.#settled = settled;
+    parts.runtime.clock.adopt(record);
+
+    record.epoch = parts.mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
+    record.formerPods = [...record.formerPods, this.#pod];
+    this.#callee = parts.newInheritedCallee(record, ringing.cancel);
+  }
+
+  /** Connects the caller to a callee that has picked up, and otherwise calls again. */
+  resume(): void {
+    const { hangUp } = this.#record;
+    if (this.#ringing.refusal) this.#repeatRefusal();
+    else if (hangUp?.by === 0) this.#end({ status: 487, cause: 'cancelled' });
+    else this.#seekCaller();
+  }
+
+  #seekCaller(): void {
+    const flow = this.#callerFlow();
+    const viaPort = this.#invite.via?.port ?? defaultPort(flow.transport);
+    const found = (back: Flow | undefined): void => {
+      if (back) {
+        // The routes judge the INVITE by its source, which must stay the same.
+        if (back.address !== flow.address) this.#otherPath = back;
+        else if (back !== flow) this.#ringing.caller = back;
+        this.#goOn();
+      } else {
+        this.#note('ends the ringing call: its caller has given up, or cannot be reached');
+        this.#end(lost('lost'));
+      }
+    };
+    this.#parts.seekCaller({ record: this.#record, flow, viaPort, found });
+    // The search takes seconds. A pod that is only partitioned would pass on a 2xx that is still repeated by then (protocol §4).
+    if (this.#cancelled === undefined)
+      this.#cancel(() => {
+        this.#callee.acknowledge();
+      });
+  }
+
+  #goOn(): void {
+    this.#note(`takes the ringing call over from ${podNameOf(this.#pod)}: that pod is gone`);
+    this.#cancel((hasResponded) => {
+      if (hasResponded && this.#callee.mayHaveDialog) this.#ask();
+      else this.#callAgain(hasResponded);
+    });
+  }
+
+  /** The caller has repeated its INVITE to another pod, which has begun a call of its own. */
+  giveWay(): void {
+    this.#release();
+  }
+
+  /**
+   * Fails a call that may have been answered where no copy knows of it. A CANCEL, an ACK and a 503 do nothing to such a call, so the callee
+   * gets its BYE only when the caller has denied the dialog.
+   */
+  fail(cause: 'lost' | 'site_lost'): void {
+    const { calls, mesh, runtime } = this.#parts;
+    const { id, shard } = this.#record;
+    if (cause === 'lost') this.#refuse(lost(cause));
+    this.#callee.cancel(() => {
+      if (calls.get(id) || mesh.hasEnded(shard, id)) return;
+      // A callee that this pod does not reach may still be ringing for a pod beyond a network partition.
+      if (cause === 'site_lost') this.#refuse(lost(cause));
+      this.#callee.acknowledge();
+      runtime.wheel.set(REFUSAL_MS, this.#endIfDenied.bind(this, this.#callee.shownTags));
+    });
+    this.#settled();
+  }
+
+  /** Asks the caller about each dialog that it may have. */
+  #endIfDenied([localTag, ...others]: readonly string[]): void {
+    const { dialogChecks, media } = this.#parts;
+    const record = this.#record;
+    if (localTag === undefined) {
+      this.#callee.hangUp();
+      media.end(record);
+      return;
+    }
+    const done = (answer: Answer): void => {
+      if (answer === 'gone') this.#endIfDenied(others);
+    };
+    // Many endpoints accept an OPTIONS in any dialog.
+    dialogChecks.crossCheck(record, 0, { first: 'INFO', localTag, done });
+  }
+
+  /** Writes the CDR of a call that no pod within reach can end. */
+  writeOff(): void {
+    this.#bill(lost('site_lost'));
+    this.#settled();
+  }
+
+  #cancel(done: (hasResponded: boolean) => void): void {
+    if (typeof this.#cancelled === 'boolean') {
+      done(this.#cancelled);
+    } else if (this.#cancelled) {
+      this.#cancelled.push(done);
+    } else {
+      const waiting = [done];
+      const settle = (hasResponded: boolean): void => {
+        this.#cancelled = hasResponded;
+        for (const each of waiting) each(hasResponded);
+      };
+      this.#cancelled = waiting;
+      this.#callee.cancel(this.#inTime(settle));
+    }
+  }
+
+  #ask(): void {
+    const record = this.#record;
+    let isAnswered = false;
+    const settle = this.#inTime((hasResponded) => {
+      if (!isAnswered) this.#callAgain(hasResponded);
+    });
+    const answered = (success: SipMessage): void => {
+      if (isAnswered) {
+        this.#callee.acknowledgeRepeat(success);
+      } else if (this.#callee.isOpen && sdpOf(success) !== '') {
+        isAnswered = true;
+        this.#callee.leave();
+        this.#answer(success);
+      } else {
+        this.#callee.acknowledge(success.cseq);
+        settle();
+      }
+    };
+    // Only a callee that has the dialog judges an offer, so it must not be rung again.
+    const failed = (status: number): void => {
+      isAnswered = this.#callee.isOpen && (status === 488 || status === 491);
+      if (isAnswered) this.#end(lost('lost'));
+      else settle();
+    };
+    const [open] = record.open;
+    // A copy of an earlier release has neither the exchange nor what a relay has made of the offer.
+    if (!open) settle();
+    else
+      this.#callee.ask({
+        offer: record.legs[1].sdpSent || open.offer || sdpOf(this.#invite),
+        answered,
+        failed,
+      });
+  }
+
+  /** The 2xx to the re-INVITE stands for the one that the dead pod has missed. */
+  #answer(success: SipMessage): void {
+    const { calls, media, mesh, transactions } = this.#parts;
+    const record = this.#record;
+    const [caller, callee] = record.legs;
+    const { routeSet } = callee;
+    for (const open of record.open) {
+      open.cseqOut = success.cseq;
+      if (!open.lateOffer) open.offer ||= flat(sdpOf(this.#invite));
+    }
+    if (record.media) caller.sdpOriginal ||= flat(sdpOf(this.#invite));
+    if (caller.localTag === '' || record.ringMs === 0) confirmCallee([], record, success);
+    callee.routeSet = routeSet;
+    callee.home = { pod: mesh.pod, epoch: record.epoch };
+    const server = transactions.openServer(this.#invite, this.#callerFlow());
+    this.#useOtherPath();
+    const call = calls.add(record, { name: 'ringing', setup: this.#whileRelayed() });
+    this.#note('passes on the answer: the callee had picked up');
+    // A pod that was only partitioned learns from this that the call has gone on.
+    mesh.end(record.shard, resumedKey(record.id));
+    media.translate(call, 1, success, (response) => {
+      if (server && call.phase.name === 'ringing') this.#connect(call, server, response);
+    });
+  }
+
+  #connect(call: Call, server: ServerHandle, response: SipMessage): void {
+    const { callTakeover, consents, listeners, runtime, transactions, writer } = this.#parts;
+    const request = this.#invite;
+
+    const hop = listeners.hop(server.flow.listener, server.flow.transport);
+    if (!hop) return;
+    const { text } = applyCalleeResponse(this.#parts, call, { response, request }, hop);
+    consents.answered(call, request, response);
+    runtime.metrics.callsAnswered.inc();
+    runtime.metrics.ringingResumed.inc();
+    writer.answered(call, () => {
+      transactions.respond(server, response.status, text);
+      transactions.release(server);
+      callTakeover.answered(call);
+    });
+    this.#settled();
+  }
+
+  /** The set-up of the call for the moment in which its relay has the answer. */
+  #whileRelayed(): Setup {
+    const giveUp = (end: CallEnd): void => {
+      const call = this.#parts.calls.get(this.#record.id);
+      if (call) this.#parts.closer.forget(call);
+      this.#end(end);
+    };
+    const ignore = (): undefined => undefined;
+    return { early: [], version: 0, copy: ignore, leaveServer: ignore, withdraw: ignore, giveUp };
+  }
+
+  /** A callee that has not responded gets its BYE, too, but the caller does not wait for that. */
+  #callAgain(hasResponded: boolean): void {
+    // The callee has picked up and hung up, or the caller has left.
+    if (this.#parts.ringing.inherited.get(this.#record.id) === 'hungUp') {
+      this.#end({ ...lost('lost'), status: 480 });
+      return;
+    }
+    const again = this.#inTime(this.#startAgain.bind(this));
+    this.#callee.hangUp(again);
+    if (!hasResponded) again();
+  }
+
+  #startAgain(): void {
+    const { challenges, closer, media, resumeInvite, runtime } = this.#parts;
+    const { cancel, invite, tried } = this.#ringing;
+    const record = this.#record;
+    const ageMs = runtime.wallMs() - record.createdMs;
+    if (tried)
+      challenges.resume(
+        this.#invite,
+        tried.map((server) => shiftedLimits(server, -ageMs)),
+      );
+    this.#note(
+      cancel === '' ? 'begins the call again: nobody had been called' : 'calls again: nobody had picked up',
+    );
+    // A record of the first dialog must not come back with its pod.
+    closer.discard(record);
+    media.end(record);
+    if (resumeInvite(invite, this.#callerFlow(), record)) {
+      this.#useOtherPath();
+      runtime.metrics.ringingResumed.inc();
+      runtime.log.info('ringing call resumed', { callId: record.legs[0].callId, shard: record.shard });
+    } else {
+      this.#refuse(lost('lost'));
+    }
+    this.#settled();
+  }
+
+  /** The dead pod may have sent the response and written the CDR. Both come again as they were. */
+  #repeatRefusal(): void {
+    const { cdrs } = this.#parts;
+    const { end, status = 0, text = '' } = this.#ringing.refusal ?? {};
+    this.#sendRefusal(status, text);
+    if (end) cdrs.unanswered(this.#record, { ...end, status, offer: sdpOf(this.#invite) });
+    this.#release();
+  }
+
+  #end(end: CallEnd): void {
+    this.#refuse(end);
+    this.#release();
+  }
+
+  /** Ends all that the dead pod has begun for the INVITE. */
+  #release(): void {
+    const { closer, media } = this.#parts;
+    this.#cancel(() => {
+      this.#callee.hangUp();
+    });
+    closer.discard(this.#record);
+    media.end(this.#record);
+    this.#settled();
+  }
+
+  /** After a 503, the caller may try elsewhere. */
+  #refuse(end: CallEnd): void {
+    const toTag = this.#parts.runtime.random.hex(TAG_DIGITS);
+    this.#sendRefusal(end.status, buildResponse(this.#invite, end.status, { toTag }));
+    this.#bill(end);
+  }
+
+  #sendRefusal(status: number, text: string): void {
+    const { mesh, owedResponses, transactions } = this.#parts;
+    const flow = this.#callerFlow();
+    const server = transactions.openServer(this.#invite, flow);
+    if (server) transactions.respond(server, status, text);
+    if (!mesh.isUp(flow.via) && owedResponses.needsPath(this.#record.legs[0]))
+      owedResponses.deliver(this.#record, 0, text);
+  }
+
+  #useOtherPath(): void {
+    const [invite, path] = [this.#invite, this.#otherPath];
+    if (path)
+      this.#parts.transactions.respondAlong(serverKey(invite) ?? '', path, buildResponse(invite, 100));
+  }
+
+  #bill(end: CallEnd): void {
+    const { cdrs, runtime } = this.#parts;
+    const { legs, shard } = this.#record;
+    if (end.isGuess === true) {
+      runtime.metrics.callsLost.inc({ reason: 'ringing' });
+      runtime.log.warn('ringing call lost with its pod', { callId: legs[0].callId, shard });
+    }
+    cdrs.unanswered(this.#record, end);
+  }
+
+  #callerFlow(): Flow {
+    const [{ site }] = this.#record.legs;
+    const { caller } = this.#ringing;
+    return site === '' ? caller : this.#parts.gateways.route({ ...caller, site });
+  }
+
+  #note(text: string): void {
+    this.#parts.runtime.decisions.aboutCall(this.#record, 'takeover', text);
+  }
+
+  /** Returns a function that calls `done` once. That is also called if the callee does not respond in time. */
+  #inTime(done: (hasResponded: boolean) => void): () => void {
+    let isSettled = false;
+    const settle = (hasResponded: boolean): void => {
+      if (isSettled) return;
+      isSettled = true;
+      done(hasResponded);
+    };
+    new SilenceTimer(this.#parts.runtime, RESPONSE_LIMIT_MS, settle.bind(undefined, false));
+    return settle.bind(undefined, true);
+  }
+}
+
+/** The INVITE in the copy of a call; undefined if it is unreadable. */
+export function inviteOf({ invite }: RingingCall): SipMessage | undefined {
+  const message = parseMessage(invite);
+  return message instanceof SipMessage ? message : undefined;
+}
+
+function lost(cause: 'lost' | 'site_lost'): CallEnd {
+  return { status: 503, cause, isGuess: true };
+}

@@ -1,0 +1,116 @@
+import { groupBy } from '../../../common/group-by.ts';
+import {
+  costOf,
+  mayInherit,
+  missesPath,
+  type Inheritance,
+  type Need,
+} from '../../../policy/reach/inheritance.ts';
+import type { MoveCause } from '../../../schema/status/move-causes.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
+import type { Calls } from '../../calls/call-table.ts';
+import { reachKey, type ReachRow, type ReachTable } from '../../cluster/reach/reach-table.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { Standings } from '../../cluster/service-states.ts';
+import { nameOfRelay } from '../../media/relay-client.ts';
+import { flowTo } from '../../transport/flow.ts';
+
+/** How long a count of the calls is used, in ms. */
+const CENSUS_MS = 500;
+
+/** The causes of moves that cannot wait, and of those that need not happen. */
+const URGENT: ReadonlySet<MoveCause> = new Set(['PodDeleted', 'PodUnready']);
+const OPTIONAL: ReadonlySet<MoveCause> = new Set(['Preferred', 'Rebalance', 'ReturnHome']);
+
+/** How many calls need each row. */
+type Demand = ReadonlyMap<ReachRow, number>;
+
+export interface HeirsParts {
+  readonly calls: Calls;
+  readonly reach: ReachTable;
+  readonly reachability: Reachability;
+  readonly runtime: Runtime;
+  readonly standings: Standings;
+}
+
+/** Gathers the facts from which `mayInherit` judges a pod that is to get calls of this one. */
+export class Heirs {
+  readonly #parts: HeirsParts;
+  #census: ReadonlyMap<string, Demand> | undefined;
+
+  constructor(parts: HeirsParts) {
+    this.#parts = parts;
+  }
+
+  ofShard(pod: string, shard: string): Inheritance {
+    return this.#judge(pod, this.#missesAny(pod) ? this.#shards().get(shard) : undefined);
+  }
+
+  ofCall(pod: string, call: Call): Inheritance {
+    return this.#judge(pod, this.#demandOf([call]));
+  }
+
+  /** Those of `pods` that suit the calls of a shard best. */
+  best(pods: readonly string[], shard: string): string[] {
+    const costs = pods.map((pod) => costOf(this.ofShard(pod, shard)));
+    return pods.filter((_pod, index) => costs[index] === Math.min(...costs));
+  }
+
+  /** The rows of the servers and the relay that the owner of a call has to reach. */
+  rowsOf({ record: { legs, media } }: Call): ReachRow[] {
+    const { reach } = this.#parts;
+    const relay = media && reach.get(reachKey({ kind: 'relay', name: nameOfRelay(media.relay) }));
+    const rows = [...legs.map((leg) => reach.rowFor(flowTo(leg))), relay].filter((row) => row !== undefined);
+    return rows.filter((row) => reach.matters(row));
+  }
+
+  #judge(pod: string, demand: Demand = new Map()): Inheritance {
+    const { reach, runtime, standings } = this.#parts;
+    const needs = [...demand].map(([row, calls]): Need => ({
+      name: row.dependency.name,
+      calls,
+      hasDetour: row.dependency.kind === 'peer',
+      isOnlyAtOwner: reach.neighbours.every((each) => this.#misses(each, row)),
+      atOwner: row.entry,
+      atHeir: reach.entryOf(pod, row.key),
+    }));
+    return mayInherit({ standing: standings.of(pod), needs }, runtime.monotonicMs());
+  }
+
+  /** Most moves need no count of the calls. In another site, the same private address is another server. */
+  #missesAny(pod: string): boolean {
+    const { reach, reachability } = this.#parts;
+    return reachability.isNear(pod) && [...reach.rows].some((row) => this.#misses(pod, row));
+  }
+
+  #misses(pod: string, { entry, key }: ReachRow): boolean {
+    return missesPath(this.#parts.reach.entryOf(pod, key), entry);
+  }
+
+  #shards(): ReadonlyMap<string, Demand> {
+    const { calls, runtime } = this.#parts;
+    if (this.#census) return this.#census;
+    const byShard = [...groupBy([...calls.values()], ({ record }) => record.shard)];
+    this.#census = new Map(byShard.map(([shard, own]) => [shard, this.#demandOf(own)]));
+    runtime.wheel.set(CENSUS_MS, () => (this.#census = undefined));
+    return this.#census;
+  }
+
+  #demandOf(calls: readonly Call[]): Demand {
+    const demand = new Map<ReachRow, number>();
+    for (const call of calls)
+      for (const row of this.rowsOf(call)) demand.set(row, (demand.get(row) ?? 0) + 1);
+    return demand;
+  }
+}
+
+/** Why a planned move does not begin; undefined if it may. Calls that have to leave their pod are better off at a poor heir than at none. The brake deals with `needsOwner`. */
+export function objectionTo(pod: string, inheritance: Inheritance, cause: MoveCause): string | undefined {
+  if (inheritance.kind === 'yes' || inheritance.kind === 'needsOwner' || URGENT.has(cause)) return undefined;
+  if (inheritance.kind === 'comparing') return `${pod} is checking its path to ${inheritance.name}`;
+  if (!OPTIONAL.has(cause)) return undefined;
+  return inheritance.kind === 'steppedBack'
+    ? `${pod} has stepped back`
+    : `${pod} cannot reach ${inheritance.name}`;
+}

@@ -1,0 +1,28 @@
+import { isNewer, type ReplicatedRecord as MeshCopy } from '../../../mesh/protocol/index.ts';
+import type { RecordCopy } from '../../cluster/pod-message.ts';
+
+/** Records and ends of one shard's calls that arrive after this pod is elected; the mesh may have collected older ones. */
+export class UnmergedRecords {
+  readonly #copies = new Map<string, MeshCopy>();
+  readonly #ended = new Set<string>();
+
+  add({ id: key, epoch, version, bytes }: RecordCopy): void {
+    const known = this.#copies.get(key);
+    if (known && !isNewer({ epoch, version }, known)) return;
+    // The bytes are a view, which would keep a whole chunk of the stream in memory.
+    this.#copies.set(key, { key, epoch, version, bytes: new Uint8Array(bytes), isStale: false });
+  }
+
+  end(id: string): void {
+    this.#ended.add(id);
+  }
+
+  /** Puts newer copies in the places of those of the mesh, and removes what has ended. */
+  mergeInto(copies: Map<string, MeshCopy | undefined>): void {
+    for (const [key, copy] of this.#copies) {
+      const known = copies.get(key);
+      if (!known || isNewer(copy, known)) copies.set(key, copy);
+    }
+    for (const id of this.#ended) copies.delete(id);
+  }
+}

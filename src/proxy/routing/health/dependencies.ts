@@ -1,0 +1,100 @@
+import { STREAK } from '../../../policy/reach/comparison.ts';
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
+import type { LiveConfig } from '../../base/live-config.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Dependency } from '../../cluster/pod-message.ts';
+import { reachKey, type ReachRow, type ReachTable } from '../../cluster/reach/reach-table.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { MediaRelays } from '../../media/relays.ts';
+import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
+import type { PathComparisons } from './path-comparisons.ts';
+import type { PathTrials } from './path-tests.ts';
+import { SURVEY_MS } from './surveys.ts';
+
+const ROUND_MS = 1_000;
+/** The two ends of a broken link cannot agree on which steps back, so the first by name begins so much earlier, in ms. */
+const HEAD_START_MS = STREAK * SURVEY_MS;
+/** For so long after its start, a pod waits to learn whether the others resolve a name that it cannot, in ms. */
+const START_MS = 15_000;
+
+export interface DependenciesParts {
+  readonly comparisons: PathComparisons;
+  readonly live: LiveConfig;
+  readonly mesh: MeshView;
+  readonly reach: ReachTable;
+  readonly reachability: Reachability;
+  readonly relays: MediaRelays;
+  readonly runtime: Runtime;
+  readonly targetHosts: TargetHosts;
+  readonly trials: PathTrials;
+}
+
+/** Keeps the rows of DNS names, media relays and the other pods of the site, and has each of them compared while this pod misses it. */
+export class Dependencies {
+  readonly #parts: DependenciesParts;
+  readonly #startedMs: number;
+  #rows: ReadonlySet<ReachRow> = new Set();
+  #relayChanges = 0;
+
+  constructor(parts: DependenciesParts) {
+    const { live, mesh, relays, runtime } = parts;
+    this.#parts = parts;
+    this.#startedMs = runtime.monotonicMs();
+    const rounds = new RepeatedTask(runtime.wheel, ROUND_MS, this.#round.bind(this));
+    const wake = rounds.wake.bind(rounds);
+    const update = (): void => {
+      if (this.#round()) wake();
+    };
+    live.follow(['targets'], wake);
+    mesh.onAlive(wake);
+    mesh.onDeath(wake);
+    relays.onChecked(() => {
+      if (relays.changes !== this.#relayChanges) update();
+    });
+  }
+
+  /** A name without which a new pod should not take calls yet. */
+  get awaitedName(): string | undefined {
+    const { comparisons, reach, runtime, targetHosts } = this.#parts;
+    if (runtime.monotonicMs() - this.#startedMs > START_MS || reach.neighbours.length === 0) return undefined;
+    return targetHosts.unresolved.find((name) => !comparisons.isAlike(reachKey({ kind: 'name', name })));
+  }
+
+  /** Returns whether anything is still missed. */
+  #round(): boolean {
+    const { comparisons, reach, relays, trials } = this.#parts;
+    const rows = new Set(this.#list().map((dependency) => reach.add(dependency)));
+    for (const row of this.#rows) if (!rows.has(row)) reach.remove(row);
+    this.#rows = rows;
+    this.#relayChanges = relays.changes;
+    for (const row of rows) reach.note(row, trials.findingOf(row.dependency));
+    const missed = [...rows].filter(({ last }) => last.state === 'silent');
+    for (const row of missed) if (this.#isDoubted(row)) comparisons.doubt(row);
+    return missed.length > 0;
+  }
+
+  #list(): Dependency[] {
+    const { relays, targetHosts } = this.#parts;
+    return [
+      ...targetHosts.names.map((name): Dependency => ({ kind: 'name', name })),
+      ...relays.reports.map(({ address }): Dependency => ({ kind: 'relay', name: address })),
+      ...this.#pods().map((name): Dependency => ({ kind: 'pod', name })),
+    ];
+  }
+
+  /** If the others hear a silent pod, it keeps calls to which this one can pass nothing. A pod that is really gone loses its shards. */
+  #pods(): string[] {
+    const { mesh, reachability } = this.#parts;
+    const silent = mesh.silentPods().filter((pod) => mesh.wasAlive(pod));
+    const owners = silent.length === 0 ? [] : mesh.report().shards.map(({ owner }) => owner?.pod);
+    const pods = [...mesh.alivePods(), ...silent.filter((pod) => owners.includes(pod))];
+    return pods.filter((pod) => reachability.isNear(pod));
+  }
+
+  #isDoubted({ dependency: { kind, name }, entry }: ReachRow): boolean {
+    const { mesh, runtime } = this.#parts;
+    if (kind !== 'pod') return true;
+    return !mesh.isAlive(name) && (mesh.pod < name || runtime.monotonicMs() - entry.sinceMs >= HEAD_START_MS);
+  }
+}

@@ -1,0 +1,59 @@
+import { isIP } from 'node:net';
+import { shownUrl } from '../../../schema/config/proxy-config.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import { reachKey, type ReachRow, type ReachTable } from '../../cluster/reach/reach-table.ts';
+import type { MediaRelays } from '../../media/relays.ts';
+import type { Route } from '../routes/routes.ts';
+import type { Flow } from '../../transport/flow.ts';
+
+export interface NewCallNeedsParts {
+  readonly mesh: MeshView;
+  readonly reach: ReachTable;
+  readonly relays: MediaRelays;
+}
+
+/** Says which pods reach what a new call needs, if this pod does not. */
+export class NewCallNeeds {
+  readonly #parts: NewCallNeedsParts;
+
+  constructor(parts: NewCallNeedsParts) {
+    this.#parts = parts;
+  }
+
+  /** Empty if the call should stay here. It may then still reach its server through a gateway. */
+  betterPods(route: Route, from: Flow): string[] {
+    const { mesh, reach } = this.#parts;
+    if (reach.judged.size === 0) return [];
+    const essentials = this.#essentialsOf(route);
+    const missed = essentials.filter((keys) => reach.missesAll(mesh.pod, keys));
+    const able = reach.neighbours.filter((pod) => !essentials.some((keys) => reach.missesAll(pod, keys)));
+    if (missed.length > 0) return able.filter((pod) => missed.every((keys) => this.#doesBetter(pod, keys)));
+    const servers = reach.keysOfTarget(route.target);
+    if (from.via !== undefined || !reach.missesAll(mesh.pod, servers)) return [];
+    // A trunk is sure to reach only the pod that it has called.
+    const senders = reach.rowsAt(from.address);
+    const reachesSender = (pod: string): boolean =>
+      senders.length === 0 || senders.some(({ key }) => reach.entryOf(pod, key)?.state === 'reached');
+    return able.filter((pod) => this.#doesBetter(pod, servers) && reachesSender(pod));
+  }
+
+  /** What no gateway can stand in for. The call needs one of each list. */
+  #essentialsOf({ addresses, media, origin }: Route): string[][] {
+    const { hook } = origin.config;
+    const relays = this.#parts.relays.reports.filter(({ target }) => target === media);
+    const names = addresses.filter(({ address }) => isIP(address) === 0);
+    return [
+      hook ? [reachKey({ kind: 'hook', name: shownUrl(hook.url) })] : [],
+      relays.map(({ address }) => reachKey({ kind: 'relay', name: address })),
+      ...names.map(({ address }) => [reachKey({ kind: 'name', name: address })]),
+    ];
+  }
+
+  /** After a verdict by calls, new calls stay, since one of them has to try the path again. */
+  #doesBetter(pod: string, keys: readonly string[]): boolean {
+    const { reach } = this.#parts;
+    const isBetter = (row: ReachRow | undefined): boolean =>
+      row?.verdict?.by === 'surveys' && reach.matters(row) && reach.betterPods(row).includes(pod);
+    return keys.some((key) => isBetter(reach.get(key)));
+  }
+}

@@ -1,0 +1,62 @@
+import { isDeepStrictEqual } from 'node:util';
+import { BoundedMap } from '../../../common/bounded-map.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { PodFacts } from '../../cluster/facts-message.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodInbox } from '../../cluster/pod-inbox.ts';
+import { FACTS_LEVEL } from '../../cluster/pod-message.ts';
+
+/** Facts are sent when they have changed, but within these intervals, in ms. */
+const INTERVAL_MS = { least: 1_000, most: 10_000 };
+const VALID_MS = 30_000;
+
+/** The facts of a pod, and how far its system clock is ahead of that of this pod, in ms. */
+export interface KnownFacts extends PodFacts {
+  readonly pod: string;
+  readonly aheadMs: number;
+}
+
+export interface SharedFactsParts {
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly runtime: Runtime;
+}
+
+/** Exchanges facts with the other pods. */
+export class SharedFacts {
+  readonly #parts: SharedFactsParts;
+  readonly #others: BoundedMap<string, KnownFacts>;
+  #sent: { facts?: PodFacts; atMs: number } = { atMs: -Infinity };
+
+  constructor(parts: SharedFactsParts) {
+    const { inbox, runtime } = parts;
+    this.#parts = parts;
+    this.#others = new BoundedMap({ age: { ms: VALID_MS, nowMs: runtime.monotonicMs } });
+    inbox.on('facts', (pod, { facts, systemMs }) => {
+      this.#others.set(pod, { ...facts, pod, aheadMs: systemMs - runtime.clock.read().systemMs });
+    });
+  }
+
+  /** The facts of the other living pods. */
+  get others(): KnownFacts[] {
+    return this.#parts.mesh.alivePods().flatMap((pod) => this.#others.get(pod) ?? []);
+  }
+
+  /** Returns the facts of all living pods, those of this pod first. */
+  exchange(facts: PodFacts): [KnownFacts, ...KnownFacts[]] {
+    const { mesh, peers, runtime } = this.#parts;
+    const atMs = runtime.monotonicMs();
+    if (
+      atMs - this.#sent.atMs >=
+      INTERVAL_MS[isDeepStrictEqual(facts, this.#sent.facts) ? 'most' : 'least']
+    ) {
+      const systemMs = Math.round(runtime.clock.read().systemMs);
+      this.#sent = { facts, atMs };
+      for (const pod of mesh.alivePods())
+        if (!peers.isOutdated(pod, FACTS_LEVEL)) peers.send(pod, { kind: 'facts', facts, systemMs });
+    }
+    return [{ ...facts, pod: mesh.pod, aheadMs: 0 }, ...this.others];
+  }
+}

@@ -1,0 +1,160 @@
+import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
+import { parseUri, uriPort } from '../../../sip/index.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Peers } from '../../cluster/pod-messenger.ts';
+import { NO_GROUP, type ShardTable } from '../../cluster/placement.ts';
+import type { PodInbox } from '../../cluster/pod-inbox.ts';
+import { NEIGHBOUR_LEVEL, type NeighbourQuestion } from '../../cluster/pod-message.ts';
+import { Questions, type Question } from '../../cluster/questions.ts';
+import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import { shardOfAccount } from './account-shards.ts';
+import { decodeBinding, encodeBinding, type Binding } from './binding.ts';
+import type { Registrations } from './registrations.ts';
+
+/** How often a question is repeated, and how long a takeover of the account's shard may take, in ms. */
+const REPEAT_MS = 250;
+const OWNER_WAIT_MS = 8_000;
+
+/** How long the other pods get for their answers, in ms. */
+export const OTHERS_WAIT_MS = 500;
+
+interface Search extends Question {
+  readonly account: string;
+  readonly neighbour?: NeighbourQuestion | undefined;
+  readonly id: number;
+  readonly shard: string;
+  /** `isUnsure`: the time was up before all pods had answered. */
+  readonly use: (bindings: readonly Binding[], isUnsure?: true) => void;
+  /** The pods that have not answered yet, once the owner has no binding. */
+  readonly others?: Set<string>;
+}
+
+export interface BindingSearchParts {
+  readonly inbox: PodInbox;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly ofAccount: (key: string) => Binding[];
+  readonly reachability: Reachability;
+  readonly registrations: Registrations;
+  readonly shards: ShardTable;
+  readonly wheel: TimingWheel;
+}
+
+/**
+ * Finds the bindings of an account at the owner of its shard. If that has none, all pods are asked: the account may have registered while
+ * there were fewer shards, or while its own was beyond a network partition.
+ */
+export class BindingSearch {
+  readonly #parts: BindingSearchParts;
+  readonly #open: Questions<number, Search>;
+  #lastId = 0;
+
+  constructor(parts: BindingSearchParts) {
+    const { inbox, peers, wheel } = parts;
+    this.#parts = parts;
+    this.#open = new Questions(wheel, {
+      repeat: { everyMs: REPEAT_MS, ask: this.#ask.bind(this) },
+      expired: ({ use }) => {
+        use([], true);
+      },
+    });
+    inbox.on('bindingsQuestion', (from, asked) => {
+      const [found, isOwner] = this.#findHere(asked);
+      peers.send(from, {
+        kind: 'bindings',
+        question: asked.question,
+        bindings: found.map(encodeBinding),
+        isOwner,
+      });
+    });
+    inbox.on('bindings', (from, { bindings, isOwner, question }) => {
+      const search = this.#open.get(question);
+      if (search)
+        this.#answered(
+          search,
+          from,
+          bindings.flatMap((each) => decodeBinding(each) ?? []),
+          isOwner,
+        );
+    });
+  }
+
+  /** Calls `use` once, at once or later, with the newest binding first. `account` is a key of a table. */
+  find(account: string, use: Search['use']): void {
+    const { reachability, shards } = this.#parts;
+    const shard = shardOfAccount(account, shards.inGroup(NO_GROUP)) ?? '';
+    const search = { account, id: ++this.#lastId, limitMs: OWNER_WAIT_MS, shard, use };
+    if (shard === '' || reachability.isGone(reachability.placeOf(shard))) this.#askAll(search);
+    else this.#begin(search);
+  }
+
+  /** Asks all pods, and calls `use` with the first binding that fits, or with none. */
+  findNeighbour(neighbour: NeighbourQuestion, limitMs: number, use: Search['use']): void {
+    this.#askAll({ account: '', id: ++this.#lastId, limitMs, neighbour, shard: '', use }, limitMs);
+  }
+
+  #findHere({
+    account,
+    neighbour,
+    shard,
+  }: Pick<Search, 'account' | 'neighbour' | 'shard'>): [Binding[], isOwner: boolean] {
+    const { mesh, ofAccount, registrations, shards } = this.#parts;
+    if (!neighbour) return [ofAccount(account), mesh.isReady(shard)];
+    const isServed = (each: string): boolean => {
+      const { pod = mesh.pod } = mesh.ownerOf(each) ?? {};
+      return pod === mesh.pod ? mesh.isReady(each) : mesh.isAlive(pod);
+    };
+    for (const binding of registrations.from(neighbour.address))
+      if (isNeighbour(binding, neighbour)) return [[binding], true];
+    return [[], shards.inGroup(NO_GROUP).every(isServed)];
+  }
+
+  #begin(search: Search): void {
+    this.#open.open(search.id, search);
+    this.#ask(search);
+  }
+
+  #askAll(search: Search, limitMs: number = OTHERS_WAIT_MS): void {
+    const { mesh, peers } = this.#parts;
+    const pods = mesh
+      .alivePods()
+      .filter((pod) => !search.neighbour || !peers.isOutdated(pod, NEIGHBOUR_LEVEL));
+    this.#begin({ ...search, ageMs: 0, limitMs, others: new Set([mesh.pod, ...pods]) });
+  }
+
+  #ask(search: Search): void {
+    const { mesh, peers } = this.#parts;
+    const { account, ageMs = 0, id, limitMs, neighbour, others, shard } = search;
+    // The bindings of a pod that has died go to pods that may have answered already.
+    if (neighbour && [...(others ?? [])].some((pod) => pod !== mesh.pod && !mesh.isAlive(pod))) {
+      this.#askAll(search, limitMs - ageMs);
+      return;
+    }
+    for (const pod of others ? [...others] : [mesh.ownerOf(shard)?.pod]) {
+      if (this.#open.get(id) !== search || pod === undefined) return;
+      if (pod === mesh.pod) this.#answered(search, pod, ...this.#findHere(search));
+      else peers.send(pod, { kind: 'bindingsQuestion', question: id, account, shard, neighbour });
+    }
+  }
+
+  #answered(search: Search, pod: string, bindings: readonly Binding[], isOwner: boolean): void {
+    if (!search.neighbour || (isOwner && this.#isSettled(search, pod))) search.others?.delete(pod);
+    if (bindings.length > 0 || search.others?.size === 0) this.#open.close(search.id)?.use(bindings);
+    else if (isOwner && !search.others) this.#askAll(search);
+  }
+
+  /** The binding of a neighbour may be in a shard that is being taken over. Another pod may not know that yet, so this pod answers first. */
+  #isSettled({ others }: Search, pod: string): boolean {
+    const { mesh } = this.#parts;
+    return pod === mesh.pod || others?.has(mesh.pod) === false;
+  }
+}
+
+function isNeighbour(
+  { aor, contact, flow }: Binding,
+  { aors, port, sourcePort }: NeighbourQuestion,
+): boolean {
+  if (aors.includes(aor) || flow.port === sourcePort) return false;
+  const uri = parseUri(contact);
+  return port === 0 || port === flow.port || (uri !== undefined && port === uriPort(uri));
+}

@@ -1,0 +1,60 @@
+import type { BaseServices } from '../../base/services.ts';
+import type { ClusterServices } from '../../cluster/services.ts';
+import type { TransactionsServices } from '../../transactions/services.ts';
+import type { TransportServices } from '../../transport/services.ts';
+import { AwaitedPhones } from './awaited-phones.ts';
+import { BindingSearch } from './binding-search.ts';
+import { FlowProbes } from './flow-probes.ts';
+import { FlowSearch } from './flow-search.ts';
+import { NatKeepAlive } from './nat-keep-alive.ts';
+import { Neighbours } from './nat-neighbours.ts';
+import { PasswordStamps } from './password-stamps.ts';
+import { openNat } from './phone-pings.ts';
+import { Phones } from './phones.ts';
+import { Refreshes } from './refreshes.ts';
+import { RegistrationRoom } from './registration-room.ts';
+import { Registrations } from './registrations.ts';
+
+/** Registered phones: their bindings, and the way to each. */
+export interface PhonesServices {
+  readonly awaitedPhones: AwaitedPhones;
+  readonly bindingSearch: BindingSearch;
+  readonly flowProbes: FlowProbes;
+  readonly flowSearch: FlowSearch;
+  readonly neighbours: Neighbours;
+  readonly passwordStamps: PasswordStamps;
+  readonly phones: Phones;
+  readonly refreshes: Refreshes;
+  readonly registrationRoom: RegistrationRoom;
+  readonly registrations: Registrations;
+}
+
+type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices;
+
+export function buildPhones(given: Given): PhonesServices {
+  const stamps = { ...given, passwordStamps: new PasswordStamps(given) };
+  const bindings = { ...stamps, registrations: new Registrations(stamps) };
+  const awaitedPhones = new AwaitedPhones(given.monotonicMs);
+  const bindingSearch = new BindingSearch({ ...bindings, ofAccount: (key) => phones.ofAccount(key) });
+  const searches = {
+    ...bindings,
+    bindingSearch,
+    neighbours: new Neighbours(bindingSearch, given.monotonicMs),
+  };
+  const parts = { ...searches, awaitedPhones, flowProbes: new FlowProbes(searches) };
+  const phones: Phones = new Phones({ ...parts, keepAlive: new NatKeepAlive(parts) });
+  const flowSearch = new FlowSearch(parts);
+  given.inbox.on('findPhone', (from, sought) => {
+    flowSearch.answer(from, sought);
+  });
+  given.inbox.on('openNat', (_from, phone) => {
+    openNat(given, phone);
+  });
+  return {
+    ...parts,
+    flowSearch,
+    phones,
+    refreshes: new Refreshes(parts),
+    registrationRoom: new RegistrationRoom(parts),
+  };
+}

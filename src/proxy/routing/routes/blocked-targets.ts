@@ -1,0 +1,36 @@
+import type { SipMessage } from '../../../sip/index.ts';
+import type { Decisions } from '../../base/decisions.ts';
+import { isAssignedExtension } from './assigned-extension.ts';
+import { formsOf } from './number-forms.ts';
+import type { RouteAnswer } from './route-answer.ts';
+import type { Route } from './routes.ts';
+
+/** The refusal of a request if the routes block the Request-URI that the target of this route would get, whatever has made it. */
+export function blockOf(route: Route, contact: Route['contact']): RouteAnswer | undefined {
+  const { dialing, origin, rewrites, target } = route;
+  const { answered, blocks, position, request } = origin;
+  if (!blocks || !request) return undefined;
+  const forms = formsOf(request.message.requestUri, {
+    rewrites,
+    ofServices: answered?.rewrites ?? [],
+    redirect: contact && { uri: contact.uri.text, after: contact.from.rewrites },
+  });
+  const block = blocks.refusalOf(forms, { position, request }, { name: `target ${target}`, dialing });
+  return block && !contact && isAssignedExtension(forms, route) ? undefined : block;
+}
+
+/** The same for a target whose turn it is, which the trace is told. */
+export function tracedBlockOf(
+  route: Route,
+  request: SipMessage,
+  decisions: Decisions,
+): RouteAnswer | undefined {
+  const block = blockOf(route, route.contact);
+  if (block) decisions.aboutRequest(request, 'route', skipText(route, block));
+  return block;
+}
+
+/** What traces and plans say of a target with a block. */
+export function skipText({ target }: Route, block: RouteAnswer): string {
+  return `leaves out target ${target}, because of ${block.chosenBy}`;
+}

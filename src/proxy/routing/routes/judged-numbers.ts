@@ -1,0 +1,57 @@
+import { globalNumberIn, hasBracketedZero, numberIn } from '../../../dialog/uri-number.ts';
+import { e164Of } from '../../../numbers/dialing.ts';
+import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
+import { H, withUser, type SipMessage } from '../../../sip/index.ts';
+import { calledBy, type Called } from './matching/called.ts';
+import type { RoutedRequest } from './matching/routed-request.ts';
+import { globalNumberFor } from './table-outcome.ts';
+
+// A number that has two readings goes to the target as the route has read it. The `rewrite` of the route does that, for one request.
+
+const NO_RULES = { removeHeaders: [], setHeaders: [] };
+const NO_RULE = { prefixes: [] };
+
+/** The settings of the route that takes a request; nearly always the same object. `takes`: whether it would take that Request-URI, too. */
+export function asJudged(
+  route: RouteConfig,
+  { dialing, message: request }: RoutedRequest,
+  takes: (called: Called) => boolean,
+): RouteConfig {
+  const clear = withClearNumbers(route, request);
+  const { target } = request;
+  const global = target && globalNumberIn(target);
+  if (!target || global === undefined) return clear;
+  const called = calledBy(request);
+  if (dialing) {
+    // A target that ignores the context would dial the local number.
+    const local = e164Of(numberIn(target) ?? '', dialing);
+    if (local !== undefined) return local === global ? clear : withGlobalNumber(clear, global);
+  }
+  const isGlobal =
+    route.hook !== undefined ||
+    globalNumberFor(route.numbers ?? {}, target) !== undefined ||
+    !takes({ ...called, users: called.users.filter((user) => user !== global) });
+  return isGlobal ? withGlobalNumber(clear, global) : clear;
+}
+
+/** The route with a rule for each address that has `(0)`: any rule resolves that. The same route if there is none. */
+function withClearNumbers(route: RouteConfig, request: SipMessage): RouteConfig {
+  if (!hasBracketedZero(request.text)) return route;
+  const addresses = [
+    ['requestUri', request.requestUri],
+    ['from', request.from],
+    ['to', request.to],
+    ['assertedIdentity', request.all(H.PAssertedIdentity).join()],
+  ] as const;
+  let { rewrite } = route;
+  for (const [which, text] of addresses)
+    if (hasBracketedZero(text)) rewrite = { ...NO_RULES, ...rewrite, [which]: rewrite?.[which] ?? NO_RULE };
+  return rewrite && rewrite !== route.rewrite ? { ...route, rewrite } : route;
+}
+
+/** The route with a rule that puts this global number in place of the local one and its context. */
+function withGlobalNumber(route: RouteConfig, global: string): RouteConfig {
+  const rewrite: NonNullable<RouteConfig['rewrite']> = route.rewrite ?? NO_RULES;
+  const requestUri = { ...NO_RULE, ...rewrite.requestUri, copied: withUser('sip:any', global) };
+  return { ...route, rewrite: { ...rewrite, requestUri } };
+}

@@ -1,0 +1,121 @@
+import { networkBits } from '../../../../common/network-bits.ts';
+import type { Steps } from '../../../../common/steps.ts';
+import { NetworkList } from '../../../../runtime/network-list.ts';
+import { patternsIn, type RouteMatch } from '../../../../schema/routing/match-settings.ts';
+import { accountKey } from '../../../base/accounts/accounts.ts';
+import { RequestUriMatch, type UriFields } from './request-uri-match.ts';
+import type { Clue, Condition, Field, NamedCondition } from './clue.ts';
+import { ClueIndex } from './clue-index.ts';
+import { Glob } from './glob.ts';
+import { plainHeaderName, type Party } from './routed-request.ts';
+
+/** A longer list of patterns gets an index of its own. */
+const MAX_SCANNED = 8;
+
+const SOURCE: Field = { name: 'source', valuesIn: ({ sourceBits }) => sourceBits };
+const ACCOUNT: Field = { name: 'account', valuesIn: ({ login }) => (login ? [login.toLowerCase()] : []) };
+const HEADER_NAMES: Field = { name: 'header names', valuesIn: ({ headerNames }) => headerNames };
+
+const URI_FIELDS: Readonly<Record<Party, UriFields>> = {
+  requestUri: uriFields('requestUri'),
+  from: uriFields('from'),
+  to: uriFields('to'),
+  assertedIdentity: uriFields('assertedIdentity'),
+};
+
+/** The conditions of a `match`, except for its methods. */
+export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
+  const conditions: NamedCondition[] = [];
+  if (match.source)
+    conditions.push({
+      ...(yield* sourceIn(match.source)),
+      setting: 'source',
+      seenIn: ({ source }) => [source],
+    });
+  if (match.account !== undefined)
+    conditions.push({
+      ...(yield* anyOf(patternsIn(match.account), accountLike)),
+      setting: 'account',
+      seenIn: ({ login }) => [login ?? 'a sender without an account'],
+    });
+  const uris: [Party, readonly string[]][] = [
+    ['requestUri', [match.requestUri ?? [], match.requestUris ?? []].flat()],
+    ['from', patternsIn(match.from)],
+    ['to', patternsIn(match.to)],
+    ['assertedIdentity', patternsIn(match.assertedIdentity)],
+  ];
+  for (const [party, patterns] of uris) {
+    if (patterns.length === 0) continue;
+    const seenIn: NamedCondition['seenIn'] = (request) =>
+      request.uris(party).flatMap(({ address, users }) => [address, ...users.slice(1)]);
+    conditions.push({ ...(yield* anyOf(patterns, (each) => uriLike(party, each))), setting: party, seenIn });
+  }
+  for (const [name, patterns] of Object.entries(match.headers ?? {})) {
+    const plain = plainHeaderName(name);
+    const condition = yield* anyOf(patternsIn(patterns), (each) => headerLike(plain, each));
+    conditions.push({ ...condition, setting: `headers.${name}`, seenIn: () => [] });
+  }
+  return conditions;
+}
+
+function* sourceIn(networks: readonly string[]): Steps<Condition> {
+  const list = new NetworkList();
+  const ways: Clue[][] = [];
+  for (const network of networks) {
+    list.add(network);
+    ways.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
+    yield;
+  }
+  return { ways, holds: ({ source }) => list.has(source) };
+}
+
+function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => Condition): Steps<Condition> {
+  const all: Condition[] = [];
+  const ways: (readonly Clue[])[] = [];
+  for (const pattern of patterns) {
+    const condition = conditionOf(pattern);
+    all.push(condition);
+    ways.push(...condition.ways);
+    yield;
+  }
+  if (all.length <= MAX_SCANNED) return { ways, holds: (request) => all.some((each) => each.holds(request)) };
+  const index = yield* ClueIndex.of(all.map((each) => [each]));
+  return {
+    ways,
+    holds: (request) => index.candidatesFor(request).some((at) => all[at]?.holds(request)),
+  };
+}
+
+function uriLike(party: Party, pattern: string): Condition {
+  const match = new RequestUriMatch(pattern);
+  return {
+    ways: match.waysIn(URI_FIELDS[party]),
+    holds: (request) => request.uris(party).some((uri) => match.matches(uri)),
+  };
+}
+
+function accountLike(pattern: string): Condition {
+  const glob = new Glob(accountKey(pattern).split('*'));
+  return {
+    ways: [glob.cluesIn(ACCOUNT)],
+    holds: (request) => ACCOUNT.valuesIn(request).some((value) => glob.matches(value)),
+  };
+}
+
+function headerLike(name: string, pattern: string): Condition {
+  const field: Field = { name: `${name}:`, valuesIn: (request) => request.header(name) };
+  // Messages are read as Latin-1, one character for each byte.
+  const glob = new Glob(Buffer.from(pattern.trim()).toString('latin1').toLowerCase().split('*'));
+  return {
+    ways: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.cluesIn(field)]],
+    holds: (request) => request.header(name).some((value) => glob.matches(value)),
+  };
+}
+
+function uriFields(party: Party): UriFields {
+  return {
+    address: { name: party, valuesIn: (request) => request.uris(party).map(({ address }) => address) },
+    user: { name: `${party} user`, valuesIn: (request) => request.uris(party).flatMap(({ users }) => users) },
+    host: { name: `${party} host`, valuesIn: (request) => request.uris(party).map(({ host }) => host) },
+  };
+}

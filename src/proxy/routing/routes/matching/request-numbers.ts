@@ -1,0 +1,47 @@
+import type { Dialing } from '../../../../common/phone-number.ts';
+import type { CallNumbers } from '../../../../dialog/record.ts';
+import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../../dialog/uri-number.ts';
+import { e164Of } from '../../../../numbers/dialing.ts';
+import { dialledIn } from '../../../../numbers/number-keys.ts';
+import type { UserField } from '../../../../schema/config/proxy-config.ts';
+import { flat, H, parseUri, uriOf, type SipMessage, type SipUri } from '../../../../sip/index.ts';
+
+/** A record has no more of a user. */
+const MAX_USER = 64;
+
+const HEADERS = {
+  AssertedIdentity: H.PAssertedIdentity,
+  PreferredIdentity: H.PPreferredIdentity,
+  RemotePartyId: H.RemotePartyId,
+  Diversion: H.Diversion,
+} as const;
+
+/** The URI in a field of a request. Of the two that an identity may have (RFC 3325 §9.1), it is that with a number. */
+export function uriIn(request: SipMessage, field: UserField): SipUri | undefined {
+  if (field === 'RequestUri') return request.target;
+  if (field === 'From' || field === 'To') return parseUri(uriOf(field === 'To' ? request.to : request.from));
+  const uris = request
+    .list(HEADERS[field])
+    .slice(0, field === 'Diversion' ? 1 : 2)
+    .flatMap((value) => parseUri(uriOf(value)) ?? []);
+  return uris.find((uri) => numberIn(uri) !== undefined) ?? uris[0];
+}
+
+/** The public number in a URI in E.164; undefined for other users, and without `dialing`. */
+export function e164In(uri: UserOfUri | undefined, dialing: Dialing | undefined): string | undefined {
+  if (!uri || !dialing) return undefined;
+  const number =
+    globalNumberIn(uri) ?? numberIn(uri) ?? /^\d+[,pw][\d*#,pw]*$/.exec(dialledIn(unescaped(uri.user)))?.[0];
+  return number === undefined ? undefined : e164Of(number, dialing);
+}
+
+/** The calling number is the asserted one if that is public, and otherwise that in From. */
+export function numbersIn(request: SipMessage, dialing: Dialing): CallNumbers {
+  const userIn = (uri: SipUri | undefined): string =>
+    e164In(uri, dialing) ?? uri?.user.split(';', 1)[0] ?? '';
+  const calling = e164In(uriIn(request, 'AssertedIdentity'), dialing) ?? userIn(uriIn(request, 'From'));
+  return {
+    called: flat(userIn(request.target).slice(0, MAX_USER)),
+    calling: flat(calling.slice(0, MAX_USER)),
+  };
+}

@@ -1,0 +1,53 @@
+import { dialledNumber } from '../../../../common/phone-number.ts';
+import { parseRequestUriPattern, withoutSeparators } from '../../../../common/request-uri-pattern.ts';
+import { unescaped } from '../../../../dialog/uri-number.ts';
+import type { Called } from './called.ts';
+import type { Clue, Field } from './clue.ts';
+import { Glob } from './glob.ts';
+
+/** The fields of a request with these parts of a URI. */
+export type UriFields = Readonly<Record<'address' | 'user' | 'host', Field>>;
+
+/** Compares Request-URIs with the pattern in a `match.requestUri`. */
+export class RequestUriMatch {
+  readonly #scheme: string;
+  /** The pattern as a whole. Without an `@`, it also matches a host, or reaches across the `@` with an asterisk. */
+  readonly #address: Glob;
+  readonly #user: Glob;
+  readonly #host: Glob;
+  readonly #port: Glob;
+  readonly #hasHost: boolean;
+  /** Nothing precedes the `@`. */
+  readonly #isForAnyone: boolean;
+
+  constructor(text: string) {
+    const { host, port = '*', scheme, user } = parseRequestUriPattern(text);
+    const whole = host === undefined ? user : text;
+    const number = scheme === 'tel' ? dialledNumber(user) : withoutSeparators(user);
+    this.#scheme = scheme;
+    this.#address = new Glob(whole.toLowerCase().split('*'));
+    this.#user = new Glob(number.split('*').map((piece) => unescaped(Buffer.from(piece).toString('latin1'))));
+    this.#host = new Glob((host ?? '*').split('*'));
+    this.#port = new Glob(port.split('*'));
+    this.#hasHost = host !== undefined;
+    this.#isForAnyone = user === '';
+  }
+
+  matches(called: Called): boolean {
+    if (this.#scheme !== '' && this.#scheme !== called.scheme) return false;
+    if (this.#address.matches(called.address)) return true;
+    if (called.scheme === 'urn' && this.#scheme !== 'urn') return false;
+    return this.#host.matches(called.host) && this.#port.matches(called.port) && this.#matchesUser(called);
+  }
+
+  /** The clues of both ways in which a URI can match. */
+  waysIn({ address, host, user }: UriFields): Clue[][] {
+    return [this.#address.cluesIn(address), [...this.#user.cluesIn(user), ...this.#host.cluesIn(host)]];
+  }
+
+  #matchesUser({ isRegister, users }: Called): boolean {
+    if (this.#isForAnyone) return this.#hasHost;
+    if (users.length === 0) return isRegister && this.#user.matches('');
+    return users.some((user) => this.#user.matches(user));
+  }
+}

@@ -1,0 +1,97 @@
+import type { Steps } from '../../../../common/steps.ts';
+import type { RouteConfig } from '../../../../schema/config/proxy-config.ts';
+import { ClueIndex } from './clue-index.ts';
+import type { NamedCondition } from './clue.ts';
+import { conditionsOf } from './conditions.ts';
+import type { RoutedRequest } from './routed-request.ts';
+
+/** What a route takes that names no methods. */
+const DEFAULT_METHODS: readonly string[] = ['INVITE', 'MESSAGE'];
+
+interface Entry {
+  /** Its position among all routes. */
+  readonly position: number;
+  readonly methods: readonly string[];
+  readonly conditions: readonly NamedCondition[];
+  readonly isBlock: boolean;
+}
+
+/** Of a longer list of patterns, only the first ones count for likeness. */
+const MAX_COMPARED = 8;
+
+/** Why a route does not take a request. Without failures, its table has no row for it. */
+interface Miss {
+  readonly position: number;
+  readonly failures: readonly string[];
+  /** How many characters at the start of a failed pattern are right; negative for another method. */
+  readonly likeness: number;
+}
+
+/** The routes from one listener. */
+interface ListenerRoutes {
+  readonly entries: readonly Entry[];
+  readonly index: ClueIndex;
+}
+
+/** Finds the routes whose `from` and `match` fit a request. */
+export class RouteMatcher {
+  readonly #byListener = new Map<string, ListenerRoutes>();
+
+  static *of(routes: readonly Pick<RouteConfig, 'from' | 'match' | 'reject'>[]): Steps<RouteMatcher> {
+    const byListener = new Map<string, Entry[]>(routes.map(({ from }) => [from, []]));
+    for (const [position, { from, match = {}, reject }] of routes.entries()) {
+      const conditions = yield* conditionsOf(match);
+      byListener.get(from)?.push({
+        position,
+        methods: match.methods ?? DEFAULT_METHODS,
+        conditions,
+        isBlock: reject !== undefined,
+      });
+    }
+    const matcher = new RouteMatcher();
+    for (const [listener, entries] of byListener) {
+      const index = yield* ClueIndex.of(entries.map(({ conditions }) => conditions));
+      matcher.#byListener.set(listener, { entries, index });
+    }
+    return matcher;
+  }
+
+  /** The route of a listener that a request misses by the fewest conditions, and these. Only so many are looked at: anyone can cause this. */
+  nearest(request: RoutedRequest, listener: string, most: number): Miss | undefined {
+    const { entries = [], index } = this.#byListener.get(listener) ?? {};
+    const likely =
+      index
+        ?.candidatesFor(request)
+        .slice(0, most)
+        .flatMap((at) => entries[at] ?? []) ?? [];
+    return [...new Set([...entries.slice(0, most), ...likely])]
+      .filter(({ isBlock }) => !isBlock)
+      .map((entry) => missOf(entry, request))
+      .sort((one, other) => one.failures.length - other.failures.length || other.likeness - one.likeness)[0];
+  }
+
+  /** Their positions, in ascending order. */
+  *positionsFor(request: RoutedRequest, listener: string): Generator<number> {
+    const routes = this.#byListener.get(listener);
+    for (const candidate of routes?.index.candidatesFor(request) ?? []) {
+      const entry = routes?.entries[candidate];
+      if (entry?.methods.includes(request.message.method) !== true) continue;
+      if (entry.conditions.every((each) => each.holds(request))) yield entry.position;
+    }
+  }
+}
+
+function missOf({ conditions, methods, position }: Entry, request: RoutedRequest): Miss {
+  const { method } = request.message;
+  const failed = conditions.filter((each) => !each.holds(request));
+  const failures = failed.map(
+    (each) => `match.${each.setting} does not take ${each.seenIn(request).join(' or ') || 'the request'}`,
+  );
+  if (!methods.includes(method))
+    return { position, failures: [`match.methods lacks ${method}`, ...failures], likeness: -1 };
+  let likeness = 0;
+  for (const { field, text } of failed.flatMap(({ ways }) => ways.slice(0, MAX_COMPARED).flat()))
+    for (const value of field.valuesIn(request))
+      while (likeness < text.length && value.startsWith(text.slice(0, likeness + 1))) likeness++;
+  return { position, failures, likeness };
+}

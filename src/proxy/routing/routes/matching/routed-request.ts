@@ -1,0 +1,133 @@
+import { isIP } from 'node:net';
+import { networkBits } from '../../../../common/network-bits.ts';
+import type { Dialing } from '../../../../common/phone-number.ts';
+import type { CallNumbers } from '../../../../dialog/record.ts';
+import {
+  H,
+  headerId,
+  headerName,
+  parseUri,
+  splitList,
+  uriOf,
+  type SipMessage,
+} from '../../../../sip/index.ts';
+import type { Flow } from '../../../transport/flow.ts';
+import { calledBy, type Called } from './called.ts';
+import { numbersIn } from './request-numbers.ts';
+
+/** The most values of one header that routes compare, and their size together. They bound the time that matching takes. */
+const MAX_VALUES = 64;
+const MAX_BYTES = 4_096;
+
+/** The URIs of a request that routes compare. */
+export type Party = 'requestUri' | 'from' | 'to' | 'assertedIdentity';
+
+/** The name of a header in lower case, and in its long form. */
+export function plainHeaderName(name: string): string {
+  const id = headerId(name);
+  return (id === H.Other ? name : headerName(id)).toLowerCase();
+}
+
+/** A request as the conditions of routes see it. Each part is read once, when the first route asks for it. */
+export class RoutedRequest {
+  readonly message: SipMessage;
+  readonly source: string;
+  readonly listener: string;
+  /** The account of its sender. */
+  readonly login: string | undefined;
+  /** How its sender writes numbers. */
+  readonly dialing: Dialing | undefined;
+  /** The name of a header that was asked for, and that has too many values or bytes to be compared; '' for none. */
+  oversized = '';
+  readonly #isTrusted: boolean;
+  readonly #uris: Partial<Record<Party, readonly Called[]>> = {};
+  #numbers: CallNumbers | undefined;
+  #sourceBits: readonly string[] | undefined;
+  /** The header fields, by their plain name. */
+  #lines: Map<string, string[]> | undefined;
+  #values: Map<string, readonly string[]> | undefined;
+
+  /** `isTrusted`: whether its sender may assert an identity (RFC 3325 §5). */
+  constructor(
+    message: SipMessage,
+    { address, listener, login }: Pick<Flow, 'address' | 'listener'> & { login?: string | undefined },
+    isTrusted: boolean,
+    dialing?: Dialing,
+  ) {
+    this.dialing = dialing;
+    this.message = message;
+    this.source = address;
+    this.listener = listener;
+    this.login = login;
+    this.#isTrusted = isTrusted;
+  }
+
+  /** The source as binary digits; nothing if it is known only by a name. */
+  get sourceBits(): readonly string[] {
+    return (this.#sourceBits ??= isIP(this.source) === 0 ? [] : [networkBits(this.source)]);
+  }
+
+  /** Undefined without `dialing`. */
+  get numbers(): CallNumbers | undefined {
+    return this.dialing && (this.#numbers ??= numbersIn(this.message, this.dialing));
+  }
+
+  /** The plain names of its headers. */
+  get headerNames(): readonly string[] {
+    return [...(this.#lines ??= linesOf(this.message)).keys()];
+  }
+
+  /** The same request, if its Request-URI were read like this. */
+  calling(called: Called): RoutedRequest {
+    const flow = { address: this.source, listener: this.listener, login: this.login };
+    const other = new RoutedRequest(this.message, flow, this.#isTrusted, this.dialing);
+    other.#uris.requestUri = [called];
+    return other;
+  }
+
+  uris(party: Party): readonly Called[] {
+    return (this.#uris[party] ??= this.#readUris(party));
+  }
+
+  /** Each field of a header and each element of its comma lists, in lower case. `name` is a plain one. */
+  header(name: string): readonly string[] {
+    const lines = (this.#lines ??= linesOf(this.message)).get(name);
+    if (lines === undefined) return [];
+    let values = (this.#values ??= new Map<string, readonly string[]>()).get(name);
+    if (values === undefined) {
+      const elements = lines.flatMap(splitList);
+      const all = this.#fit(name, lines) && this.#fit(name, elements) ? [...lines, ...elements] : [];
+      this.#values.set(name, (values = [...new Set(all)].map((value) => value.toLowerCase())));
+    }
+    return values;
+  }
+
+  #readUris(party: Party): readonly Called[] {
+    const { message } = this;
+    if (party === 'requestUri') return [calledBy(message, this.dialing)];
+    if (party !== 'assertedIdentity') return this.#urisIn(party, [message[party]]);
+    return this.#isTrusted ? this.#urisIn('p-asserted-identity', message.list(H.PAssertedIdentity)) : [];
+  }
+
+  #urisIn(name: string, addresses: readonly string[]): readonly Called[] {
+    const uris = addresses.map(uriOf);
+    if (!this.#fit(name, uris)) return [];
+    return uris.map((uri) => calledBy({ method: '', requestUri: uri, target: parseUri(uri) }, this.dialing));
+  }
+
+  #fit(name: string, values: readonly string[]): boolean {
+    const fit = values.length <= MAX_VALUES && values.join('').length <= MAX_BYTES;
+    if (!fit) this.oversized = name;
+    return fit;
+  }
+}
+
+function linesOf(message: SipMessage): Map<string, string[]> {
+  const lines = new Map<string, string[]>();
+  for (const [line, id] of message.headers.ids.entries()) {
+    const name = (id === H.Other ? message.lineName(line) : headerName(id)).toLowerCase();
+    const value = message.lineValue(line);
+    if (lines.get(name)?.push(value) === undefined) lines.set(name, [value]);
+  }
+  return lines;
+}

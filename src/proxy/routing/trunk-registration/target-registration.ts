@@ -1,0 +1,430 @@
+import { formatHostPort } from '../../../common/host-port.ts';
+import type { Transport } from '../../../common/transport.ts';
+import type { Hop } from '../../../dialog/hop.ts';
+import type { PeerAddress } from '../../../dialog/record.ts';
+import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
+import {
+  flat,
+  H,
+  parseDeltaSeconds,
+  parseNameAddr,
+  reasonPhrase,
+  type SipMessage,
+} from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { RegisteredServers, TargetAccount } from '../../cluster/registered-trunks/registered-servers.ts';
+import { expiresIn } from '../location/registered-contact.ts';
+import type { ClientHandle } from '../../transactions/handles.ts';
+import type { Transactions } from '../../transactions/transactions.ts';
+import type { TargetHosts, TargetServer } from '../../transport/dns/target-hosts.ts';
+import type { Flow } from '../../transport/flow.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import type { SipConnections } from '../../transport/sockets.ts';
+import type { Credentials } from '../targets/credentials.ts';
+import { LogIn } from '../targets/log-in.ts';
+import { contactOfPod, writeRegister, type RegisteringTarget } from './register-request.ts';
+import { registeredContacts } from './registered-contacts.ts';
+import { beginningWith, domainOf, isSameServer } from '../targets/server-order.ts';
+import type { Targets } from '../targets/targets.ts';
+
+/** Each call to the target carries the route, and each pod gets it. */
+const MAX_SERVICE_ROUTE_BYTES = 2_000;
+
+export interface TargetRegistrationParts {
+  readonly addresses: ClusterAddresses;
+  readonly connections: SipConnections;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly registered: RegisteredServers;
+  readonly targetHosts: TargetHosts;
+  readonly targets: Targets;
+  readonly transactions: Transactions;
+}
+
+/** Callbacks of a registration. */
+export interface RegistrationUser {
+  /** Whether this pod may still speak for the cluster. */
+  mayAct(): boolean;
+  /** Tells the Contact of this pod from those of others that register there at the same time. */
+  readonly mark: (contact: string) => string;
+  /** Whether one of those maintains a Contact, which leads to `pod`. */
+  readonly isInUse: (contact: string, pod: string) => boolean;
+  /** Sends a packet along the flow of the registration. */
+  keepOpen(flow: Flow): void;
+  changed(): void;
+}
+
+/** First delay after a failure, in ms: of an address that may work again soon, and of a target that has refused. */
+const FIRST_DELAY_MS = { unavailable: 1_000, refused: 15_000 };
+const MAX_DELAY_MS = 300_000;
+/** Interval at which a pod without a lease checks whether it has one again, in ms. */
+const LEASE_RETRY_MS = 1_000;
+const UNAVAILABLE: ReadonlySet<number> = new Set([408, 480, 500, 502, 503, 504]);
+/** How often the choice of a registrar and the connection to it are checked, in ms. */
+const CONNECTION_CHECK_MS = 5_000;
+/** The time between two packets along the flow of a registration, in ms. Many NATs forget a flow over UDP after 30 s. */
+const KEEP_ALIVE_MS = 25_000;
+/** Bounds for what a registrar chooses, in seconds. */
+const SHORTEST_S = 10;
+const LONGEST_S = 86_400;
+/** Maximum number of Contacts of other pods that one REGISTER removes. */
+const MAX_REMOVED = 16;
+
+/** The first delay after a failure, and bounds for the present one. */
+interface RetryDelay {
+  firstMs?: number;
+  atLeastMs?: number;
+  atMostMs?: number;
+}
+
+/** A REGISTER and its repetitions for a challenge or a longer duration. */
+interface Attempt {
+  logIn: LogIn;
+  /** Contacts of other pods that it removes. */
+  removed: readonly string[];
+  /** The registrar has asked for a longer duration. */
+  isLonger: boolean;
+}
+
+/** One such request on its way. */
+interface Sent {
+  attempt: Attempt;
+  contact: string;
+  flow: Flow;
+  text: string;
+}
+
+/** Keeps this pod registered at one target (RFC 3261 §10.2). */
+export class TargetRegistration {
+  /** The flow of the last REGISTER that was accepted. */
+  flow: Flow | undefined;
+  readonly #runtime: Runtime;
+  readonly #parts: TargetRegistrationParts;
+  readonly #target: RegisteringTarget;
+  readonly #user: RegistrationUser;
+  readonly #account: TargetAccount;
+  readonly #ids: { callId: string; fromTag: string };
+  #expiresSeconds: number;
+  /** The server that last had the registration of the cluster. It is tried first. */
+  #server: PeerAddress | undefined;
+  /** The first choice when the pod last registered. It differs from `#server` if it did not accept the REGISTER. */
+  #firstChoice: PeerAddress | undefined;
+  #cseq = 0;
+  #failures = 0;
+  #untilMs = -Infinity;
+  #why = 'no answer yet';
+  #timer: TimerEntry | undefined;
+  #keepAlive: TimerEntry | undefined;
+  #client: ClientHandle | undefined;
+  #isStopped = false;
+  /** False once the registrar has dropped this pod's Contact along with another one. */
+  #removesOthers = true;
+
+  constructor(
+    runtime: Runtime,
+    parts: TargetRegistrationParts,
+    target: RegisteringTarget,
+    user: RegistrationUser,
+  ) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#target = target;
+    this.#user = user;
+    this.#account = { target: target.name, account: target.register.address };
+    this.#server = parts.registered.of(this.#account);
+    this.#ids = { callId: runtime.random.hex(32), fromTag: runtime.random.hex(16) };
+    this.#expiresSeconds = target.register.expiresSeconds;
+  }
+
+  get isRegistered(): boolean {
+    return this.#untilMs > this.#runtime.monotonicMs();
+  }
+
+  /** Why the last attempt failed; '' if it did not. */
+  get why(): string {
+    return this.#why;
+  }
+
+  readonly start = (): void => {
+    if (this.#user.mayAct()) this.#begin([]);
+    else this.#wait(LEASE_RETRY_MS, this.start);
+  };
+
+  startIn(delayMs: number): void {
+    this.#wait(delayMs, this.start);
+  }
+
+  /** Registers at once if calls are to go to another server now. */
+  followServers(): void {
+    if (this.#client === undefined && this.#why === '' && this.#hasOtherChoice()) this.start();
+  }
+
+  /** Leaves the registration to another pod, which removes this pod's Contact. A REGISTER that is on its way may still be accepted. */
+  stop(): void {
+    const { metrics, wheel } = this.#runtime;
+    this.#isStopped = true;
+    this.#parts.registered.leave(this.#target.name);
+    wheel.clear(this.#timer);
+    wheel.clear(this.#keepAlive);
+    metrics.targetRegistered.remove({ target: this.#target.name });
+  }
+
+  /** Without the credentials of an earlier request, which a registrar would take for a replay. */
+  #begin(removed: readonly string[], isLonger = false): void {
+    const { credentials, registered } = this.#parts;
+    credentials.resume(registered.of(this.#account)?.nonces ?? []);
+    this.#send({ logIn: new LogIn(credentials), removed, isLonger });
+  }
+
+  #send(attempt: Attempt): void {
+    const { register } = this.#target;
+    const servers = this.#servers();
+    const address = servers[this.#failures % Math.max(1, servers.length)];
+    const hop = address && this.#parts.listeners.newHop(register.via, address.transport);
+    if (!hop) {
+      this.#fail(address ? `listener ${register.via} has no ${address.transport}` : 'it has no address');
+      return;
+    }
+    // Some carriers admit only the address that has registered, so a broken path is tried.
+    const flow = { listener: register.via, ...address, target: this.#target.name, way: 'direct' } as const;
+    const sent = { ...this.#write(hop, attempt), attempt, flow };
+    const mayRetransmit = (): boolean => !this.#isStopped && this.#user.mayAct();
+    this.#runtime.wheel.clear(this.#timer);
+    this.#client = this.#parts.transactions.openClient(
+      {
+        text: sent.text,
+        method: 'REGISTER',
+        branch: hop.branch,
+        flow,
+        mayRetransmit,
+        hasNext: servers.length > 1,
+      },
+      {
+        response: (response) => {
+          if (response.status < 200) return;
+          if (!this.#isStopped) this.#receive(response, sent);
+          else if (response.status < 300) this.#acceptedLate(response, sent);
+        },
+        failed: () => {
+          if (!this.#isStopped) this.#fail(this.#whyUnanswered(flow));
+        },
+      },
+    );
+  }
+
+  #whyUnanswered(flow: Flow): string {
+    const where = formatHostPort(flow.address, flow.port);
+    const failure = this.#parts.connections.tlsFailureOf(flow);
+    return failure === undefined ? `it does not answer at ${where}` : `TLS to ${where} fails: ${failure}`;
+  }
+
+  #hasOtherChoice(): boolean {
+    const [first] = this.#servers();
+    return (
+      first !== undefined && !isSameServer(first, this.#server) && !isSameServer(first, this.#firstChoice)
+    );
+  }
+
+  /** As for calls, servers that are down or drain come last. */
+  #servers(): readonly TargetServer[] {
+    const { listeners, targetHosts, targets } = this.#parts;
+    const { addresses, name, register } = this.#target;
+    const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
+    const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
+    const all = beginningWith(
+      this.#server,
+      addresses.flatMap((each) => targetHosts.serversAt(each, choice)),
+    );
+    const avoided = all.filter((server) => targets.isDown(name, server) || targets.isClosed(name, server));
+    return [...all.filter((server) => !avoided.includes(server)), ...avoided];
+  }
+
+  #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
+    const contact = this.#user.mark(contactOfPod(this.#target.register, hop));
+    const change = { contact, expiresSeconds: this.#expiresSeconds, removed };
+    const request = { ...this.#ids, cseq: ++this.#cseq, change };
+    return {
+      contact,
+      text: writeRegister(this.#target, { ...hop, credentials: logIn.credentials }, request),
+    };
+  }
+
+  #receive(response: SipMessage, sent: Sent): void {
+    const { status } = response;
+    if (status < 300) {
+      this.#accepted(response, sent);
+      return;
+    }
+    const { attempt } = sent;
+    const step = attempt.logIn.next(response, sent);
+    if (step === 'repeat') this.#send(attempt);
+    else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.removed, true);
+    else this.#rejected(response, step === 'refused');
+  }
+
+  #rejected(response: SipMessage, isForCredentials: boolean): void {
+    const { status } = response;
+    const isUnavailable = UNAVAILABLE.has(status);
+    // RFC 3608 §6.1: a refusal ends the Service-Route.
+    if (!isUnavailable) this.#parts.registered.end(this.#account);
+    const why = isForCredentials
+      ? 'it refuses the credentials'
+      : `it answers ${String(status)} ${reasonPhrase(status)}`;
+    this.#fail(why, {
+      firstMs: isUnavailable ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused,
+      atLeastMs: 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0),
+    });
+  }
+
+  /** Whether the registrar wants a longer registration, which it then gets (RFC 3261 §10.2.8). */
+  #isTooBrief(response: SipMessage): boolean {
+    const minimum = response.status === 423 ? parseDeltaSeconds(response.get(H.MinExpires) ?? '') : undefined;
+    if (minimum === undefined || minimum <= this.#expiresSeconds || minimum > LONGEST_S) return false;
+    this.#expiresSeconds = minimum;
+    return true;
+  }
+
+  #accepted(response: SipMessage, { attempt, contact, flow }: Sent): void {
+    const { own, stale } = registeredContacts(response, contact, this.#parts, this.#user.isInUse);
+    const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
+    const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
+    // Some registrars never list Contacts.
+    const isImplied = !response.has(H.Contact) && attempt.removed.length === 0;
+    if ((own === undefined && !isImplied) || seconds === 0) {
+      this.#unlisted(attempt, grantedMs);
+      return;
+    }
+    const { log, monotonicMs, random } = this.#runtime;
+    if (!this.isRegistered)
+      log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
+    this.#untilMs = monotonicMs() + grantedMs;
+    this.#failures = 0;
+    this.flow = flow;
+    this.#share(response, flow, attempt, grantedMs);
+    // Whoever learns of the registration may stop it.
+    if (this.#isStopped) return;
+    this.#settle('');
+    this.#keepOpen(flow);
+    this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
+    if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0)
+      this.#begin(stale.slice(0, MAX_REMOVED));
+  }
+
+  /** If the binding has come back from another pod, that pod must learn to register again. Nothing renews this registration. */
+  #acceptedLate(response: SipMessage, { attempt, flow }: Sent): void {
+    const { mesh, registered } = this.#parts;
+    const { pod = mesh.pod } = registered.of(this.#account) ?? {};
+    if (pod !== mesh.pod) this.#share(response, flow, attempt, 1_000 * SHORTEST_S);
+  }
+
+  #keepOpen(flow: Flow): void {
+    const { wheel } = this.#runtime;
+    wheel.clear(this.#keepAlive);
+    this.#keepAlive = wheel.set(KEEP_ALIVE_MS, () => {
+      if (!this.isRegistered) return;
+      this.#user.keepOpen(flow);
+      this.#keepOpen(flow);
+    });
+  }
+
+  /** Lets all pods send their requests to this server, along its Service-Route. */
+  #share(response: SipMessage, flow: Flow, { logIn }: Attempt, grantedMs: number): void {
+    const { credentials, registered } = this.#parts;
+    const { target } = this.#account;
+    const serviceRoute = serviceRouteIn(response);
+    if (!serviceRoute)
+      this.#runtime.log.warn('unusable Service-Route; sending no Route', {
+        code: 'SERVICE_ROUTE_IGNORED',
+        target,
+      });
+    this.#server = { address: flow.address, port: flow.port };
+    [this.#firstChoice] = this.#servers();
+    const nonces = credentials.noncesIn(logIn.headers);
+    const server = { ...this.#server, serviceRoute: serviceRoute ?? [], domain: domainOf(flow), nonces };
+    registered.set(this.#account, server, grantedMs);
+  }
+
+  /** A 2xx lists all bindings (RFC 3261 §10.3), so the pod has none. */
+  #unlisted({ removed }: Attempt, grantedMs: number): void {
+    this.#untilMs = -Infinity;
+    this.#parts.registered.end(this.#account);
+    if (removed.length > 0) {
+      this.#removesOthers = false;
+      this.#fail('it lists no Contact of this pod after the removal of others');
+    } else {
+      // If the registrar only fails to list the binding, that must not expire between the attempts.
+      this.#fail('it lists no Contact of this pod', {
+        firstMs: FIRST_DELAY_MS.refused,
+        atMostMs: grantedMs / 2,
+      });
+    }
+  }
+
+  /** Renews the registration in time, or when its connection has ended: some carriers send their calls only there. */
+  #renew(flow: Flow, atMs: number): void {
+    const { connections } = this.#parts;
+    const connection = connections.connectionTo(flow);
+    // Carriers that close the connection after each request have done so by then.
+    this.#wait(CONNECTION_CHECK_MS, () => {
+      this.#check(flow, atMs, connections.connectionTo(flow) && connection);
+    });
+  }
+
+  #check(flow: Flow, atMs: number, connection: object | undefined): void {
+    const leftMs = atMs - this.#runtime.monotonicMs();
+    const current = this.#parts.connections.connectionTo(flow);
+    if (leftMs <= 0 || (connection && current !== connection) || this.#hasOtherChoice()) {
+      this.start();
+      return;
+    }
+    this.#wait(Math.min(leftMs, CONNECTION_CHECK_MS), () => {
+      this.#check(flow, atMs, current);
+    });
+  }
+
+  /** Tries again, with the next address, after a delay that doubles with each failure. */
+  #fail(why: string, delay: RetryDelay = {}): void {
+    const { atLeastMs = 0, atMostMs = Infinity, firstMs = FIRST_DELAY_MS.unavailable } = delay;
+    const { log, random } = this.#runtime;
+    const backOffMs = firstMs * 2 ** this.#failures * (0.5 + random.next() / 2);
+    const delayMs = Math.min(MAX_DELAY_MS, atMostMs, Math.max(atLeastMs, backOffMs));
+    this.#failures++;
+    const retrySeconds = Math.round(delayMs / 1_000);
+    const { name: target } = this.#target;
+    log.warn('registration failed', { code: 'REGISTRATION_FAILED', target, why, retrySeconds });
+    this.#settle(why);
+    this.#wait(delayMs, this.start);
+  }
+
+  #settle(why: string): void {
+    this.#client = undefined;
+    this.#why = why;
+    this.#runtime.metrics.targetRegistered.set({ target: this.#target.name }, this.isRegistered ? 1 : 0);
+    this.#user.changed();
+  }
+
+  #wait(delayMs: number, then: () => void): void {
+    const { wheel } = this.#runtime;
+    wheel.clear(this.#timer);
+    this.#timer = wheel.set(delayMs, then);
+  }
+}
+
+/**
+ * The Service-Route in the 2xx to a REGISTER, in the order in which requests pass it (RFC 3608 §6.1); undefined if it is too
+ * long, or has anything but SIP URIs. A part of a route is of no use.
+ */
+function serviceRouteIn(response: SipMessage): string[] | undefined {
+  const values = response.list(H.ServiceRoute);
+  return values.join('').length <= MAX_SERVICE_ROUTE_BYTES && values.every(isRoute)
+    ? values.map(flat)
+    : undefined;
+}
+
+function isRoute(value: string): boolean {
+  const scheme = parseNameAddr(value)?.sipUri?.scheme;
+  return scheme === 'sip' || scheme === 'sips';
+}

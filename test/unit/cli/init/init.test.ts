@@ -1,0 +1,187 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { runInit } from '../../../../src/cli/init/command.ts';
+import { UNIT } from '../../../../src/cli/init/systemd-unit.ts';
+import { podsOfConfig } from '../../../../src/cli/pods/local-pods.ts';
+import { setupWarnings } from '../../../../src/cli/config-file/named-files-check.ts';
+import { readProxyConfig } from '../../../../src/cli/config-file/proxy-config-file.ts';
+import { warningsAbout } from '../../../../src/proxy/base/config-warnings/config-warnings.ts';
+import { TestCluster } from '../cluster.ts';
+
+let dir: string;
+const PLAIN = {
+  machines: '10.0.0.11,10.0.0.12,10.0.0.13',
+  trunk: '198.51.100.9',
+  servers: '10.0.0.21,10.0.0.22:5080',
+};
+const BALANCER = '198.51.100.1,10.0.0.1';
+const init = (options = {}) =>
+  new TestCluster().run(
+    'init',
+    runInit,
+    Object.entries({ ...PLAIN, dir, ...options }).map(([name, value]) =>
+      value === true ? `--${name}` : `--${name}=${value}`,
+    ),
+  );
+const fileOf = (pod: string) => join(dir, pod, 'config.yaml');
+const configOf = (pod: string) => readProxyConfig(fileOf(pod), {}).value;
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'rehome-init-'));
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+test.each([
+  {},
+  { machines: 'fd00::1,fd00::2,fd00::3', trunk: '2001:db8::1', servers: '[fd00::9]:5060' },
+  {
+    trunk: 'sip.example.com;transport=tcp',
+    'trunk-sources': '198.51.100.0/24',
+    public: '203.0.113.1,203.0.113.2,203.0.113.3',
+  },
+  { machines: 'a.example.com,b.example.com,c', trunk: 'sip.example.com', servers: 'pbx.example.com' },
+  { floating: '10.0.0.10', relays: '10.0.0.31:2223,relay.example.com:2223', compose: true },
+  { balancer: BALANCER, trunk: 'sip.example.com', servers: 'pbx.example.com' },
+  { balancer: '10.0.0.1, 10.0.0.1', 'balancer-tls': 'sip.example.com', relays: '10.0.0.31:2223' },
+])('the configs for %j have no warning, and share a key that only their owner reads', async (options) => {
+  expect(await init(options)).toMatchObject({ code: 0, stderr: '' });
+  expect(warningsAbout(configOf('edge-0'))).toEqual([]);
+  expect(configOf('edge-2').mesh.keys).toEqual(configOf('edge-0').mesh.keys);
+  expect(statSync(fileOf('edge-1')).mode & 0o777).toBe(0o600);
+});
+
+test.each([
+  [{}, undefined],
+  [{ 'trunk-sources': '198.51.100.0/24,203.0.113.9' }, ['198.51.100.0/24', '203.0.113.9']],
+  [{ 'trunk-sources': 'in.carrier.example,0.0.0.0/0' }, undefined],
+])('with %j, the trunk gets its own host, and has the sources %j', async (options, sources) => {
+  await init(options);
+  const trunk = configOf('edge-0').targets.find(({ name }) => name === 'trunk');
+  expect([trunk.requestHost, trunk.sources]).toEqual(['Own', sources]);
+});
+
+test('each cluster gets its own key, and none is overwritten', async () => {
+  await init();
+  await init({ name: 'other' });
+  expect(configOf('other-0').mesh.keys).not.toEqual(configOf('edge-0').mesh.keys);
+  expect((await init()).stderr).toContain('edge-0 exists');
+});
+
+test.each([
+  { machines: '10.0.0.1,10.0.0.2' },
+  { machines: "a,b,c'" },
+  { machines: '10.0.0.1,10.0.0.2,10.0.3' },
+  { witness: '10.0.0.14' },
+  { floating: '10.0.0.11' },
+  { floating: '10.0.0.21' },
+  { balancer: '198.51.100.1' },
+  { balancer: '198.51.100.1,10.0.0.11' },
+  { balancer: '198.51.100.1,$(id)' },
+  { balancer: BALANCER, machines: 'a,b,c' },
+  { balancer: BALANCER, floating: '10.0.0.10' },
+  { balancer: BALANCER, 'balancer-tls': '/etc/sip.pem' },
+  { 'balancer-tls': 'sip.example.com' },
+  { floating: '10.0.0.10', machines: 'a,b,c' },
+  { floating: '10.0.0.10', interface: 'eth0 }' },
+  { relays: '10.0.0.31' },
+  { 'trunk-user': 'alice' },
+  { 'trunk-user': 'alice', 'trunk-password-file': 'missing.txt' },
+  { servers: '' },
+  { name: "../'" },
+  { public: '203.0.113.1' },
+  { 'trunk-sources': 'x"y' },
+])('%j is refused, and nothing is written', async (options) => {
+  expect([(await init(options)).code, readdirSync(dir)]).toEqual([2, []]);
+});
+
+test('two machines get a witness, and the refusal of two alone names that option', async () => {
+  const machines = '10.0.0.11,10.0.0.12';
+  expect((await init({ machines })).stderr).toContain('--witness');
+  await init({ machines, witness: '10.0.0.13', floating: '10.0.0.10' });
+  expect([configOf('edge-witness').role, readdirSync(join(dir, 'edge-witness'))]).toEqual([
+    'witness',
+    ['config.yaml', 'rehome.service'],
+  ]);
+  expect(warningsAbout(configOf('edge-1'))).toEqual([]);
+  expect(readFileSync(join(dir, 'edge-1/keepalived.conf'), 'utf8')).toMatch(
+    /unicast_peer \{\s+10.0.0.11\s+\}/,
+  );
+});
+
+test('a balancer leads only to the proxies, and needs no certificate unless TLS is asked for', async () => {
+  await init({ machines: '10.0.0.11,10.0.0.14', witness: '10.0.0.13', balancer: BALANCER, compose: true });
+  const folder = join(dir, 'edge-balancer');
+  const text = readdirSync(folder)
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
+    .join('');
+  expect(readdirSync(folder)).toEqual(['haproxy.cfg', 'nat.sh', 'rehome-nat.service']);
+  expect(text).toMatch(/server edge-1 10.0.0.14:5060[^]*^pods=10.0.0.11,10.0.0.14$/m);
+  expect(text).not.toMatch(/witness| crt /);
+});
+
+test('the login of a trunk is written beside each config, however its password was saved', async () => {
+  const file = join(dir, 'password.txt');
+  writeFileSync(file, '\ufeffp#ss: word\r\n');
+  const { stdout } = await init({
+    trunk: 'sip.example.com',
+    'trunk-user': '4930123',
+    'trunk-password-file': file,
+    'trunk-register': true,
+  });
+  const password = join(dir, 'edge-2/trunk/password');
+  expect([readFileSync(password, 'utf8'), statSync(password).mode & 0o777]).toEqual(['p#ss: word\n', 0o600]);
+  expect(configOf('edge-2').targets[1]).toMatchObject({
+    credentials: { directory: '/etc/rehome/trunk' },
+    register: { address: expect.stringContaining('4930123@sip.example.com') },
+  });
+  expect(stdout).toContain('-t /etc/rehome/trunk trunk/*');
+});
+
+test('a Compose file gives a drain as much time as the unit does', async () => {
+  await init({ image: 'registry.example/rehome:1' });
+  const { rehome } = parse(readFileSync(join(dir, 'edge-0/compose.yaml'), 'utf8')).services;
+  expect([rehome.image, `TimeoutStopSec=${parseInt(rehome.stop_grace_period)}`]).toEqual([
+    'registry.example/rehome:1',
+    /TimeoutStopSec=.*/.exec(UNIT)[0],
+  ]);
+});
+
+test('a Compose file sends the log to the journal, which is bounded and outlives the container', async () => {
+  await init({ compose: true });
+  const { rehome } = parse(readFileSync(join(dir, 'edge-0/compose.yaml'), 'utf8')).services;
+  expect(rehome.logging).toEqual({ driver: 'journald', options: { tag: 'rehome' } });
+});
+
+test('commands find all pods and the token in a config, with its variables and key file beside it', async () => {
+  await init();
+  const { adminToken } = configOf('edge-1').http;
+  const text = readFileSync(fileOf('edge-1'), 'utf8');
+  writeFileSync(
+    fileOf('edge-1'),
+    text.replace('pod: edge-1', 'pod: $(POD_NAME)').replace(/keys:.*\n.*/, 'keyFile: mesh.keys'),
+  );
+  writeFileSync(join(dir, 'edge-1/environment'), 'POD_NAME=edge-1\n');
+  writeFileSync(join(dir, 'edge-1/mesh.keys'), `first ${'k'.repeat(32)}\n`);
+  expect(podsOfConfig(fileOf('edge-1'), null).map(({ token, url }) => [url.host, token])).toEqual(
+    [12, 11, 13].map((host) => [`10.0.0.${host}:9090`, adminToken]),
+  );
+});
+
+test('a check warns about the key of the examples, and a dataDir that cannot be written', async () => {
+  await init();
+  const example = readProxyConfig('examples/static/edge-0.yaml', {}).value;
+  expect(setupWarnings({ ...configOf('edge-0'), dataDir: join(dir, 'new/folder') })).toEqual([]);
+  expect(setupWarnings({ ...example, dataDir: join(fileOf('edge-0'), 'data') })).toEqual([
+    expect.stringContaining('key of the examples'),
+    expect.stringContaining('ENOTDIR'),
+  ]);
+});
+
+test('the example unit has all settings of the one that is written', () => {
+  const example = readFileSync('examples/static/rehome.service', 'utf8').split('\n');
+  const settings = UNIT.split('\n').filter((line) => !line.startsWith('Exec'));
+  expect(example).toEqual(expect.arrayContaining(settings));
+});
