@@ -57,7 +57,7 @@ if (existsSync(join(root, 'src/mesh/node/call-file.ts')))
   files['data.json'] = json(await dataDirectoryOf(root), 2);
 if (existsSync(join(root, 'src/proxy/cdr/history-files.ts')))
   files['cdrs.json'] = json(await cdrStoresOf(root), 2);
-if (existsSync(join(root, 'src/proxy/accounts')))
+if (['accounts', 'b2bua/registrar'].some((folder) => existsSync(join(root, 'src/proxy', folder))))
   files['customers.json'] = json(await customerPodOf(root), 2);
 
 mkdirSync(pathOf(release, ''));
