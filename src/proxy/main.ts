@@ -116,7 +116,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   if (isOpen) await pod.start();
   await node.start();
   voterFile.start(() => {
-    pod.peers.broadcast({ kind: 'cannotVote' });
+    pod.messenger.broadcast({ kind: 'cannotVote' });
   });
   if (config.control) await control?.start(config.control.bind);
   keys.follow(feed.touch);
@@ -160,7 +160,7 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await pod.leave(control && (() => control.plannedMoves));
   // Otherwise, pods that stop at the same time would soon rely on this one to keep their CDRs.
   const announcing = setInterval(() => {
-    pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
+    pod.messenger.broadcast({ kind: 'leaving', hasCalls: false });
   }, ANNOUNCE_MS);
   if (control && pod.lastCalls.ended > 0) {
     built.problems.problems.look();
@@ -191,7 +191,7 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
 /** Broadcasts reach only proxies, and a witness would report the stop of this pod as a failure. */
 function announceToWitnesses({ node, pod }: ProxyProcess): void {
   for (const { alive, pod: name, role } of node.report().members)
-    if (alive && role === 'witness') pod.peers.send(name, { kind: 'leaving', hasCalls: false });
+    if (alive && role === 'witness') pod.messenger.send(name, { kind: 'leaving', hasCalls: false });
 }
 
 /** Builds the pod and what surrounds it, without opening a socket. */

@@ -1,42 +1,42 @@
-import { buildAccounts, type AccountServices } from './b2bua/registrar/services.ts';
+import { buildRegistrar, type RegistrarServices } from './b2bua/registrar/services.ts';
 import { buildAdmission, type AdmissionServices } from './b2bua/admission/services.ts';
 import type { HookClient } from './b2bua/hooks/hook-client.ts';
-import { buildAsking, type AskingServices } from './b2bua/hooks/services.ts';
-import { buildBalancing, type BalancingServices } from './b2bua/server-load/services.ts';
+import { buildHooks, type HookServices } from './b2bua/hooks/services.ts';
+import { buildServerLoad, type ServerLoadServices } from './b2bua/server-load/services.ts';
 import { buildBase, type PodBasics } from './base/services.ts';
 import type { Core } from './calls/core.ts';
 import { buildCalls } from './calls/services.ts';
-import { buildCapture, type CaptureServices } from './admin/trace/services.ts';
+import { buildTrace, type TraceServices } from './admin/trace/services.ts';
 import { buildCdrs } from './cdr/services.ts';
 import { buildCluster } from './cluster/services.ts';
 import type { MeshView } from './cluster/mesh-view.ts';
 import { buildDiagnosis } from './cdr/diagnosis/services.ts';
-import { buildInbound, type InboundServices } from './b2bua/dispatch/services.ts';
+import { buildDispatch, type DispatchServices } from './b2bua/dispatch/services.ts';
 import { buildMedia } from './media/services.ts';
 import type { RelayChannel } from './media/engines/relay-channel.ts';
-import { buildPhones } from './routing/location/services.ts';
+import { buildLocation } from './routing/location/services.ts';
 import {
   buildDialling,
-  buildProxying,
+  buildRequests,
   type DiallingServices,
-  type ProxyingServices,
+  type RequestServices,
 } from './b2bua/requests/services.ts';
 import { buildRehoming, type RehomingServices } from './calls/rehoming/services.ts';
 import { buildRelayMoves, type RelayMovesServices } from './failover/relays/services.ts';
 import { buildReplacement, type ReplacementServices } from './failover/server-replacement/services.ts';
-import { buildRoutes } from './routing/services.ts';
-import { buildServers, type ServersServices } from './failover/server-drain/services.ts';
-import { buildSteering, type SteeringServices } from './failover/orders/services.ts';
-import { buildSurveys } from './routing/health/services.ts';
-import { buildSwitching, type SwitchingServices } from './calls/leg-swap/services.ts';
-import { buildTakeover, type TakeoverServices } from './failover/services.ts';
+import { buildRouting } from './routing/services.ts';
+import { buildServerDrain, type ServerDrainServices } from './failover/server-drain/services.ts';
+import { buildOrders, type OrderServices } from './failover/orders/services.ts';
+import { buildHealth } from './routing/health/services.ts';
+import { buildLegSwap, type LegSwapServices } from './calls/leg-swap/services.ts';
+import { buildFailover, type FailoverServices } from './failover/services.ts';
 import { buildTransactions } from './transactions/services.ts';
 import { buildTransfers } from './b2bua/transfers/services.ts';
 import type { TargetHosts } from './transport/dns/target-hosts.ts';
 import type { WatchedNames } from './transport/dns/watched-names.ts';
 import { buildTransport } from './transport/services.ts';
 import type { Sockets } from './transport/sockets.ts';
-import { buildUpkeep, type UpkeepServices } from './calls/keep-alive/services.ts';
+import { buildKeepAlive, type KeepAliveServices } from './calls/keep-alive/services.ts';
 
 /** What a pod has of the world around it. A simulation brings its own. */
 export interface PodEnvironment extends PodBasics {
@@ -50,23 +50,23 @@ export interface PodEnvironment extends PodBasics {
 }
 
 /** What stands side by side on the core. */
-type Features = AccountServices &
+type Features = RegistrarServices &
   AdmissionServices &
-  AskingServices &
-  BalancingServices &
-  CaptureServices &
+  HookServices &
+  ServerLoadServices &
+  TraceServices &
   DiallingServices &
-  InboundServices &
-  ProxyingServices &
+  DispatchServices &
+  RequestServices &
   RehomingServices &
   RelayMovesServices &
   ReplacementServices &
-  ServersServices &
-  SwitchingServices &
-  UpkeepServices;
+  ServerDrainServices &
+  LegSwapServices &
+  KeepAliveServices;
 
 /** The SIP side of a pod: all its services, by name. */
-export interface Pod extends Core, Features, TakeoverServices, SteeringServices {
+export interface Pod extends Core, Features, FailoverServices, OrderServices {
   /** Binds the listeners and accepts calls. */
   start(): Promise<void>;
   stop(): Promise<void>;
@@ -75,10 +75,10 @@ export interface Pod extends Core, Features, TakeoverServices, SteeringServices 
 export function newPod(environment: PodEnvironment): Pod {
   const core = buildCore(environment);
   const features = { ...core, ...buildFeatures(core, environment) };
-  const takeover = { ...features, ...buildTakeover(features) };
+  const takeover = { ...features, ...buildFailover(features) };
   const pod: Pod = {
     ...takeover,
-    ...buildSteering(takeover),
+    ...buildOrders(takeover),
     start: () => start(pod),
     stop: () => stop(pod),
   };
@@ -91,21 +91,21 @@ function buildCore(environment: PodEnvironment): Core {
   const transport = { ...base, ...buildTransport(base, sockets, environment) };
   const cluster = { ...transport, ...buildCluster(transport, mesh) };
   const transactions = { ...cluster, ...buildTransactions(cluster) };
-  const phones = { ...transactions, ...buildPhones(transactions) };
-  const routes = { ...phones, ...buildRoutes(phones) };
+  const phones = { ...transactions, ...buildLocation(transactions) };
+  const routes = { ...phones, ...buildRouting(phones) };
   const media = { ...routes, ...buildMedia(routes, relayChannel), ...buildDiagnosis(routes) };
-  const cdrs = { ...media, ...buildSurveys(media), ...buildCdrs(media) };
+  const cdrs = { ...media, ...buildHealth(media), ...buildCdrs(media) };
   return { ...cdrs, ...buildCalls(cdrs) };
 }
 
 function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
-  const capture = buildCapture(core);
-  const balancing = buildBalancing(core);
+  const capture = buildTrace(core);
+  const balancing = buildServerLoad(core);
   const rehoming = buildRehoming(core);
-  const switching = buildSwitching({ ...core, ...rehoming });
+  const switching = buildLegSwap({ ...core, ...rehoming });
   const replacement = buildReplacement({ ...core, ...balancing, ...switching });
   const admission = buildAdmission(core);
-  const asking = buildAccounts({ ...core, ...admission, ...buildAsking(core, hookClient) });
+  const asking = buildRegistrar({ ...core, ...admission, ...buildHooks(core, hookClient) });
   const dialling = buildDialling({ ...core, ...admission, ...asking, ...balancing });
   const transfers = buildTransfers({
     ...core,
@@ -116,7 +116,7 @@ function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
     ...switching,
   });
   const takers = { ...replacement, ...switching, ...transfers };
-  const proxying = buildProxying({ ...core, ...admission, ...asking, ...balancing, ...dialling }, takers);
+  const proxying = buildRequests({ ...core, ...admission, ...asking, ...balancing, ...dialling }, takers);
   return {
     ...admission,
     ...asking,
@@ -126,10 +126,10 @@ function buildFeatures(core: Core, { hookClient }: PodEnvironment): Features {
     ...proxying,
     ...rehoming,
     ...takers,
-    ...buildInbound({ ...core, ...admission, ...asking, ...dialling, ...proxying }),
+    ...buildDispatch({ ...core, ...admission, ...asking, ...dialling, ...proxying }),
     ...buildRelayMoves({ ...core, ...rehoming }),
-    ...buildServers(core),
-    ...buildUpkeep({ ...core, ...rehoming }),
+    ...buildServerDrain(core),
+    ...buildKeepAlive({ ...core, ...rehoming }),
   };
 }
 

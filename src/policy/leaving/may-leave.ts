@@ -176,9 +176,9 @@ function replicas({ hasBegun, state, whyUnprotected: why }: LeaveFacts): Wait | 
 
 /** One pod that reaches a target is enough, since it is a gateway for the others (protocol §12). */
 function paths({ isForced, others, scarceTargets = [], state }: LeaveFacts): Wait | undefined {
-  const heirs = others.filter(isReady);
-  if (isForced === true || state === 'unready' || heirs.length === 0) return undefined;
-  const lost = scarceTargets.find(({ missedBy }) => heirs.every(({ name }) => missedBy.includes(name)));
+  const successors = others.filter(isReady);
+  if (isForced === true || state === 'unready' || successors.length === 0) return undefined;
+  const lost = scarceTargets.find(({ missedBy }) => successors.every(({ name }) => missedBy.includes(name)));
   return lost && { reason: 'OnlyPath', why: `no pod that stays reaches target ${lost.target}` };
 }
 

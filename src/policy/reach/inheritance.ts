@@ -1,6 +1,6 @@
 import { sumOf } from '../../common/sum.ts';
 import { isBetter, type ReachEntry } from './entry.ts';
-import type { Standing } from './stepping-back.ts';
+import type { ServiceState } from './stepping-back.ts';
 
 // The rule by which every planned move judges the pod that is to get calls (protocol §12). A failover does not ask it.
 
@@ -16,12 +16,12 @@ export interface Need {
   /** Whether all other pods of the site miss it. */
   readonly isOnlyAtOwner: boolean;
   readonly atOwner: ReachEntry | undefined;
-  readonly atHeir: ReachEntry | undefined;
+  readonly atSuccessor: ReachEntry | undefined;
 }
 
 /** The pod that is to get calls. */
-export interface Heir {
-  readonly standing: Standing;
+export interface Successor {
+  readonly serviceState: ServiceState;
   readonly needs: readonly Need[];
 }
 
@@ -36,16 +36,19 @@ export type Inheritance =
   | { readonly kind: 'steppedBack' };
 
 /** Whether a pod may inherit calls. What the present owner does not reach either is held against no pod. */
-export function mayInherit({ needs, standing }: Heir, nowMs: number): Inheritance {
-  if (standing === 'out') return { kind: 'steppedBack' };
+export function mayInherit({ needs, serviceState }: Successor, nowMs: number): Inheritance {
+  if (serviceState === 'out') return { kind: 'steppedBack' };
   const working = needs.filter(({ atOwner }) => atOwner?.state === 'reached');
-  const lost = working.find(({ atHeir, hasDetour }) => atHeir?.isBroken === true && !hasDetour);
+  const lost = working.find(({ atSuccessor, hasDetour }) => atSuccessor?.isBroken === true && !hasDetour);
   if (lost) return { kind: 'cannotReach', name: lost.name };
-  const bound = working.find(({ atHeir, isOnlyAtOwner }) => isOnlyAtOwner && atHeir?.isBroken);
+  const bound = working.find(({ atSuccessor, isOnlyAtOwner }) => isOnlyAtOwner && atSuccessor?.isBroken);
   if (bound) return { kind: 'needsOwner', name: bound.name };
   const doubted = working.find((need) => isBeingCompared(need, nowMs));
   if (doubted) return { kind: 'comparing', name: doubted.name };
-  return { kind: 'yes', detours: sumOf(needs, ({ atHeir, calls }) => (atHeir?.isBroken ? calls : 0)) };
+  return {
+    kind: 'yes',
+    detours: sumOf(needs, ({ atSuccessor, calls }) => (atSuccessor?.isBroken ? calls : 0)),
+  };
 }
 
 /** Whether the path of another pod is broken, or it does worse in a check to which this pod gets a response. */
@@ -59,7 +62,7 @@ export function costOf(inheritance: Inheritance): number {
 }
 
 /** A server that has answered only the owner's calls, and none of its checks, may ignore OPTIONS. */
-function isBeingCompared({ atHeir, atOwner }: Need, nowMs: number): boolean {
-  if (atHeir?.state !== 'silent' || atHeir.isBroken || atOwner?.status === 0) return false;
-  return nowMs - atHeir.sinceMs < COMPARED_AFTER_MS;
+function isBeingCompared({ atSuccessor, atOwner }: Need, nowMs: number): boolean {
+  if (atSuccessor?.state !== 'silent' || atSuccessor.isBroken || atOwner?.status === 0) return false;
+  return nowMs - atSuccessor.sinceMs < COMPARED_AFTER_MS;
 }

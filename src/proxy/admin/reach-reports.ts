@@ -73,7 +73,7 @@ export class ReachReports {
         (path) =>
           new Promise<Survey>((resolve) => {
             const dependency = { kind: 'peer', name: peer, flow: localFlow(path) } as const;
-            surveys.take({ dependency, purpose: 'drill' }, reach.neighbours, resolve);
+            surveys.take({ dependency, purpose: 'drill' }, reach.sitePods, resolve);
           }),
       ),
     );
@@ -82,7 +82,7 @@ export class ReachReports {
     const counts = (pod: string): boolean =>
       !leaving.has(pod) && (flows.length === 0 || opinions.some((each) => each.pod === pod));
     const { key = '' } = reach.rowFor(flowTo(record.legs[leg])) ?? {};
-    const pods = [mesh.pod, ...reach.neighbours.filter(counts)].map((pod) => {
+    const pods = [mesh.pod, ...reach.sitePods.filter(counts)].map((pod) => {
       const responses = opinions.filter((each) => each.pod === pod && each.state === 'reached');
       const isRefused = responses.every((own) => opinions.some((other) => isBetter(other, own)));
       // The table also knows of a server that answers every OPTIONS, and refuses the calls of a pod.

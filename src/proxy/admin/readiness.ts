@@ -3,7 +3,7 @@ import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/i
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { PodState } from '../../schema/reports/pod-state.ts';
 import type { Sites } from '../base/sites.ts';
-import type { Standings } from '../cluster/service-states.ts';
+import type { ServiceStates } from '../cluster/service-states.ts';
 import { StuckStreams } from '../cluster/stuck-streams.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../routing/numbers/number-tables.ts';
@@ -19,7 +19,7 @@ export interface ReadinessParts {
   readonly assignment: AddressAssignment;
   readonly dependencies: Dependencies;
   readonly sites: Sites;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
   readonly tables: NumberTables;
   readonly transports: Transports;
   readonly unwritable: UnwritablePods;
@@ -60,7 +60,7 @@ export class Readiness {
 
   /** Whether the pod has given its calls to the others because of a broken path. */
   get hasSteppedBack(): boolean {
-    return this.#parts.standings.reason !== undefined;
+    return this.#parts.serviceStates.reason !== undefined;
   }
 
   /** Whether the pod is ready (design §8). */
@@ -125,8 +125,8 @@ export class Readiness {
   }
 
   #pathReason(): string {
-    const { dependencies, standings } = this.#parts;
-    if (standings.reason !== undefined) return `stepped back: ${standings.reason}`;
+    const { dependencies, serviceStates } = this.#parts;
+    if (serviceStates.reason !== undefined) return `stepped back: ${serviceStates.reason}`;
     const name = this.#role === 'proxy' && this.#awaitsNames ? dependencies.awaitedName : undefined;
     this.#awaitsNames = name !== undefined;
     return name === undefined ? '' : `starting: resolving ${name}`;

@@ -1,16 +1,16 @@
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { Core } from '../calls/core.ts';
-import type { CaptureServices } from './trace/services.ts';
-import type { InboundServices } from '../b2bua/dispatch/services.ts';
+import type { TraceServices } from './trace/services.ts';
+import type { DispatchServices } from '../b2bua/dispatch/services.ts';
 import type { NumbersServices } from '../routing/numbers/services.ts';
 import type { ProblemList } from './problems/problem-list.ts';
 import type { RehomingServices } from '../calls/rehoming/services.ts';
 import type { ReplacementServices } from '../failover/server-replacement/services.ts';
-import type { ServersServices } from '../failover/server-drain/services.ts';
+import type { ServerDrainServices } from '../failover/server-drain/services.ts';
 import { hasOperator } from '../failover/handover/has-operator.ts';
-import type { SteeringServices } from '../failover/orders/services.ts';
-import type { TakeoverServices } from '../failover/services.ts';
+import type { OrderServices } from '../failover/orders/services.ts';
+import type { FailoverServices } from '../failover/services.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { AdminServer, type AdminSource } from './admin-server.ts';
 import { reportBindings } from './binding-reports.ts';
@@ -44,13 +44,13 @@ interface ReportedProcess {
 }
 
 type Given = Core &
-  CaptureServices &
-  InboundServices &
+  TraceServices &
+  DispatchServices &
   RehomingServices &
   ReplacementServices &
-  ServersServices &
-  SteeringServices &
-  TakeoverServices;
+  ServerDrainServices &
+  OrderServices &
+  FailoverServices;
 
 export function buildAdmin(
   given: Given,

@@ -13,7 +13,7 @@ import type { SipMessage } from '../../sip/index.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { Measured, MediaSessions } from '../media/media-sessions.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { signsAtEnd } from './call-signs.ts';
@@ -28,7 +28,7 @@ import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
 import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
 import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
-import type { Transfers } from './transferred-calls.ts';
+import type { TransferredCalls } from './transferred-calls.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
 const LEASE_CHECK_MS = 1_000;
@@ -74,9 +74,9 @@ export interface CallCloserParts extends ServiceGapsParts {
   readonly lateByes: LateByes;
   readonly media: MediaSessions;
   readonly pacer: Pacer;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly requests: OwnRequests;
-  readonly transfers: Transfers;
+  readonly transfers: TransferredCalls;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
 }
@@ -243,18 +243,16 @@ export class CallCloser {
   /** Whether the call may have ended earlier, unseen by this pod. */
   #isGuess({ record, takenFrom, unknownSince }: Call, cause: EndCause): boolean {
     const { answeredMs, hangUp } = record;
-    const { config, reachability } = this.#parts;
+    const { config, siteReach } = this.#parts;
     // If the other endpoint had left before this BYE, its own may have reached a pod beyond a network partition.
     if (hangUp || cause === 'bye')
       return (
-        unknownSince !== undefined &&
-        unknownSince.by !== hangUp?.by &&
-        reachability.awaitedFor(answeredMs) > 0
+        unknownSince !== undefined && unknownSince.by !== hangUp?.by && siteReach.awaitedFor(answeredMs) > 0
       );
     if (FOUND_ENDED.includes(cause)) return true;
     const longestMs = maxDurationOf(record, config.calls.maxDurationMs);
     const wasUnattended = longestMs > 0 && this.#runtime.wallMs() - answeredMs - longestMs > OVERDUE_MS;
-    return takenFrom !== undefined && (wasUnattended || reachability.awaitedFor(answeredMs) > 0);
+    return takenFrom !== undefined && (wasUnattended || siteReach.awaitedFor(answeredMs) > 0);
   }
 }
 

@@ -25,7 +25,7 @@ import type { SipMessage } from '../../sip/index.ts';
 import { EDIT, ENTER, type RecordHolder } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
 import type { RouteTable } from '../routing/routes/routes.ts';
 import type { CallPhase } from './call-phase.ts';
@@ -40,7 +40,7 @@ export interface CallWriterParts {
   readonly copies: CopyWaits;
   readonly formerCalls: FormerCalls;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly routes: RouteTable;
 }
 
@@ -264,11 +264,11 @@ export class CallWriter {
 
   /** Gives an answered call to the pod that owns its shard by now. That pod re-homes it once no exchange is open here. */
   #giveTo(owner: string, call: Call): void {
-    const { mesh, peers, formerCalls } = this.#parts;
+    const { mesh, messenger, formerCalls } = this.#parts;
     const record = copyOf(call);
     // If the owner dies right after, this pod has the copy that the next one fetches.
     mesh.merge(record);
-    peers.send(owner, { kind: 'adopt', record });
+    messenger.send(owner, { kind: 'adopt', record });
     formerCalls.add(record.shard, [call], this.#runtime.monotonicMs());
   }
 }

@@ -4,7 +4,7 @@ import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { Servers } from '../routing/targets/servers.ts';
 import type { CallCloser, Ending } from './call-closer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
@@ -41,7 +41,7 @@ export interface LostCallParts {
   readonly mesh: MeshView;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
 }
@@ -110,10 +110,8 @@ export class LostCalls {
 
   /** Whether a server may be silent only because it is beyond a network partition. Its call may go on there, and must not be ended (protocol §11). */
   isUnconfirmed({ record }: Call, { cause, leg, server }: Loss): boolean {
-    const { reachability } = this.#parts;
-    return (
-      cause === 'silent' && reachability.isPartitioned(reachability.placeOfServer(record.legs[leg], server))
-    );
+    const { siteReach } = this.#parts;
+    return cause === 'silent' && siteReach.isPartitioned(siteReach.placeOfServer(record.legs[leg], server));
   }
 
   /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only partitioned. */

@@ -17,8 +17,8 @@
 
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { Servers } from '../routing/targets/servers.ts';
 import type { CallWriter } from './call-writer.ts';
 import type { Call } from './call.ts';
@@ -30,8 +30,8 @@ import { RETRY_MS, type Pacer } from './pacer.ts';
 
 export interface OperationsParts extends LeaseProofParts {
   readonly pacer: Pacer;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly servers: Servers;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
@@ -51,17 +51,17 @@ export class Operations {
   readonly #resumables: Resumable[] = [];
 
   constructor(parts: OperationsParts) {
-    const { mesh, pacer, peers, servers, reachability, wheel } = parts;
+    const { mesh, pacer, messenger, servers, siteReach, wheel } = parts;
     const hasLease = ({ shard }: DialogRecord): boolean => mesh.mayAct(shard);
     this.#parts = parts;
     this.#ofChanges = { hasLease, pacer, running: new Set(), wheel };
     // Sessions are refreshed during a network partition, too (protocol §11).
-    this.#ofOffers = { hasLease: reachability.mayRefresh.bind(reachability), pacer, wheel };
+    this.#ofOffers = { hasLease: siteReach.mayRefresh.bind(siteReach), pacer, wheel };
     const wakeAll = (): void => {
       for (const run of this.#ofChanges.running) run.wake();
     };
     mesh.onAlive(wakeAll);
-    peers.onOutdated(wakeAll);
+    messenger.onOutdated(wakeAll);
     servers.onChange(wakeAll);
   }
 

@@ -17,11 +17,11 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { Reconnections } from '../cluster/flows/reconnections.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import { ABSENT_MS } from '../cluster/flows/shared-connections.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { Pacer, Turn } from './pacer.ts';
 
@@ -57,8 +57,8 @@ export interface OwedByesParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly pacer: Pacer;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
   readonly runtime: Runtime;
@@ -120,9 +120,9 @@ export class OwedByes implements RecordKind {
   }
 
   #begin(bye: OwedBye, { after, tried }: ByeOptions): void {
-    const { reachability, wheel } = this.#parts;
+    const { siteReach, wheel } = this.#parts;
     if (after) this.#failed(bye, after, connectionOf(bye.leg));
-    else if (reachability.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
+    else if (siteReach.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
     else if (tried) wheel.set(0, tried);
     if (!bye.isBusy) this.#share(bye);
   }
@@ -178,7 +178,7 @@ export class OwedByes implements RecordKind {
   }
 
   #check(bye: OwedBye): void {
-    const { mesh, pacer, reachability } = this.#parts;
+    const { mesh, pacer, siteReach } = this.#parts;
     const { dialog, key, leg } = bye;
     if (this.#ageOf(bye) >= LONGEST_OUTAGE_MS || mesh.hasEnded(dialog.shard, key)) {
       this.#settle(bye);
@@ -187,8 +187,8 @@ export class OwedByes implements RecordKind {
     this.#share(bye);
     if (
       bye.isBusy ||
-      reachability.isPartitioned(leg) ||
-      !(this.#needsNoLease(bye) || reachability.mayRefresh(dialog))
+      siteReach.isPartitioned(leg) ||
+      !(this.#needsNoLease(bye) || siteReach.mayRefresh(dialog))
     )
       return;
     const run = (): Turn => {
@@ -202,7 +202,7 @@ export class OwedByes implements RecordKind {
 
   /** Gives a BYE to the standbys, or to the pod that owns its shard by now. */
   #share(bye: OwedBye): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const { dialog, key } = bye;
     const { epoch, shard, version } = dialog;
     const owner = mesh.ownerOf(shard);
@@ -211,9 +211,9 @@ export class OwedByes implements RecordKind {
       // The former owner may have made further attempts.
       takeOverRecord(dialog, owner.epoch, false);
       if (mesh.put(shard, key, ++dialog.version, false) !== undefined) bye.sharedIn = owner.epoch;
-    } else if (mesh.isAlive(owner.pod) && !peers.isOutdated(owner.pod, ADOPTING_LEVEL)) {
+    } else if (mesh.isAlive(owner.pod) && !messenger.isOutdated(owner.pod, ADOPTING_LEVEL)) {
       const record = { shard, id: key, epoch, version, bytes: encodeRecord(dialog) };
-      if (peers.send(owner.pod, { kind: 'adopt', record })) bye.sharedIn = owner.epoch;
+      if (messenger.send(owner.pod, { kind: 'adopt', record })) bye.sharedIn = owner.epoch;
     }
   }
 
@@ -252,12 +252,12 @@ export class OwedByes implements RecordKind {
 
   /** Whether the cluster may be to blame for a failure. */
   #isUnconfirmed(bye: OwedBye): boolean {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const lacksLease = !bye.isPrivate && !mesh.mayAct(bye.dialog.shard);
-    if (reachability.isAwaited(bye.leg) || (lacksLease && !this.#needsNoLease(bye))) return true;
+    if (siteReach.isAwaited(bye.leg) || (lacksLease && !this.#needsNoLease(bye))) return true;
     return (
       this.#ageOf(bye) < UNCONFIRMED_MS &&
-      (lacksLease || reachability.hasOutage || reachability.to(bye.leg) !== 'send')
+      (lacksLease || siteReach.hasOutage || siteReach.to(bye.leg) !== 'send')
     );
   }
 

@@ -199,7 +199,7 @@ export class OwnRequests {
   }
 
   #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
-    const { credentials, reachability, transactions } = this.#parts;
+    const { credentials, siteReach, transactions } = this.#parts;
     const response = (message: SipMessage): void => {
       const answer = credentials.answer(message, { text: request.text, flow });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
@@ -210,7 +210,7 @@ export class OwnRequests {
       method,
       branch,
       flow,
-      mayRetransmit: () => user.isSuperseded?.() !== true && (isPrivate || reachability.mayRefresh(record)),
+      mayRetransmit: () => user.isSuperseded?.() !== true && (isPrivate || siteReach.mayRefresh(record)),
     };
     const client: ClientUser = {
       response,

@@ -2,7 +2,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 
 /** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
 export const MAX_PROLONGED_ENDS = 200_000;
@@ -10,7 +10,7 @@ export const MAX_PROLONGED_ENDS = 200_000;
 export interface RecordEndsParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
 }
 
 /** Ends the records of dialogs. A pod beyond a network partition may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
@@ -27,8 +27,8 @@ export class RecordEnds {
     shard: string,
     { answeredMs, createdMs, id }: Pick<DialogRecord, 'answeredMs' | 'createdMs' | 'id'>,
   ): void {
-    const { mesh, reachability } = this.#parts;
-    const longerMs = reachability.awaitedFor(answeredMs || createdMs);
+    const { mesh, siteReach } = this.#parts;
+    const longerMs = siteReach.awaitedFor(answeredMs || createdMs);
     mesh[EDIT].end(shard, id, longerMs > 0 && this.#mayProlong() ? longerMs : 0);
   }
 

@@ -11,13 +11,13 @@ import {
   withUriHeader,
   type HeaderId,
 } from '../../sip/index.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { Calls } from './call-table.ts';
 
 export interface ReplacedCallParts {
   readonly calls: Calls;
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
 }
 
 /** Finds the calls that attended transfers replace (RFC 3891), here or at other pods. */
@@ -37,7 +37,7 @@ export class ReplacedCalls {
 
   /** Asks the other pods for the call that an INVITE replaces. The answer is valid only during `done`, since calls move. */
   ask(invite: SipMessage, done: () => void): void {
-    this.#parts.peers.findReplaced(invite.get(H.Replaces) ?? '', (found) => {
+    this.#parts.messenger.findReplaced(invite.get(H.Replaces) ?? '', (found) => {
       this.#pods.set(invite, found?.pod ?? '');
       done();
       this.#pods.delete(invite);
@@ -61,7 +61,7 @@ export class ReplacedCalls {
     const here = this.#parts.calls.findReplaced(replaces);
     if (here || this.#parts.config.topologyHiding.callId === 'pass') useValue(here?.value);
     else
-      this.#parts.peers.findReplaced(replaces, (found) => {
+      this.#parts.messenger.findReplaced(replaces, (found) => {
         useValue(found?.replaces);
       });
   }

@@ -19,11 +19,11 @@ import { clientKey, flat, serverKey, type HeaderLine, type SipMessage } from '..
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import { MAX_KEY_LENGTH, type RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
@@ -80,8 +80,8 @@ interface OpenClaim extends Omit<RequestClaim, 'limitMs'>, Question {
 
 export interface RequestClaimsParts {
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly remote: RemoteTransactions;
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
@@ -166,7 +166,7 @@ export class RequestClaims {
     const { via } = server.flow;
     this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
     if (via !== undefined)
-      this.#parts.peers.send(via, { kind: 'copied', key: clientKey(server.request) ?? '' });
+      this.#parts.messenger.send(via, { kind: 'copied', key: clientKey(server.request) ?? '' });
     this.#parts.transactions.abandon(server);
   }
 
@@ -188,7 +188,7 @@ export class RequestClaims {
 
   /** Another pod claims a request. If both do, the one whose callee rings wins, or else the first by name. */
   asked(from: string, key: string, isRinging: boolean): void {
-    const { mesh, peers, remote, transactions } = this.#parts;
+    const { mesh, messenger, remote, transactions } = this.#parts;
     const own = this.#open.get(key);
     const ringsHere = own?.ringsIn !== undefined;
     const id = `${from} ${key}`;
@@ -196,7 +196,7 @@ export class RequestClaims {
     const yields = isWeaker && !this.#rejected.has(id);
     const isFinished = remote.podOf(key) === mesh.pod || this.#refusals.has(key);
     const isTaken = isFinished || (transactions.hasServer(key) && !yields);
-    peers.send(from, { kind: 'claimed', key, isTaken });
+    messenger.send(from, { kind: 'claimed', key, isTaken });
     if (isTaken) {
       this.#rejected.add(id);
       return;
@@ -220,13 +220,14 @@ export class RequestClaims {
       return;
     }
     const { ageMs, key, ringsIn, streams } = claim;
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     // Only a broken stream loses a question or its answer. A pod that is merely slow would fall further behind with each repeat.
     const isRepeatDue = ageMs % REPEAT_MS < ROUND_MS;
     for (const pod of this.#awaited(claim)) {
       const stream = mesh.streamTo(pod);
       if (!isRepeatDue && streams.get(pod) === stream) continue;
-      if (peers.send(pod, { kind: 'claim', key, isRinging: ringsIn !== undefined })) streams.set(pod, stream);
+      if (messenger.send(pod, { kind: 'claim', key, isRinging: ringsIn !== undefined }))
+        streams.set(pod, stream);
     }
   }
 
@@ -244,19 +245,19 @@ export class RequestClaims {
 
   #awaited(claim: OpenClaim): string[] {
     const { agreed, sinceMs = -Infinity } = claim;
-    const { mesh, peers, stalled } = this.#parts;
+    const { mesh, messenger, stalled } = this.#parts;
     // To a pod that is far behind, the others may seem dead.
     return this.#concerned(claim, [...mesh.alivePods(), ...stalled.since(sinceMs)]).filter(
-      (pod) => !agreed.has(pod) && !peers.isOutdated(pod),
+      (pod) => !agreed.has(pod) && !messenger.isOutdated(pod),
     );
   }
 
   /** Setting up a call does not wait for a WAN that has failed (protocol §11). */
   #concerned({ ageMs, isLocal, isNew, via }: OpenClaim, pods: string[]): string[] {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     if (isNew !== true && isLocal?.() !== true) return pods;
     const asksAfar = isNew === true && ageMs <= SHORT_LIMIT_MS;
-    return pods.filter((pod) => pod === via || reachability.isNear(pod) || (asksAfar && mesh.isAlive(pod)));
+    return pods.filter((pod) => pod === via || siteReach.isNear(pod) || (asksAfar && mesh.isAlive(pod)));
   }
 
   #settle({ done, key }: OpenClaim, winner: string | undefined): void {

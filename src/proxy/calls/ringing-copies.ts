@@ -4,7 +4,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { clientKey } from '../../sip/index.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { KindKey } from '../cluster/record-kinds.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
@@ -25,7 +25,7 @@ export interface RingingCopyParts {
   readonly config: ProxyConfig;
   readonly copies: CopyWaits;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly transactions: Transactions;
   readonly wheel: TimingWheel;
 }
@@ -220,11 +220,11 @@ export class RingingCopies {
 
   /** A pod that has forwarded the INVITE learns of the copy. Without one, it would start the call again if this pod died. */
   #share(copy: RingingCopy, { record }: RingingCall): KindKey {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const { flow, request } = copy.server;
     copy.key = ringingKey(record.id, mesh.ownerOf(copy.shard)?.epoch ?? 0);
     this.#byKey.set(copy.key, copy);
-    if (flow.via !== undefined) peers.send(flow.via, { kind: 'copied', key: clientKey(request) ?? '' });
+    if (flow.via !== undefined) messenger.send(flow.via, { kind: 'copied', key: clientKey(request) ?? '' });
     return copy.key;
   }
 }

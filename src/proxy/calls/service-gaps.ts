@@ -7,8 +7,8 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
-import type { Standings } from '../cluster/service-states.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
+import type { ServiceStates } from '../cluster/service-states.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
@@ -35,10 +35,10 @@ export interface ServiceGapsParts {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly runtime: Runtime;
   readonly sites: Sites;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
 }
 
 /** Knows when a BYE may be older than it seems, although its call has not changed its owner. */
@@ -79,10 +79,10 @@ export class ServiceGaps {
   /** Whether another pod has been out of reach since this time of the wall clock. One that has just started was, too.
    * With `invitedMs`, only a pod counts that could have answered an INVITE of that time. */
   wasPodSilent(sinceMs: number, invitedMs = -Infinity): boolean {
-    const { mesh, reachability, standings } = this.#parts;
+    const { mesh, siteReach, serviceStates } = this.#parts;
     // The responses of a pod with a broken path may not have arrived.
-    if (standings.isAnyOut) return true;
-    if (this.#lastJoinMs > sinceMs || reachability.hasOutage) return true;
+    if (serviceStates.isAnyOut) return true;
+    if (this.#lastJoinMs > sinceMs || siteReach.hasOutage) return true;
     return mesh.silentPods().some((pod) => !this.#wasLongGone(pod, invitedMs));
   }
 

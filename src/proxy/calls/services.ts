@@ -4,7 +4,7 @@ import type { CdrServices } from '../cdr/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
 import type { DiagnosisServices } from '../cdr/diagnosis/services.ts';
 import type { MediaServices } from '../media/services.ts';
-import type { RoutesServices } from '../routing/services.ts';
+import type { RoutingServices } from '../routing/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { AbsentEndpoints } from './absent-endpoints.ts';
@@ -26,7 +26,7 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
-import { Transfers } from './transferred-calls.ts';
+import { TransferredCalls } from './transferred-calls.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
 export interface CallsServices {
@@ -48,7 +48,7 @@ export interface CallsServices {
   readonly requests: OwnRequests;
   readonly ringing: RingingCopies;
   readonly serverCalls: ServerCalls;
-  readonly transfers: Transfers;
+  readonly transfers: TransferredCalls;
   readonly writer: CallWriter;
 }
 
@@ -56,7 +56,7 @@ type Given = BaseServices &
   TransportServices &
   ClusterServices &
   TransactionsServices &
-  RoutesServices &
+  RoutingServices &
   MediaServices &
   DiagnosisServices &
   CdrServices;
@@ -76,7 +76,7 @@ export function buildCalls(given: Given): CallsServices {
     lateByes: new LateByes(runtime, given),
     pacer: new Pacer(runtime, given),
     serverCalls,
-    transfers: new Transfers(runtime),
+    transfers: new TransferredCalls(runtime),
   };
   const requests = new OwnRequests(parts);
   const writer = new CallWriter(runtime, parts);
@@ -104,7 +104,7 @@ export function buildCalls(given: Given): CallsServices {
   return services;
 }
 
-function handlePodMessages({ absent, calls, claims, inbox, peers }: Given & CallsServices): void {
+function handlePodMessages({ absent, calls, claims, inbox, messenger }: Given & CallsServices): void {
   inbox.on('claim', (from, { isRinging, key }) => {
     claims.asked(from, key, isRinging);
   });
@@ -116,7 +116,7 @@ function handlePodMessages({ absent, calls, claims, inbox, peers }: Given & Call
   });
   inbox.on('find', (from, { offerId, replaces }) => {
     const found = calls.findReplaced(replaces);
-    if (found) peers.send(from, { kind: 'accept', offerId, replaces: found.value });
-    else peers.send(from, { kind: 'decline', offerId });
+    if (found) messenger.send(from, { kind: 'accept', offerId, replaces: found.value });
+    else messenger.send(from, { kind: 'decline', offerId });
   });
 }

@@ -14,7 +14,7 @@ const MAX_BYTES = 8 * 1024 * 1024;
  * Calls that an endpoint has ended after a REFER. The other one still reports how the transfer goes: its NOTIFYs belong to the same
  * dialog, which outlives the BYE (RFC 3261 §15, RFC 5589 §6.1). No other pod has them.
  */
-export class Transfers {
+export class TransferredCalls {
   readonly #runtime: Runtime;
   readonly #calls = new BoundedMap<string, { call: Call; bytes: number }>({
     bytes: { max: MAX_BYTES, of: ({ bytes }) => bytes },

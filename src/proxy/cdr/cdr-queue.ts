@@ -4,7 +4,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import { CDR_LEVEL } from '../cluster/pod-message.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
@@ -38,7 +38,7 @@ export interface QueuedCdr extends CdrCopy {
 export interface CdrQueueParts extends CdrDeliveryParts {
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly records: RecordKinds;
   readonly shards: ShardTable;
 }
@@ -166,8 +166,8 @@ export class CdrQueue implements RecordKind {
 
   /** Without a handover, the next owner may lack the copies, so this pod goes on, too. */
   lost(shard: string): void {
-    const { mesh, peers } = this.#parts;
-    const isIgnored = peers.isOutdated(mesh.ownerOf(shard)?.pod ?? '', CDR_LEVEL);
+    const { mesh, messenger } = this.#parts;
+    const isIgnored = messenger.isOutdated(mesh.ownerOf(shard)?.pod ?? '', CDR_LEVEL);
     for (const cdr of this.#cdrs.values()) {
       if (cdr.shard !== shard) continue;
       if (cdr.isHandedOver === true && !isIgnored) this.#forget(cdr);
@@ -177,16 +177,16 @@ export class CdrQueue implements RecordKind {
 
   /** Gives CDRs to the pods that own their shards; returns whether this pod still has such CDRs. */
   share(): boolean {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     let left = SHARED_AT_ONCE;
     for (const cdr of this.#foreign) {
       const { bytes, key: id, shard, sharedIn } = cdr;
       const { epoch = 0, pod = '' } = mesh.ownerOf(shard) ?? {};
-      if (sharedIn === epoch || !mesh.isUp(pod) || peers.isOutdated(pod, CDR_LEVEL)) continue;
+      if (sharedIn === epoch || !mesh.isUp(pod) || messenger.isOutdated(pod, CDR_LEVEL)) continue;
       if (left-- === 0) break;
       if (mesh.hasEnded(shard, id)) this.#forget(cdr);
       else if (pod === mesh.pod) this.#replicate(cdr);
-      else if (peers.send(pod, { kind: 'adopt', record: { shard, id, epoch, version: 1, bytes } }))
+      else if (messenger.send(pod, { kind: 'adopt', record: { shard, id, epoch, version: 1, bytes } }))
         cdr.sharedIn = epoch;
     }
     return this.#foreign.size > 0;

@@ -9,10 +9,10 @@ import type { Cdr, CdrCause } from '../../schema/reports/cdr.ts';
 import { REFUSAL_RULES } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { Diagnoses } from './diagnosis/diagnoses.ts';
 import type { Measured, MediaSessions } from '../media/media-sessions.ts';
 import type { CdrQueue } from './cdr-queue.ts';
@@ -68,8 +68,8 @@ export interface CdrWriterParts {
   readonly diagnoses: Diagnoses;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly recentCdrs: RecentCdrs;
   readonly stalled: StalledPods;
 }
@@ -145,13 +145,13 @@ export class CdrWriter {
 
   /** An answered call of this pod's shard ended on the pod `from`, which repeats that until it is told that the CDR is written. */
   received(from: string, cdr: AnsweredCdr): void {
-    const { cdrQueue, mesh, peers } = this.#parts;
+    const { cdrQueue, mesh, messenger } = this.#parts;
     if (mesh.owns(cdr.shard)) cdrQueue.add(flat(cdr.shard), publicPartOf(cdr.id), cdr.line);
     if (mesh.mayAct(cdr.shard)) this.#write(cdr);
     const isWritten = this.#isWritten(cdr);
-    if (peers.isOutdated(from) && !isWritten) this.#wait(cdr);
-    else if (!peers.isOutdated(from) && (isWritten || !mesh.owns(cdr.shard)))
-      peers.send(from, { kind: 'written', id: cdr.id, isRefused: !isWritten });
+    if (messenger.isOutdated(from) && !isWritten) this.#wait(cdr);
+    else if (!messenger.isOutdated(from) && (isWritten || !mesh.owns(cdr.shard)))
+      messenger.send(from, { kind: 'written', id: cdr.id, isRefused: !isWritten });
   }
 
   /** Another pod has written the CDR of a call, or refuses it because it does not own the shard. */
@@ -193,19 +193,19 @@ export class CdrWriter {
     this.#noteEnd(record, end, fields);
     this.#parts.cdrQueue.add(shard, fields.cdr, cdr.line);
     if (isOnlyOne && this.#parts.mesh.mayAct(shard)) this.#parts.recentCdrs.write(cdr.line);
-    else this.#wait(cdr, this.#parts.reachability.mayBeTakenOver(record));
+    else this.#wait(cdr, this.#parts.siteReach.mayBeTakenOver(record));
   }
 
   /** Writes the CDR or gives it to the owner of the shard; returns whether nothing is left to do. */
   #settle(waiting: WaitingCdr): boolean {
-    const { mesh, peers, stalled } = this.#parts;
+    const { mesh, messenger, stalled } = this.#parts;
     const { cdr, sentTo } = waiting;
     const owner = sentTo && stalled.isThere(sentTo) ? sentTo : mesh.ownerOf(cdr.shard);
     if (owner !== undefined && owner.pod !== mesh.pod) {
-      if (!peers.send(owner.pod, { kind: 'ended', ...cdr })) return false;
+      if (!messenger.send(owner.pod, { kind: 'ended', ...cdr })) return false;
       if (!sentTo) waiting.limitMs = Math.max(waiting.limitMs, waiting.ageMs + CONFIRMATION_MS);
       waiting.sentTo = owner;
-      return peers.isOutdated(owner.pod);
+      return messenger.isOutdated(owner.pod);
     }
     if (!mesh.mayAct(cdr.shard)) return false;
     this.#write(cdr);

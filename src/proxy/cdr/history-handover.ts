@@ -1,11 +1,11 @@
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import { CDR_LEVEL } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
 
 /** A pod that has not taken a block in this time gets no more, in ms. */
@@ -19,8 +19,8 @@ export interface HistoryHandoverParts {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly wheel: TimingWheel;
 }
 
@@ -44,7 +44,7 @@ export class HistoryHandover {
       // The id becomes a part of a file name.
       if (this.#isLeaving || !/^[\da-f]{16}$/.test(block.id)) return;
       recent.add(block);
-      parts.peers.send(from, { kind: 'historyTaken', id: block.id });
+      parts.messenger.send(from, { kind: 'historyTaken', id: block.id });
     });
     parts.inbox.on('historyTaken', (_from, { id }) => {
       recent.remove(id);
@@ -54,10 +54,12 @@ export class HistoryHandover {
 
   /** Spreads the blocks over the other pods, answered calls first. What nobody takes stays here. */
   async run(): Promise<void> {
-    const { leaving, mesh, monotonicMs, peers, reachability } = this.#parts;
+    const { leaving, mesh, monotonicMs, messenger, siteReach } = this.#parts;
     this.#isLeaving = true;
-    const staying = mesh.alivePods().filter((pod) => !leaving.has(pod) && !peers.isOutdated(pod, CDR_LEVEL));
-    const near = staying.filter((pod) => reachability.isNear(pod));
+    const staying = mesh
+      .alivePods()
+      .filter((pod) => !leaving.has(pod) && !messenger.isOutdated(pod, CDR_LEVEL));
+    const near = staying.filter((pod) => siteReach.isNear(pod));
     const pods = new Set(near.length > 0 ? near : staying);
     const untilMs = monotonicMs() + LIMIT_MS;
     while (pods.size > 0 && this.#recent.blocks.length > 0 && monotonicMs() < untilMs) {
@@ -75,7 +77,7 @@ export class HistoryHandover {
   #give(pod: string, block: CdrBlock): Promise<boolean> {
     return new Promise((settle) => {
       this.#waiting.open(block.id, { limitMs: ANSWER_MS, settle });
-      this.#parts.peers.send(pod, { kind: 'history', ...block });
+      this.#parts.messenger.send(pod, { kind: 'history', ...block });
     });
   }
 }

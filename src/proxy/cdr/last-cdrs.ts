@@ -2,7 +2,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { CdrQueue } from './cdr-queue.ts';
@@ -14,7 +14,7 @@ export interface LastCdrsParts {
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
   readonly shards: ShardTable;
 }
@@ -36,7 +36,7 @@ export class LastCdrs {
 
   /** Finds them among the waiting CDRs and the `copies` that the mesh has. Pods that stop, too, are told not to count them again. */
   find(copies: readonly CdrCopy[]): CdrCopy[] {
-    const { leaving, mesh, peers } = this.#parts;
+    const { leaving, mesh, messenger } = this.#parts;
     const shards = [...new Set([...copies, ...this.#queue.unshared].map(({ shard }) => shard))];
     const leftHere = new Set(shards.filter((shard) => this.#isLeftHere(shard)));
     const last = new Map(this.#queue.unshared.map((cdr): [string, CdrCopy] => [cdr.key, cdr]));
@@ -46,7 +46,7 @@ export class LastCdrs {
     }
     if (last.size > 0)
       for (const pod of mesh.alivePods())
-        if (leaving.has(pod)) peers.send(pod, { kind: 'cdrsCounted', shards: [...leftHere] });
+        if (leaving.has(pod)) messenger.send(pod, { kind: 'cdrsCounted', shards: [...leftHere] });
     return [...last.values()];
   }
 

@@ -3,7 +3,7 @@ import type { BaseServices } from '../base/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
 import type { DiagnosisServices } from './diagnosis/services.ts';
 import type { MediaServices } from '../media/services.ts';
-import type { RoutesServices } from '../routing/services.ts';
+import type { RoutingServices } from '../routing/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { CdrQueue } from './cdr-queue.ts';
 import { CdrWriter } from './cdr-writer.ts';
@@ -25,7 +25,7 @@ export interface CdrServices {
 type Given = BaseServices &
   TransportServices &
   ClusterServices &
-  RoutesServices &
+  RoutingServices &
   MediaServices &
   DiagnosisServices;
 

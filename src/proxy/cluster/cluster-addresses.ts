@@ -11,9 +11,9 @@ import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { MeshView } from './mesh-view.ts';
 import { ClusterNames } from './cluster-names.ts';
-import type { Peers } from './pod-messenger.ts';
+import type { PodMessenger } from './pod-messenger.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
-import type { Reachability } from './reach/site-reach.ts';
+import type { SiteReach } from './reach/site-reach.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -30,8 +30,8 @@ export interface ClusterAddressesParts {
   readonly mesh: Pick<MeshView, 'pod'>;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly runtime: Runtime;
   readonly tokens: TokenKeys;
   readonly wheel: TimingWheel;
@@ -80,7 +80,7 @@ export class ClusterAddresses {
     // Pods of other sites have other ones. No single pod is at such an address.
     for (const address of this.#parts.listeners.contacts) others.push({ address, ageMs: 0 });
     const clock = this.#parts.runtime.clock.read();
-    this.#parts.peers.broadcast({
+    this.#parts.messenger.broadcast({
       kind: 'addresses',
       addresses: this.#own,
       others,
@@ -91,7 +91,7 @@ export class ClusterAddresses {
 
   /** Sends this pod's addresses to one pod, before a request that contains them; false if it cannot be reached now. */
   announceTo(pod: string): boolean {
-    return this.#parts.peers.send(pod, {
+    return this.#parts.messenger.send(pod, {
       kind: 'addresses',
       addresses: this.#own,
       others: [],
@@ -186,10 +186,10 @@ export class ClusterAddresses {
   }
 
   #isRemote(address: string, from: string): boolean {
-    const { reachability } = this.#parts;
+    const { siteReach } = this.#parts;
     const host = splitHostPort(address)?.host ?? '';
     // The name of a pod is meant to be the same everywhere.
-    return scopeOf(host) === 'private' && !reachability.isSameHost(host, from);
+    return scopeOf(host) === 'private' && !siteReach.isSameHost(host, from);
   }
 
   get #own(): string[] {

@@ -2,7 +2,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { lacksTable } from '../../schema/routing/number-settings.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import type { Peers } from './pod-messenger.ts';
+import type { PodMessenger } from './pod-messenger.ts';
 
 const ANNOUNCE_INTERVAL_MS = 250;
 /** How long an announcement is valid, in ms: as long as its pod may stall. */
@@ -12,7 +12,7 @@ const NEW_POD_MS = 1_000;
 
 export interface MissingTablesParts {
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly wheel: TimingWheel;
 }
 
@@ -43,7 +43,7 @@ export class MissingTables {
   }
 
   #announce(): void {
-    this.#parts.peers.broadcast({ kind: 'tables', areMissing: this.#areMissingHere });
+    this.#parts.messenger.broadcast({ kind: 'tables', areMissing: this.#areMissingHere });
   }
 
   /** Another pod has announced this. */

@@ -3,7 +3,7 @@ import type { Owner } from '../../mesh/protocol/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { MissingTables } from './missing-tables.ts';
-import type { Reachability } from './reach/site-reach.ts';
+import type { SiteReach } from './reach/site-reach.ts';
 
 /** How long a cordoned pod still takes new calls, in ms: until its callers have noticed (design §8). */
 export const CORDON_GRACE_MS = 3_000;
@@ -67,7 +67,7 @@ export type Placement =
 export interface PlacementParts {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly shards: ShardTable;
 }
 
@@ -78,7 +78,7 @@ export class NewCallPlacement {
   readonly #shards: ShardTable;
   readonly #mesh: MeshView;
   readonly #missingTables: MissingTables;
-  readonly #reachability: Reachability;
+  readonly #siteReach: SiteReach;
   readonly #monotonicMs: Runtime['monotonicMs'];
   #isCordoned = false;
   #hasSteppedBack = false;
@@ -90,10 +90,10 @@ export class NewCallPlacement {
   readonly #lastTurns = new Map<string, number>();
 
   constructor(
-    { mesh, missingTables, shards, reachability }: PlacementParts,
+    { mesh, missingTables, shards, siteReach }: PlacementParts,
     monotonicMs: Runtime['monotonicMs'],
   ) {
-    this.#reachability = reachability;
+    this.#siteReach = siteReach;
     this.#shards = shards;
     this.#mesh = mesh;
     this.#missingTables = missingTables;
@@ -148,7 +148,7 @@ export class NewCallPlacement {
   }
 
   #refusesAll(): boolean {
-    return this.isClosed || this.#reachability.isCutOff;
+    return this.isClosed || this.#siteReach.isCutOff;
   }
 
   /** Chooses the pod for a call of this group, the same one for a repeated INVITE. `isForwarded`: another pod chose this one. */
@@ -168,7 +168,7 @@ export class NewCallPlacement {
     const isAtHome = (shard: string): boolean => this.#isHome(shard) && this.#isOwned(shard, group);
     if (mayStay && this.#mesh.takenOverShards().some(isAtHome)) return undefined;
     const other = this.otherOwner(group, callId);
-    return other && (!mayStay || this.#reachability.rankOf(other, this.#drainsTo) === 0) ? other : undefined;
+    return other && (!mayStay || this.#siteReach.rankOf(other, this.#drainsTo) === 0) ? other : undefined;
   }
 
   /** Another pod that can take a call of this group, the same one for a repeated INVITE. */
@@ -196,12 +196,12 @@ export class NewCallPlacement {
   }
 
   #isHome(shard: string): boolean {
-    return this.#reachability.isHome(shard, this.#mesh.pod);
+    return this.#siteReach.isHome(shard, this.#mesh.pod);
   }
 
   #nearest(owners: { pod: string; shard: string }[]): { pod: string; shard: string }[] {
-    const least = Math.min(...owners.map((each) => this.#reachability.rankOf(each, this.#drainsTo)));
-    return owners.filter((each) => this.#reachability.rankOf(each, this.#drainsTo) === least);
+    const least = Math.min(...owners.map((each) => this.#siteReach.rankOf(each, this.#drainsTo)));
+    return owners.filter((each) => this.#siteReach.rankOf(each, this.#drainsTo) === least);
   }
 
   /** The first accepted shard of the group after the one that was chosen last. */

@@ -38,7 +38,7 @@ interface OpenOffer extends Question {
 }
 
 /** Sends messages to the other pods. */
-export class Peers {
+export class PodMessenger {
   readonly #mesh: MeshView;
   readonly #wheel: Runtime['wheel'];
   readonly #questions: Questions<number, OpenOffer>;

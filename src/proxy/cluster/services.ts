@@ -9,7 +9,7 @@ import { LocalGateways } from './reach/local-gateways.ts';
 import type { MeshView } from './mesh-view.ts';
 import { MissingTables } from './missing-tables.ts';
 import { PeerFlows } from './flows/peer-flows.ts';
-import { Peers } from './pod-messenger.ts';
+import { PodMessenger } from './pod-messenger.ts';
 import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
 import { ReachSharing } from './reach/reach-sharing.ts';
@@ -22,10 +22,10 @@ import { RegisteredServers } from './registered-trunks/registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './flows/shared-connections.ts';
 import { StalledPods } from './stalled-pods.ts';
-import { Standings } from './service-states.ts';
+import { ServiceStates } from './service-states.ts';
 import { TrunkFlows } from './flows/trunk-flows.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
-import { Reachability } from './reach/site-reach.ts';
+import { SiteReach } from './reach/site-reach.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
 export interface ClusterServices {
@@ -38,10 +38,10 @@ export interface ClusterServices {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
   readonly peerFlows: PeerFlows;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly placement: NewCallPlacement;
   readonly reach: ReachTable;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
   readonly registered: RegisteredServers;
@@ -50,7 +50,7 @@ export interface ClusterServices {
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
   readonly stalled: StalledPods;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
   readonly trunkFlows: TrunkFlows;
   readonly unwritable: UnwritablePods;
 }
@@ -59,13 +59,13 @@ type Given = BaseServices & TransportServices;
 
 export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
   const { config, live, monotonicMs, runtime } = given;
-  const peers = new Peers(mesh, runtime.wheel);
+  const messenger = new PodMessenger(mesh, runtime.wheel);
   const shards = new ShardTable(groupedShards(config));
   live.onChange(['shards', 'shardGroups'], (changed) => {
     shards.replace(groupedShards(changed));
   });
   const leaving = new LeavingPods(monotonicMs);
-  const parts = { ...given, ...buildWays(given, { leaving, mesh, peers }), mesh, peers };
+  const parts = { ...given, ...buildWays(given, { leaving, mesh, messenger }), mesh, messenger };
   const missingTables = new MissingTables(parts);
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
@@ -100,19 +100,19 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
 /** What tells how this pod reaches a server. */
 function buildWays(
   given: Given,
-  { leaving, mesh, peers }: Pick<ClusterServices, 'leaving' | 'mesh' | 'peers'>,
+  { leaving, mesh, messenger }: Pick<ClusterServices, 'leaving' | 'mesh' | 'messenger'>,
 ): Pick<
   ClusterServices,
-  'localGateways' | 'reach' | 'reachability' | 'registered' | 'registeredGateways' | 'standings'
+  'localGateways' | 'reach' | 'siteReach' | 'registered' | 'registeredGateways' | 'serviceStates'
 > {
   const { monotonicMs } = given;
-  const reachability = new Reachability(given, mesh);
-  const registered = new RegisteredServers({ mesh, monotonicMs, peers });
-  const registeredGateways = new RegisteredGateways({ ...given, mesh, peers, registered });
-  const reach = new ReachTable({ mesh, monotonicMs, peers, reachability, registeredGateways });
-  const standings = new Standings(monotonicMs);
-  const localGateways = new LocalGateways({ leaving, mesh, monotonicMs, reach, standings });
-  return { localGateways, reach, reachability, registered, registeredGateways, standings };
+  const siteReach = new SiteReach(given, mesh);
+  const registered = new RegisteredServers({ mesh, monotonicMs, messenger });
+  const registeredGateways = new RegisteredGateways({ ...given, mesh, messenger, registered });
+  const reach = new ReachTable({ mesh, monotonicMs, messenger, siteReach, registeredGateways });
+  const serviceStates = new ServiceStates(monotonicMs);
+  const localGateways = new LocalGateways({ leaving, mesh, monotonicMs, reach, serviceStates });
+  return { localGateways, reach, siteReach, registered, registeredGateways, serviceStates };
 }
 
 function groupedShards({
@@ -132,18 +132,18 @@ function handleConnectionQuestions({ endedConnections, inbox }: ClusterServices)
 }
 
 function handlePodMessages(services: Given & ClusterServices): void {
-  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable, reachability } =
+  const { addresses, inbox, leaving, messenger, reconnections, registered, stalled, unwritable, siteReach } =
     services;
   const sharing = new ReachSharing(services);
   inbox.on('accept', (from, { offerId, record, replaces }) => {
-    peers.accepted(from, offerId, replaces, record);
+    messenger.accepted(from, offerId, replaces, record);
   });
   inbox.on('decline', (from, { offerId }) => {
-    peers.declined(from, offerId);
+    messenger.declined(from, offerId);
   });
   inbox.on('addresses', (from, message) => {
     addresses.learn(from, message);
-    peers.noteLevel(from, message.level);
+    messenger.noteLevel(from, message.level);
     sharing.heard(from);
     // Only the regular announcements have a clock.
     if (message.clock) registered.repeatTo(from);
@@ -151,7 +151,7 @@ function handlePodMessages(services: Given & ClusterServices): void {
   askForRegistrations(services);
   inbox.on('registered', (from, message) => {
     // The pods beyond the WAN have a registration of their own.
-    if (reachability.isNear(from)) registered.learn(from, message);
+    if (siteReach.isNear(from)) registered.learn(from, message);
   });
   inbox.on('catchUp', (from, { question }) => {
     stalled.asked(from, question);
@@ -166,7 +166,7 @@ function handlePodMessages(services: Given & ClusterServices): void {
     services.missingTables.learn(from, areMissing);
   });
   inbox.on('standing', (from, { standing }) => {
-    services.standings.learn(from, standing);
+    services.serviceStates.learn(from, standing);
   });
   inbox.on('leaving', (from, { hasCalls }) => {
     leaving.add(from, hasCalls);

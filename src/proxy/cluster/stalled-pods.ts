@@ -3,7 +3,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';
-import type { Peers } from './pod-messenger.ts';
+import type { PodMessenger } from './pod-messenger.ts';
 
 /** How long a living pod may take to catch up, in ms. */
 const CATCH_UP_LIMIT_MS = 16_000;
@@ -25,7 +25,7 @@ interface Waiter {
 export interface StalledPodsParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
   readonly wheel: TimingWheel;
 }
@@ -107,7 +107,9 @@ export class StalledPods {
 
   /** Another pod waits for this one. */
   asked(from: string, question: number): void {
-    this.#parts.runtime.lag.afterInput(() => this.#parts.peers.send(from, { kind: 'caughtUp', question }));
+    this.#parts.runtime.lag.afterInput(() =>
+      this.#parts.messenger.send(from, { kind: 'caughtUp', question }),
+    );
   }
 
   caughtUp(pod: string, question: number): void {
@@ -117,19 +119,20 @@ export class StalledPods {
 
   /** Returns whether another round is needed. */
   #round(): boolean {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     this.#countSilence();
     const asked = new Set<string>();
     for (const waiter of [...this.#waiters]) {
       const isAlive = mesh.isAlive(waiter.pod);
       waiter.leftMs -= ROUND_MS;
       if (!this.isThere(waiter)) this.#finish(waiter, false);
-      else if (isAlive && (waiter.leftMs <= 0 || peers.isOutdated(waiter.pod))) this.#finish(waiter, true);
+      else if (isAlive && (waiter.leftMs <= 0 || messenger.isOutdated(waiter.pod)))
+        this.#finish(waiter, true);
       else if (isAlive) asked.add(waiter.pod);
     }
     // A question is lost if its stream breaks.
     const question = ++this.#questions;
-    for (const pod of asked) peers.send(pod, { kind: 'catchUp', question });
+    for (const pod of asked) messenger.send(pod, { kind: 'catchUp', question });
     return this.#silent.size > 0 || this.#waiters.size > 0;
   }
 

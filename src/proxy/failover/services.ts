@@ -1,11 +1,11 @@
 import type { Core } from '../calls/core.ts';
 import { forwardedFlow } from '../cluster/pod-messenger.ts';
-import type { InboundServices } from '../b2bua/dispatch/services.ts';
+import type { DispatchServices } from '../b2bua/dispatch/services.ts';
 import type { DiallingServices } from '../b2bua/requests/services.ts';
 import type { RehomingServices } from '../calls/rehoming/services.ts';
 import type { RelayMovesServices } from './relays/services.ts';
 import type { ReplacementServices } from './server-replacement/services.ts';
-import type { SwitchingServices } from '../calls/leg-swap/services.ts';
+import type { LegSwapServices } from '../calls/leg-swap/services.ts';
 import { CallMoves } from './call-moves/call-moves.ts';
 import { CallRecords } from './takeover/call-records.ts';
 import { CallRelease } from './takeover/call-release.ts';
@@ -16,7 +16,7 @@ import { CarriedCalls } from './takeover/carried-calls.ts';
 import { CarriedReports } from './takeover/carried-reports.ts';
 import { Drain, type NewDrain } from './handover/drain.ts';
 import { Handovers } from './handover/handovers.ts';
-import { Heirs } from './takeover/successors.ts';
+import { Successors } from './takeover/successors.ts';
 import { InheritedInvite, type InheritedInviteParts } from './takeover/inherited-invite.ts';
 import { MeshEvents } from './mesh-events.ts';
 import { MoveBrake } from './brake/move-brake.ts';
@@ -32,11 +32,11 @@ import { ScarceTargets } from './handover/scarce-targets.ts';
 import { TakeoverHistory } from './takeover/takeover-progress.ts';
 
 /** Shards and single calls that come to this pod or leave it: failovers, handovers, moves and the drain. */
-export interface TakeoverServices {
+export interface FailoverServices {
   readonly brake: MoveBrake;
   readonly callMoves: CallMoves;
   readonly handovers: Handovers;
-  readonly heirs: Heirs;
+  readonly successors: Successors;
   readonly history: TakeoverHistory;
   /** How many calls the drain has ended, because no pod could take them. */
   readonly lastCalls: { ended: number };
@@ -50,33 +50,33 @@ export interface TakeoverServices {
 
 type Given = Core &
   DiallingServices &
-  InboundServices &
+  DispatchServices &
   RehomingServices &
   RelayMovesServices &
   ReplacementServices &
-  SwitchingServices;
+  LegSwapServices;
 
-export function buildTakeover(given: Given): TakeoverServices {
+export function buildFailover(given: Given): FailoverServices {
   const { runtime, touchReport } = given;
   const moved = new MovedCalls(runtime, given);
   const history = new TakeoverHistory(touchReport);
   const callMoves = new CallMoves({ ...given, moved });
   const moveResults = new MoveResults(given);
-  const heirs = new Heirs(given);
-  const brake = new MoveBrake({ ...given, callMoves, heirs, moveResults });
+  const successors = new Successors(given);
+  const brake = new MoveBrake({ ...given, callMoves, successors, moveResults });
   const parts = {
     ...given,
     brake,
     callMoves,
-    handovers: new Handovers(runtime, { ...given, brake, changed: touchReport, heirs }),
-    heirs,
+    handovers: new Handovers(runtime, { ...given, brake, changed: touchReport, successors }),
+    successors,
     history,
     moved,
     moveResults,
     owners: buildOwnerChanges(given, moved, history),
   };
   const lastCalls = { ended: 0 };
-  const services: Given & TakeoverServices = {
+  const services: Given & FailoverServices = {
     ...parts,
     lastCalls,
     meshEvents: new MeshEvents(runtime, parts),
@@ -89,7 +89,7 @@ export function buildTakeover(given: Given): TakeoverServices {
 }
 
 function buildOwnerChanges(given: Given, moved: MovedCalls, history: TakeoverHistory): OwnerChanges {
-  const { inbox, peers, runtime } = given;
+  const { inbox, messenger, runtime } = given;
   const owned: OwnedShards = new Map();
   const callRelease = new CallRelease(runtime, { ...given, moved });
   const callTakeover = new CallTakeover(runtime, { ...given, moved, owned });
@@ -110,7 +110,7 @@ function buildOwnerChanges(given: Given, moved: MovedCalls, history: TakeoverHis
   const reports = new CarriedReports(runtime, { ...parts, owners });
   const carried = new CarriedCalls(runtime, { ...given, take: reports.take.bind(reports) });
   inbox.on('carried', (from, { mayHaveEnded, record }) => {
-    reports.take(record, mayHaveEnded, (id) => peers.send(from, { kind: 'carriedTaken', id }));
+    reports.take(record, mayHaveEnded, (id) => messenger.send(from, { kind: 'carriedTaken', id }));
   });
   inbox.on('carriedTaken', (_from, { id }) => {
     carried.confirmed(id);
@@ -119,8 +119,8 @@ function buildOwnerChanges(given: Given, moved: MovedCalls, history: TakeoverHis
   return owners;
 }
 
-function handlePodMessages(services: Given & TakeoverServices): void {
-  const { dispatcher, inbox, mesh, owners, peers } = services;
+function handlePodMessages(services: Given & FailoverServices): void {
+  const { dispatcher, inbox, mesh, owners, messenger } = services;
   const notices = new MoveNotices(services);
   const pendingLegs = new PendingLegs(services);
   inbox.on('handle', (from, message, isExpired) => {
@@ -147,6 +147,6 @@ function handlePodMessages(services: Given & TakeoverServices): void {
     returnCall(services, id, from);
   });
   inbox.on('needed', (from, { offerId }) => {
-    peers.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });
+    messenger.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });
   });
 }

@@ -1,8 +1,8 @@
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
@@ -24,8 +24,8 @@ const VERBATIM: RelayProtocol<Pick<RelayCommand, 'ping' | 'text'>, string> = {
 export interface GatewayChannelParts {
   /** The channel to the relays that this pod reaches. */
   readonly direct: RelayChannel;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly wheel: TimingWheel;
 }
 
@@ -57,7 +57,7 @@ export class GatewayChannel implements RelayChannel {
     settled: RelaySettled<Reply>,
   ): void {
     const { address, port } = relay;
-    if (this.#parts.reachability.to(relay) === 'send') {
+    if (this.#parts.siteReach.to(relay) === 'send') {
       this.#parts.direct.ask(relay, protocol, command, settled);
       return;
     }
@@ -70,10 +70,10 @@ export class GatewayChannel implements RelayChannel {
 
   /** Another pod has a command for a relay that it does not reach. */
   pass(from: string, { address, port, question, ...texts }: RelayCommand): void {
-    const { direct, peers } = this.#parts;
+    const { direct, messenger } = this.#parts;
     const reply: RelaySettled<string> = (text, wasWorking = false) => {
       this.#passed--;
-      peers.send(from, { kind: 'relayReply', question, text, wasWorking });
+      messenger.send(from, { kind: 'relayReply', question, text, wasWorking });
     };
     if (++this.#passed > MAX_PASSED) reply(undefined);
     else direct.ask({ address, port }, VERBATIM, texts, reply);
@@ -94,10 +94,10 @@ export class GatewayChannel implements RelayChannel {
     command: Omit<RelayCommand, 'question'>,
     settle: OpenCommand['settle'],
   ): void {
-    const { peers, reachability } = this.#parts;
+    const { messenger, siteReach } = this.#parts;
     const question = ++this.#questions;
     const message = { kind: 'relayCommand', question, ...command } as const;
-    const pod = reachability.podsAt(relay).find((each) => peers.send(each, message));
+    const pod = siteReach.podsAt(relay).find((each) => messenger.send(each, message));
     if (pod === undefined) this.#parts.wheel.set(0, settle);
     else this.#open.open(question, { limitMs: REPLY_MS, pod, settle });
   }

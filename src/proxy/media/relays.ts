@@ -7,7 +7,7 @@ import { NO_SITE, type Place } from '../../policy/sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { WatchedNames } from '../transport/dns/watched-names.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
@@ -51,7 +51,7 @@ export interface MediaRelayParts {
   readonly client: RelayChannel;
   readonly hostNames: WatchedNames;
   readonly listeners: Pick<Listeners, 'isExternal'>;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly remoteRelays: RemoteRelays;
   readonly sites: Sites;
   readonly touchReport: () => void;
@@ -262,14 +262,14 @@ export class MediaRelays {
   /** Whether the relay of a call is in a drained site, in which no endpoint needs it. */
   isLeftBehind(record: DialogRecord): boolean {
     const { media } = record;
-    if (!media || !this.#parts.reachability.isDrained(media)) return false;
+    if (!media || !this.#parts.siteReach.isDrained(media)) return false;
     return this.isRemote(relayOf(media)) && this.#siteNeededBy(record) !== media.site;
   }
 
   /** The other site in whose private network an endpoint of a call is; undefined if there is none. */
   #siteNeededBy({ legs }: DialogRecord): string | undefined {
-    const { sites, reachability } = this.#parts;
-    return sites.exist ? legs.find((leg) => reachability.to(leg) !== 'send')?.site : undefined;
+    const { sites, siteReach } = this.#parts;
+    return sites.exist ? legs.find((leg) => siteReach.to(leg) !== 'send')?.site : undefined;
   }
 
   /** The session of a call at a relay, as its record has it. */
@@ -305,7 +305,7 @@ export class MediaRelays {
 
   /** Calls `action` when the site of a relay is heard again, if it is silent now. */
   afterSilence(relay: RelayAddress, action: () => void): void {
-    if (this.#parts.reachability.isPartitioned(relay)) this.#parts.remoteRelays.postpone(relay, action);
+    if (this.#parts.siteReach.isPartitioned(relay)) this.#parts.remoteRelays.postpone(relay, action);
   }
 
   /** The external address of a relay's node; undefined if there is none. */

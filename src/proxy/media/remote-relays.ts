@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
-import type { Reachability } from '../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */
@@ -13,8 +13,8 @@ const POSTPONED = { most: 20_000, perRound: 100 };
 
 export interface RemoteRelaysParts {
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly sites: Sites;
 }
 
@@ -54,9 +54,9 @@ export class RemoteRelays {
 
   /** To be called after each round of pings, with the working relays of this site. */
   round(notes: RelayNote[]): void {
-    const { mesh, peers, sites, reachability } = this.#parts;
+    const { mesh, messenger, sites, siteReach } = this.#parts;
     const states = sites.all
-      .map((site) => [reachability.isGone({ site }), reachability.isDrained({ site })])
+      .map((site) => [siteReach.isGone({ site }), siteReach.isDrained({ site })])
       .join();
     if (states !== this.#states) this.#changes++;
     this.#states = states;
@@ -64,14 +64,14 @@ export class RemoteRelays {
     this.#catchUp();
     if (this.#rounds++ % REPEAT_ROUNDS !== 0 && isDeepStrictEqual(notes, this.#sent)) return;
     this.#sent = notes;
-    for (const pod of reachability.remotePods()) peers.send(pod, { kind: 'relays', notes });
+    for (const pod of siteReach.remotePods()) messenger.send(pod, { kind: 'relays', notes });
   }
 
   /** Whether a relay of another site works. A short silence of the site changes nothing; undefined if no pod there can say it. */
   works(target: string, relay: RelayAddress): boolean | undefined {
-    const { reachability } = this.#parts;
-    if (reachability.isPartitioned(relay)) return reachability.isGone(relay) ? undefined : true;
-    const pods = reachability.podsAt(relay);
+    const { siteReach } = this.#parts;
+    if (siteReach.isPartitioned(relay)) return siteReach.isGone(relay) ? undefined : true;
+    const pods = siteReach.podsAt(relay);
     if (pods.length === 0) return undefined;
     return !pods.some((pod) => this.#heard.has(pod)) || this.find(target, relay) !== undefined;
   }
@@ -89,14 +89,14 @@ export class RemoteRelays {
   /** The notes of a pod show that its stream is open again. */
   #catchUp(): void {
     for (const [site, commands] of this.#postponed) {
-      if (!this.#parts.reachability.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;
+      if (!this.#parts.siteReach.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;
       for (const command of commands.splice(0, POSTPONED.perRound)) command();
       if (commands.length === 0) this.#postponed.delete(site);
     }
   }
 
   #notesOf(site: string, target: string): RelayNote[] {
-    const notes = this.#parts.reachability.podsAt({ site }).flatMap((pod) => this.#heard.get(pod) ?? []);
+    const notes = this.#parts.siteReach.podsAt({ site }).flatMap((pod) => this.#heard.get(pod) ?? []);
     return notes.filter((note) => note.target === target);
   }
 }

@@ -35,7 +35,7 @@ export function buildMedia(given: Given, direct: RelayChannel): MediaServices {
     relays.replace(live.current.targets);
   };
   live.onChange(['targets'], replace);
-  given.reachability.onChange(replace);
+  given.siteReach.onChange(replace);
   const media = new MediaSessions(runtime, { ...given, relays });
   const livePackets = new LivePackets(media.commands, runtime.monotonicMs);
   const audioChecks = new AudioChecks(media.commands, runtime.wheel);

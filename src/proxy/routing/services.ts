@@ -3,7 +3,7 @@ import { TimeSlices } from '../../runtime/time-slices.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { BaseServices } from '../base/services.ts';
 import type { ClusterServices } from '../cluster/services.ts';
-import type { PhonesServices } from './location/services.ts';
+import type { LocationServices } from './location/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { Balancer } from './balancer/balancer.ts';
@@ -18,7 +18,7 @@ import { TargetRegistrations } from './trunk-registration/target-registrations.t
 import { Targets } from './targets/targets.ts';
 
 /** Where requests go: routes, targets and next hops, and what the pod needs to be known at a target. */
-export interface RoutesServices {
+export interface RoutingServices {
   readonly balancer: Balancer;
   readonly challenges: Challenges;
   readonly credentials: Credentials;
@@ -31,10 +31,10 @@ export interface RoutesServices {
   readonly targets: Targets;
 }
 
-type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices & PhonesServices;
+type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices & LocationServices;
 
-export function buildRoutes(given: Given): RoutesServices {
-  const { config, inbox, monotonicMs, peers, runtime, targetHosts } = given;
+export function buildRouting(given: Given): RoutingServices {
+  const { config, inbox, monotonicMs, messenger, runtime, targetHosts } = given;
   const credentials = new Credentials(runtime, config.targets, targetHosts);
   const nextHops = new NextHops(given);
   const targets = new Targets(runtime, given);
@@ -43,9 +43,9 @@ export function buildRoutes(given: Given): RoutesServices {
   const keyPlaces = new KeyPlaces(servers, monotonicMs);
   const balancer = new Balancer({ ...given, keyPlaces, servers });
   const parts = { ...given, balancer, credentials, keyPlaces, nextHops, servers, targets };
-  const services: Given & RoutesServices = {
+  const services: Given & RoutingServices = {
     ...parts,
-    challenges: new Challenges(peers, monotonicMs),
+    challenges: new Challenges(messenger, monotonicMs),
     destinations: new Destinations(parts),
     routes: new RouteTable(
       config,
@@ -68,7 +68,7 @@ export function buildRoutes(given: Given): RoutesServices {
 }
 
 /** A name whose servers do not answer is looked up again. */
-function followSilence({ servers, targetHosts, transactions }: Given & RoutesServices): void {
+function followSilence({ servers, targetHosts, transactions }: Given & RoutingServices): void {
   transactions.silent.onSilence(({ address }) => {
     targetHosts.noteSilence(address);
   });
@@ -77,7 +77,7 @@ function followSilence({ servers, targetHosts, transactions }: Given & RoutesSer
   });
 }
 
-function followReach({ live, mesh, reach, servers }: Given & RoutesServices): void {
+function followReach({ live, mesh, reach, servers }: Given & RoutingServices): void {
   const resume = servers.probes.resumeChecks.bind(servers.probes);
   mesh.onAlive(resume);
   live.onChange(['rehoming'], resume);
@@ -86,7 +86,7 @@ function followReach({ live, mesh, reach, servers }: Given & RoutesServices): vo
   });
 }
 
-function followRegistrations(services: Given & RoutesServices): void {
+function followRegistrations(services: Given & RoutingServices): void {
   const { knownTargets, mesh, registered, servers, targetRegistrations } = services;
   mesh.onDeath(targetRegistrations.update.bind(targetRegistrations));
   registered.onNewHolder((target) => {
@@ -100,8 +100,8 @@ function followRegistrations(services: Given & RoutesServices): void {
   });
 }
 
-function followConfig(services: Given & RoutesServices): void {
-  const { credentials, live, routes, runtime, targetRegistrations, targets, reachability } = services;
+function followConfig(services: Given & RoutingServices): void {
+  const { credentials, live, routes, runtime, targetRegistrations, targets, siteReach } = services;
   const slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   function* replaceRouting(routing: Pick<ProxyConfig, 'routes' | 'servers' | 'targets'>): Steps<void> {
     yield* routes.replaceInSteps(routing);
@@ -114,7 +114,7 @@ function followConfig(services: Given & RoutesServices): void {
     targets.replace(live.current);
   };
   live.onChange(['servers'], relist);
-  reachability.onChange(relist);
+  siteReach.onChange(relist);
   live.follow(['servers'], ({ servers }) => {
     targets.servers.setCordoned(servers?.cordoned ?? []);
   });

@@ -11,7 +11,7 @@ import type { SipConnections } from '../transport/sockets.ts';
 import type { ClientHandle } from './handles.ts';
 import { acceptsInvite } from './responses.ts';
 import { isWithoutResponse, type Running, type Transmitter } from './running.ts';
-import { TcpTrials } from './tcp-probes.ts';
+import { TcpProbes } from './tcp-probes.ts';
 
 /** The longest request that leaves over UDP without trying TCP, in bytes (RFC 3261 §18.1.1). */
 const MAX_DATAGRAM_BYTES = 1_300;
@@ -30,14 +30,14 @@ export interface LargeRequestsParts {
 export class LargeRequests {
   readonly #send: Send;
   readonly #parts: LargeRequestsParts;
-  readonly #trials: TcpTrials;
+  readonly #tcpProbes: TcpProbes;
   /** The INVITEs that have got a 2xx over TCP. */
   readonly #accepted = new RecentIds(MAX_INVITES);
 
   constructor(parts: LargeRequestsParts, send: Send) {
     this.#send = send;
     this.#parts = parts;
-    this.#trials = new TcpTrials(parts.runtime, parts.connections);
+    this.#tcpProbes = new TcpProbes(parts.runtime, parts.connections);
   }
 
   /** What sends the request of a new transaction; undefined if it simply takes its flow. */
@@ -51,7 +51,7 @@ export class LargeRequests {
     }
     return new LargeRequest(running, handle, {
       tcp,
-      trials: this.#trials,
+      tcpProbes: this.#tcpProbes,
       send: this.#send,
       taken: this.#count.bind(this),
       answered: (response) => {
@@ -71,7 +71,7 @@ export class LargeRequests {
       send(flow);
       return;
     }
-    this.#trials.ask(tcp, (hasTcp) => {
+    this.#tcpProbes.ask(tcp, (hasTcp) => {
       send(hasTcp ? tcp : flow);
     });
   }
@@ -105,7 +105,7 @@ export class LargeRequests {
 /** What a `LargeRequest` works with, and what it reports. */
 interface Detour {
   readonly tcp: Flow;
-  readonly trials: TcpTrials;
+  readonly tcpProbes: TcpProbes;
   readonly send: Send;
   /** The request takes a flow for the first time. */
   readonly taken: (request: string, flow: Flow) => void;
@@ -133,12 +133,12 @@ class LargeRequest implements Transmitter {
   }
 
   transmit(failed: () => void): void {
-    const { tcp, trials } = this.#detour;
+    const { tcp, tcpProbes } = this.#detour;
     const isOverTcp = this.#handle.flow === tcp;
     if (!isWithoutResponse(this.#running.handle)) {
       if (!isOverTcp) this.#take(this.#udp, failed);
     } else if (this.#taken.has(tcp)) {
-      if (isOverTcp) trials.noteSilence(tcp);
+      if (isOverTcp) tcpProbes.noteSilence(tcp);
       this.#take(this.#udp, failed);
     } else if (!this.#isWaiting) {
       this.#ask(failed);
@@ -146,28 +146,28 @@ class LargeRequest implements Transmitter {
   }
 
   receive(response: SipMessage): void {
-    const { answered, tcp, trials } = this.#detour;
+    const { answered, tcp, tcpProbes } = this.#detour;
     if (response.via?.transport !== 'TCP' || !this.#taken.has(tcp)) return;
-    trials.noteAnswer(tcp);
+    tcpProbes.noteAnswer(tcp);
     this.#follow(tcp);
     answered(response);
   }
 
   /** The datagram leaves by itself, as the next path of the flow over TCP. */
   unsent(): boolean {
-    const { tcp, trials } = this.#detour;
+    const { tcp, tcpProbes } = this.#detour;
     if (this.#handle.flow === tcp) {
-      trials.noteSilence(tcp);
+      tcpProbes.noteSilence(tcp);
       this.#follow(this.#udp);
     }
     return this.#taken.has(tcp);
   }
 
   #ask(failed: () => void): void {
-    const { tcp, trials } = this.#detour;
+    const { tcp, tcpProbes } = this.#detour;
     let hasWaited = false;
     this.#isWaiting = true;
-    trials.ask(tcp, (hasTcp) => {
+    tcpProbes.ask(tcp, (hasTcp) => {
       this.#isWaiting = false;
       if (hasWaited && !this.#isStillDue) return;
       // A connection that breaks is silent, too.

@@ -5,7 +5,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Gateways } from '../cluster/reach/gateways.ts';
 import type { LocalGateways } from '../cluster/reach/local-gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { ReachTable } from '../cluster/reach/reach-table.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Flow, Send } from '../transport/flow.ts';
@@ -18,7 +18,7 @@ export interface SendParts {
   readonly listeners: Listeners;
   readonly localGateways: LocalGateways;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reach: ReachTable;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
@@ -50,7 +50,7 @@ function sendWithinSite(parts: SendParts, flow: Flow, text: string): boolean {
     reach.judged.size > 0 ||
     way !== undefined ||
     (via !== undefined && gateways.registered.accounts.size > 0);
-  if (mayNeedGateway && sendThroughNeighbour(parts, flow, text)) return true;
+  if (mayNeedGateway && sendThroughSitePod(parts, flow, text)) return true;
   return via !== undefined && sendThroughPod(parts, via, flow, text);
 }
 
@@ -62,8 +62,8 @@ function isBoundElsewhere(flow: Flow, self: string): boolean {
  * Sends through a pod of this site that has registered at the server or has a better path to it, if need be with the Contact of that pod. The Via stays, so a transaction can
  * change its way at any retransmission. False if the message takes its usual way.
  */
-function sendThroughNeighbour(
-  { gateways, listeners, localGateways, mesh, peers }: SendParts,
+function sendThroughSitePod(
+  { gateways, listeners, localGateways, mesh, messenger }: SendParts,
   given: Flow,
   text: string,
 ): boolean {
@@ -72,31 +72,37 @@ function sendThroughNeighbour(
   const { listener, transport, via = mesh.pod } = flow;
   if (via === mesh.pod) {
     const second = isResponse ? localGateways.forResponse(flow) : undefined;
-    if (second !== undefined) peers.emit(second, flow, text);
+    if (second !== undefined) messenger.emit(second, flow, text);
     return false;
   }
   if (!mesh.isAlive(via)) return false;
-  if (flow.way === 'transit') return peers.emit(via, flow, text, { written: GATEWAY_HOST, mayConnect: true });
+  if (flow.way === 'transit')
+    return messenger.emit(via, flow, text, { written: GATEWAY_HOST, mayConnect: true });
   if (!localGateways.isMissed(flow) && !gateways.registered.leadsThroughGateway(flow)) return false;
   const written = withGatewayContact(text, listeners.hop(listener, transport));
-  return peers.emit(via, flow, written.text, {
+  return messenger.emit(via, flow, written.text, {
     written: written.hostPort,
     mayConnect: flow.way === 'detour',
   });
 }
 
 /** False if this pod has to send the message itself. A datagram need not wait for a pod that has stalled. */
-function sendThroughPod({ mesh, peers, stalled }: SendParts, via: string, flow: Flow, text: string): boolean {
+function sendThroughPod(
+  { mesh, messenger, stalled }: SendParts,
+  via: string,
+  flow: Flow,
+  text: string,
+): boolean {
   if (via === mesh.pod) return false;
-  if (flow.transport !== 'UDP' || !stalled.has(via)) return peers.emit(via, flow, text);
+  if (flow.transport !== 'UDP' || !stalled.has(via)) return messenger.emit(via, flow, text);
   // That pod would handle its request again unless it sees the final response.
-  if (/^SIP\/2.0 [2-6]/.test(text)) peers.emit(via, flow, text);
+  if (/^SIP\/2.0 [2-6]/.test(text)) messenger.emit(via, flow, text);
   return false;
 }
 
 /** The same address may be that of a stranger in this site, so no socket of this pod will do (protocol §11). False if sending has failed. */
 function sendThroughGateway(
-  { gateways, listeners, mesh, peers, runtime }: SendParts,
+  { gateways, listeners, mesh, messenger, runtime }: SendParts,
   flow: Flow,
   text: string,
 ): boolean {
@@ -105,7 +111,7 @@ function sendThroughGateway(
   const written = hop?.sentBy ?? '';
   const mayConnect = !isBound(flow) && flow.site !== undefined;
   const isAlive = mesh.isAlive(via);
-  if (isAlive && peers.emit(via, flow, forGateway(text, hop), { written, mayConnect })) return true;
+  if (isAlive && messenger.emit(via, flow, forGateway(text, hop), { written, mayConnect })) return true;
   if (!isBound(flow)) runtime.metrics.drops.inc({ reason: 'other_site' });
   // A datagram is repeated, and the stream to that pod may be back by then.
   return isAlive && transport === 'UDP' && !isBound(flow);

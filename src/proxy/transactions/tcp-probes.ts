@@ -14,17 +14,17 @@ const MAX_PEERS = 10_000;
 type Use = (hasTcp: boolean) => void;
 
 /** A peer that is not known to have TCP. */
-interface Trial {
+interface Probe {
   /** The requests that wait for the connection; undefined once it is late or has failed. */
   waiting: Use[] | undefined;
   readonly untilMs: number;
 }
 
 /** Finds out which peers that are reached over UDP take TCP at the same port. */
-export class TcpTrials {
+export class TcpProbes {
   readonly #runtime: Runtime;
   readonly #connections: SipConnections;
-  readonly #trials = new BoundedMap<string, Trial>({ count: MAX_PEERS });
+  readonly #tcpProbes = new BoundedMap<string, Probe>({ count: MAX_PEERS });
 
   constructor(runtime: Runtime, connections: SipConnections) {
     this.#runtime = runtime;
@@ -33,9 +33,9 @@ export class TcpTrials {
 
   /** Tells `use` whether a request can take this flow over TCP: at once, unless a connection has to be tried first. A gateway tries with the request itself. */
   ask(flow: Flow, use: Use): void {
-    const trial = this.#trials.get(keyOf(flow));
-    if (trial?.waiting) trial.waiting.push(use);
-    else if (trial && trial.untilMs > this.#runtime.monotonicMs()) use(false);
+    const probe = this.#tcpProbes.get(keyOf(flow));
+    if (probe?.waiting) probe.waiting.push(use);
+    else if (probe && probe.untilMs > this.#runtime.monotonicMs()) use(false);
     else if (flow.via !== undefined || this.#connections.hasConnection(flow)) use(true);
     else this.#try(flow, use);
   }
@@ -47,26 +47,26 @@ export class TcpTrials {
 
   /** A request over the connection has got a response, however late. */
   noteAnswer(flow: Flow): void {
-    this.#trials.delete(keyOf(flow));
+    this.#tcpProbes.delete(keyOf(flow));
   }
 
   #try(flow: Flow, use: Use): void {
-    const trial = this.#note(flow, [use]);
+    const probe = this.#note(flow, [use]);
     const settle = (hasTcp: boolean): void => {
-      const { waiting = [] } = trial;
+      const { waiting = [] } = probe;
       patience.stop();
-      trial.waiting = undefined;
-      if (hasTcp) this.#trials.delete(keyOf(flow));
+      probe.waiting = undefined;
+      if (hasTcp) this.#tcpProbes.delete(keyOf(flow));
       for (const each of waiting) each(hasTcp);
     };
     const patience = new SilenceTimer(this.#runtime, PATIENCE_MS, settle.bind(undefined, false));
     this.#connections.open(flow, settle);
   }
 
-  #note(flow: Flow, waiting: Use[] | undefined): Trial {
-    const trial = { waiting, untilMs: this.#runtime.monotonicMs() + REMEMBERED_MS };
-    this.#trials.set(keyOf(flow), trial);
-    return trial;
+  #note(flow: Flow, waiting: Use[] | undefined): Probe {
+    const probe = { waiting, untilMs: this.#runtime.monotonicMs() + REMEMBERED_MS };
+    this.#tcpProbes.set(keyOf(flow), probe);
+    return probe;
   }
 }
 

@@ -37,9 +37,9 @@ export function leaveFacts(pod: PodView, departure: Departure, world: World, cau
     state: SET_ASIDE.includes(cause) ? 'aside' : ownState(pod, departure, world),
     calls: keptCalls(pod, world),
     ...targetFacts(pod),
-    others: [...standingsOf(world)]
+    others: [...statesOf(world)]
       .filter(([other]) => other !== pod)
-      .map(([other, standing]) => withCause(other, standing, causeOf(other), world)),
+      .map(([other, facts]) => withCause(other, facts, causeOf(other), world)),
     replicas: world.spec.replicas,
     quorum: quorumFor(pod, departure, world),
     whyUnprotected: whyUnsettled(world) ?? (departure === 'eviction' ? whyUncovered(world) : undefined),
@@ -119,7 +119,7 @@ function faltersWithOthers(pod: PodView, world: World): boolean {
 }
 
 /** The living pods, as long as none of them is drained. */
-const standingsOf = memoised((world: World): ReadonlyMap<PodView, OtherPod> => {
+const statesOf = memoised((world: World): ReadonlyMap<PodView, OtherPod> => {
   const unproven = unprovenPods(world);
   return new Map(
     presentPods(world).map((pod): [PodView, OtherPod] => {
@@ -131,10 +131,10 @@ const standingsOf = memoised((world: World): ReadonlyMap<PodView, OtherPod> => {
   );
 });
 
-function withCause(pod: PodView, standing: OtherPod, cause: MoveCause | undefined, world: World): OtherPod {
+function withCause(pod: PodView, facts: OtherPod, cause: MoveCause | undefined, world: World): OtherPod {
   const { name, terminating } = pod;
   if (terminating) return { name, state: 'leaving' };
-  if (!isVoluntary(cause)) return standing;
+  if (!isVoluntary(cause)) return facts;
   if (SET_ASIDE.includes(cause)) return { name, state: 'aside' };
   const isLeft = cause === 'NodeCordoned' && lacksRoom(world) && shardsOn(pod, world) === 0;
   return { name, state: 'leaving', detail: isLeft ? ' and is waiting for its eviction' : undefined };

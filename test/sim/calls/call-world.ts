@@ -129,8 +129,8 @@ export class CallWorld {
   /** Lets all calls end, and judges them. */
   async finish(): Promise<Violation[]> {
     await this.settle(() => this.people.areDone);
-    const { middleboxes, neighbours, strays, tap, wire } = this.sip;
-    return judge(wire, this.cdrs, { farms: middleboxes?.farms, neighbours, strays, tap });
+    const { middleboxes, sitePods, strays, tap, wire } = this.sip;
+    return judge(wire, this.cdrs, { farms: middleboxes?.farms, sitePods, strays, tap });
   }
 
   /** Runs until the endpoints `areDone`, and the pods have no calls. */

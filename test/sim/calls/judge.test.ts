@@ -60,8 +60,8 @@ describe('an endpoint that is no end of the call', () => {
   const atStranger = (entry: WireEntry): WireEntry => ({ ...denied(entry), endpoint: stranger });
   const withCopy = (): WireEntry[] =>
     wire.flatMap((entry) => (isDigitAtPbx(entry) ? [entry, atStranger(entry)] : entry));
-  const rulesFor = (entries: WireEntry[], neighbours: string[] = []): string[] =>
-    judge(entries, [cdr], { neighbours }).map(({ rule }) => rule);
+  const rulesFor = (entries: WireEntry[], sitePods: string[] = []): string[] =>
+    judge(entries, [cdr], { sitePods }).map(({ rule }) => rule);
 
   it('may deny a copy of a request, if the pod ignores that', () => {
     expect(rulesFor(withCopy())).toEqual([]);

@@ -11,7 +11,7 @@ const levelOf = ({ isNote, kind, severity }) =>
 
 /** A pod stops after it has told the others. */
 async function stop(world, name) {
-  world.proxy(name).pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
+  world.proxy(name).pod.messenger.broadcast({ kind: 'leaving', hasCalls: false });
   await world.run(100);
   world.world.node(name).crash();
   await world.run(6_000);

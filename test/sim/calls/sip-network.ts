@@ -70,7 +70,7 @@ export class SipNetwork {
   /** Datagrams that were sent to a private address of another site, and so have reached a stranger. */
   readonly strays: WireEntry[] = [];
   /** The endpoints of accounts that take part in no call. */
-  readonly neighbours: string[] = [];
+  readonly sitePods: string[] = [];
   /** The sites that nobody outside reaches. */
   readonly offline: Set<string> = new Set();
   /** The pods that reach no endpoint, and "pod endpoint" for a single path. Both directions are lost. */

@@ -61,7 +61,7 @@ async function lastCdrsOf(run: CallWorld, pods: string, gapMs: number): Promise<
   const counts: number[] = [];
   for (const name of pods) {
     for (const each of pods.slice(counts.length))
-      run.proxy(each).pod.peers.broadcast({ kind: 'leaving', hasCalls: false });
+      run.proxy(each).pod.messenger.broadcast({ kind: 'leaving', hasCalls: false });
     await run.run(100);
     const copies = run.world.node(name).mesh.journal.copies(CDR_PREFIX);
     counts.push(run.proxy(name).pod.lastCdrs.find(copies).length);

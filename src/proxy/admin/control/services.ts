@@ -3,8 +3,8 @@ import type { AdminServices } from '../services.ts';
 import type { PodKeys } from '../../base/keys.ts';
 import type { Core } from '../../calls/core.ts';
 import type { NumbersServices } from '../../routing/numbers/services.ts';
-import type { SteeringServices } from '../../failover/orders/services.ts';
-import type { TakeoverServices } from '../../failover/services.ts';
+import type { OrderServices } from '../../failover/orders/services.ts';
+import type { FailoverServices } from '../../failover/services.ts';
 import type { PodNetwork } from '../../transport/pod-network.ts';
 import { Control } from './control.ts';
 import type { ReportFeed } from './control-reports.ts';
@@ -24,7 +24,7 @@ export interface ControlledProcess {
   readonly saved: SavedState;
 }
 
-type Given = Core & SteeringServices & TakeoverServices;
+type Given = Core & OrderServices & FailoverServices;
 
 /** The API through which an operator configures and observes the pod; undefined if the config has none. */
 export function buildControl(

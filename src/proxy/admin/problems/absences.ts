@@ -3,7 +3,7 @@ import { sumOf } from '../../../common/sum.ts';
 import type { MemberReport } from '../../../mesh/protocol/index.ts';
 import type { Core } from '../../calls/core.ts';
 import { REPLACEMENT_MS } from '../../cluster/leaving-pods.ts';
-import type { TakeoverServices } from '../../failover/services.ts';
+import type { FailoverServices } from '../../failover/services.ts';
 
 /** Pods get new names, so most that have died never return. */
 const MAX_DEATHS = 256;
@@ -11,7 +11,7 @@ const MAX_DEATHS = 256;
 const EARLY_MS = 1_000;
 
 export type AbsencesParts = Pick<Core, 'config' | 'leaving' | 'mesh' | 'runtime'> &
-  Pick<TakeoverServices, 'history'>;
+  Pick<FailoverServices, 'history'>;
 
 /** What this pod knows about the pods that are down. */
 export class Absences {

@@ -25,7 +25,7 @@ type Given = Pick<
   | 'diagnoses'
   | 'floatingAddresses'
   | 'live'
-  | 'reachability'
+  | 'siteReach'
   | 'relays'
   | 'runtime'
   | 'sharedFacts'
@@ -34,7 +34,7 @@ type Given = Pick<
 
 /** The problems that show only when the facts of all pods are added up or compared. */
 export function clusterProblems(given: Given): ProblemSource {
-  const { cdrQueue, diagnoses, live, reachability, relays, runtime, sharedFacts, targets } = given;
+  const { cdrQueue, diagnoses, live, siteReach, relays, runtime, sharedFacts, targets } = given;
   if (live.current.role === 'witness') return () => [];
   let settings: PodFacts['settings'] = [];
   // An operator knows which pods have its settings, and whether a rollout explains that.
@@ -63,7 +63,7 @@ export function clusterProblems(given: Given): ProblemSource {
       ...callProblems(counts, { counts: diagnoses.counts, relays, targets }),
       ...refusalProblems(counts, diagnoses.counts, runtime.clock.read().systemMs),
       ...wrongClocks(all),
-      ...otherSettings(all.filter(({ pod, version }) => version === VERSION && reachability.isNear(pod))),
+      ...otherSettings(all.filter(({ pod, version }) => version === VERSION && siteReach.isNear(pod))),
     ];
   };
 }

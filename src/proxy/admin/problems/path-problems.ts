@@ -3,14 +3,14 @@ import type { Level } from '../../../schema/reports/problem-kinds.ts';
 import type { Core } from '../../calls/core.ts';
 import type { ReachRow } from '../../cluster/reach/reach-table.ts';
 import { inabilityOf } from '../../routing/health/inability.ts';
-import type { TakeoverServices } from '../../failover/services.ts';
+import type { FailoverServices } from '../../failover/services.ts';
 import { atLevel, type Finding } from './problem-list.ts';
 
 /** A target has no calls if the last one ended this long ago, in ms. The level must not change with each call. */
 const IDLE_MS = 300_000;
 
-type Parts = Pick<Core, 'leaving' | 'listeners' | 'mesh' | 'reach' | 'standings'> &
-  Pick<TakeoverServices, 'scarceTargets'>;
+type Parts = Pick<Core, 'leaving' | 'listeners' | 'mesh' | 'reach' | 'serviceStates'> &
+  Pick<FailoverServices, 'scarceTargets'>;
 
 /** What this pod cannot reach, although other pods can. */
 export function pathProblems(parts: Parts): Finding[] {
@@ -32,12 +32,12 @@ export function pathProblems(parts: Parts): Finding[] {
 /** With two other pods that have the path, one of them may fail. A pod that is being replaced counts as one of them. */
 function levelOf(
   { dependency, key }: ReachRow,
-  { leaving, mesh, reach, scarceTargets, standings }: Parts,
+  { leaving, mesh, reach, scarceTargets, serviceStates }: Parts,
 ): Level {
   const target = dependency.flow?.target;
   const isIdle = target !== undefined && !scarceTargets.wasUsed(target, IDLE_MS);
-  if (isIdle) return standings.reason === undefined ? 'note' : 'warning';
-  const having = reach.neighbours.filter(
+  if (isIdle) return serviceStates.reason === undefined ? 'note' : 'warning';
+  const having = reach.sitePods.filter(
     (pod) => pod !== dependency.name && reach.entryOf(pod, key)?.isBroken !== true,
   );
   const replaced = mesh
@@ -53,8 +53,8 @@ function evidenceOf({ last, verdict }: ReachRow): string {
     : '';
 }
 
-function reactionTo(row: ReachRow, { reach, standings }: Parts): string {
-  if (standings.reason !== undefined) return 'it has stepped back';
+function reactionTo(row: ReachRow, { reach, serviceStates }: Parts): string {
+  if (serviceStates.reason !== undefined) return 'it has stepped back';
   if (row.dependency.kind === 'pod') return 'it stays in service';
   return `calls that need it go through ${reach.betterPods(row).map(podNameOf).sort().join(' or ')}`;
 }

@@ -6,14 +6,14 @@ import { podNameOf } from '../../../schema/base/member-id.ts';
 import type { Severity } from '../../../schema/reports/problem-kinds.ts';
 import { WAIT_REASONS } from '../../../schema/status/wait-reasons.ts';
 import type { AccountFiles } from '../../b2bua/registrar/account-files.ts';
-import type { AccountServices } from '../../b2bua/registrar/services.ts';
+import type { RegistrarServices } from '../../b2bua/registrar/services.ts';
 import type { AdmissionServices } from '../../b2bua/admission/services.ts';
 import type { PodKeys } from '../../base/keys.ts';
 import type { Core } from '../../calls/core.ts';
 import type { NumbersServices } from '../../routing/numbers/services.ts';
 import type { RehomingServices } from '../../calls/rehoming/services.ts';
 import type { RelayMovesServices } from '../../failover/relays/services.ts';
-import type { TakeoverServices } from '../../failover/services.ts';
+import type { FailoverServices } from '../../failover/services.ts';
 import type { PodNetwork } from '../../transport/pod-network.ts';
 import { Absences } from './absences.ts';
 import { clusterProblems } from './cluster-problems.ts';
@@ -49,11 +49,11 @@ export interface WatchedProcess {
 
 export function buildProblems(
   given: Core &
-    AccountServices &
+    RegistrarServices &
     AdmissionServices &
     RehomingServices &
     RelayMovesServices &
-    Pick<TakeoverServices, 'brake' | 'history' | 'lastCalls' | 'scarceTargets'> & {
+    Pick<FailoverServices, 'brake' | 'history' | 'lastCalls' | 'scarceTargets'> & {
       readonly departure: { readonly cordonWait: Wait | undefined };
     },
   { accountFiles, keys, network, node, numbers, voterFile }: WatchedProcess,

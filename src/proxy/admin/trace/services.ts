@@ -9,12 +9,12 @@ const DEFAULT_BYTES = 16 * 1024 * 1024;
 const DEFAULT_PART = 1 / 4;
 
 /** The messages and decisions of this pod, for traces. */
-export interface CaptureServices {
+export interface TraceServices {
   readonly events: CapturedEvents;
   readonly traces: TraceReports;
 }
 
-export function buildCapture(given: Core): CaptureServices {
+export function buildTrace(given: Core): TraceServices {
   const { calls, live, memory, runtime, wire } = given;
   const recent = new RecentEvents(calls, runtime.wallMs);
   const pod = { ...given, recent };

@@ -6,9 +6,9 @@ import type { LiveConfig } from '../../base/live-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { routeKey } from '../../routing/routes/route-key.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
@@ -25,8 +25,8 @@ export interface LimitedCallsParts {
   readonly live: LiveConfig;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly runtime: Runtime;
 }
 
@@ -47,7 +47,7 @@ export class LimitedCalls {
     parts.calls.onAdded(this.#added.bind(this));
     parts.live.follow(['routes', 'targets'], this.#replace.bind(this));
     parts.inbox.on('limitedCalls', (pod, { counts }) => {
-      if (parts.reachability.isNear(pod))
+      if (parts.siteReach.isNear(pod))
         this.#others.set(pod, {
           counts: new Map(counts.map(({ calls, key }) => [key, calls])),
           untilMs: parts.monotonicMs() + TTL_MS,
@@ -94,7 +94,7 @@ export class LimitedCalls {
 
   /** Sends the counts if they are due. Returns whether there are calls to count. */
   #announce(): boolean {
-    const { accounts, calls: table, peers } = this.#parts;
+    const { accounts, calls: table, messenger } = this.#parts;
     const keys = [...this.#limited];
     for (const [key, sender] of this.#accounts) {
       if (table.countOf(key) === 0) this.#accounts.delete(key);
@@ -104,7 +104,7 @@ export class LimitedCalls {
     const text = JSON.stringify(counts);
     this.#unchanged = text === this.#lastSent ? this.#unchanged + 1 : 0;
     this.#lastSent = text;
-    if (this.#unchanged % REPEAT === 0) peers.broadcast({ kind: 'limitedCalls', counts });
+    if (this.#unchanged % REPEAT === 0) messenger.broadcast({ kind: 'limitedCalls', counts });
     return this.#accounts.size > 0 || counts.some(({ calls }) => calls > 0);
   }
 }

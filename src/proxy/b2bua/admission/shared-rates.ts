@@ -1,7 +1,7 @@
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import type { CallMeter } from '../../routing/routes/call-meter.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
@@ -13,7 +13,7 @@ export interface SharedRatesParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
 }
@@ -23,14 +23,14 @@ export interface SharedRatesParts {
  * announcements leave a debt, so that the average holds.
  */
 export class SharedRates {
-  readonly #peers: Peers;
+  readonly #messenger: PodMessenger;
   readonly #announcements: RepeatedTask;
   /** The calls that the other pods do not know yet, by target. */
   readonly #unsent = new Map<string, number>();
   #isCollecting = false;
 
-  constructor({ inbox, mesh, monotonicMs, peers, routes, runtime }: SharedRatesParts) {
-    this.#peers = peers;
+  constructor({ inbox, mesh, monotonicMs, messenger, routes, runtime }: SharedRatesParts) {
+    this.#messenger = messenger;
     this.#announcements = new RepeatedTask(runtime.wheel, COLLECT_MS, this.#announce.bind(this));
     inbox.on('rateUsed', (_pod, { counts }) => {
       const otherPods = mesh.alivePods().length;
@@ -52,7 +52,7 @@ export class SharedRates {
     const counts = [...this.#unsent].map(([key, calls]) => ({ key, calls }));
     this.#unsent.clear();
     this.#isCollecting = counts.length > 0;
-    if (this.#isCollecting) this.#peers.broadcast({ kind: 'rateUsed', counts });
+    if (this.#isCollecting) this.#messenger.broadcast({ kind: 'rateUsed', counts });
     return this.#isCollecting;
   }
 }

@@ -20,7 +20,7 @@ interface Detour {
 }
 
 /** Where this pod has last sent the requests of each sender that other pods had forwarded to it. */
-export class Detours {
+export class ForwardedTwice {
   readonly #stalled: StalledPods;
   readonly #bySender: BoundedMap<string, Detour>;
 

@@ -6,18 +6,18 @@ import { copyOf } from '../../calls/call-writer.ts';
 import type { RequestClaims } from '../../calls/request-claims.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
 import type { RemoteTransactions } from '../../cluster/remote-transactions.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { encodeBinding } from '../../routing/location/binding.ts';
 import type { Phones } from '../../routing/location/phones.ts';
 import type { RequestMarks } from '../requests/request-marks.ts';
 import { beginsCall, type Responder } from '../requests/responder.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Wire } from '../../transport/wire.ts';
-import { Detours } from './forwarded-twice.ts';
+import { ForwardedTwice } from './forwarded-twice.ts';
 import { keyOf, type ForwardedRequests } from './forwarded-requests.ts';
 import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import { type RequestLocation, overloaded } from './request-location.ts';
@@ -38,9 +38,9 @@ export interface ForwarderParts {
   readonly forwarded: ForwardedRequests;
   readonly marks: RequestMarks;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly phones: Phones;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly remote: RemoteTransactions;
   readonly responder: Responder;
   readonly stalled: StalledPods;
@@ -51,14 +51,14 @@ export interface ForwarderParts {
 export class Forwarder {
   readonly #runtime: Runtime;
   readonly #parts: ForwarderParts;
-  readonly #detours: Detours;
+  readonly #forwardedTwice: ForwardedTwice;
   /** The process that has last got each request. */
   readonly #boots = new WeakMap<SipMessage, string>();
 
   constructor(runtime: Runtime, parts: ForwarderParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#detours = new Detours(parts.stalled, runtime.monotonicMs);
+    this.#forwardedTwice = new ForwardedTwice(parts.stalled, runtime.monotonicMs);
   }
 
   /** False if the pod cannot be reached now. */
@@ -80,7 +80,7 @@ export class Forwarder {
     // If the owner dies, only the pod that the request reached first handles it again.
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs(), at);
     else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
-    else this.#detours.add(request, pod);
+    else this.#forwardedTwice.add(request, pod);
     return true;
   }
 
@@ -114,7 +114,7 @@ export class Forwarder {
   /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
   hasEarlierElsewhere(request: SipMessage, pod: string): boolean {
     const { forwarded } = this.#parts;
-    if (this.#detours.hasEarlierElsewhere(request, pod)) return true;
+    if (this.#forwardedTwice.hasEarlierElsewhere(request, pod)) return true;
     return (
       forwarded.size > 0 &&
       forwarded.hasEarlierElsewhere(request, pod, this.#runtime.monotonicMs(), this.#parts)
@@ -123,7 +123,7 @@ export class Forwarder {
 
   /** Tells the pod that has forwarded a request that it is taken care of. */
   confirm(pod: string, request: SipMessage): void {
-    this.#parts.peers.send(pod, { kind: 'copied', key: clientKey(request) ?? '' });
+    this.#parts.messenger.send(pod, { kind: 'copied', key: clientKey(request) ?? '' });
   }
 
   /**
@@ -131,15 +131,15 @@ export class Forwarder {
    * most likely goes on with what it has begun, and answers from its own socket where it can.
    */
   leftOpenBy(pod: string, isBack: boolean): PendingRequest[] {
-    const { forwarded, mesh, reachability } = this.#parts;
+    const { forwarded, mesh, siteReach } = this.#parts;
     if (isBack) return forwarded.unansweredAt(pod);
     const open = forwarded.take(pod, this.#runtime.monotonicMs());
     if (open.length === 0 || !mesh.silentPods().includes(pod)) return open;
     const isPartitioned = !mesh.hearsMajority();
-    const mayBeAlive = isPartitioned || !reachability.isNear(pod);
+    const mayBeAlive = isPartitioned || !siteReach.isNear(pod);
     return open.filter(({ flow, hasProvisional, request }) => {
       const isAnsweredThere =
-        hasProvisional && flow.transport === 'UDP' && reachability.isSameHost(flow.address, mesh.pod, pod);
+        hasProvisional && flow.transport === 'UDP' && siteReach.isSameHost(flow.address, mesh.pod, pod);
       if (isPartitioned && isAnsweredThere) return false;
       if (!mayBeAlive || !beginsCall(request)) return true;
       // Its callee may be ringing, and must not be called twice.
@@ -182,12 +182,12 @@ export class Forwarder {
   }
 
   #send(pod: string, request: SipMessage, message: Handle): boolean {
-    const { forwarded, peers } = this.#parts;
+    const { forwarded, messenger } = this.#parts;
     const { transport, via } = message.flow;
     const isWatched = via === undefined && canGoElsewhere(request) && forwarded.podOf(request) !== pod;
     if (isWatched && request.method === 'INVITE' && transport === 'UDP')
       this.#sendForCaller(pod, request, message);
-    else if (!peers.send(pod, message)) return false;
+    else if (!messenger.send(pod, message)) return false;
     if (isWatched) this.#watch(pod, request, message);
     return true;
   }
@@ -204,8 +204,8 @@ export class Forwarder {
   }
 
   #sendCopy(pod: string, invite: SipMessage, message: Handle): void {
-    const { forwarded, mesh, peers } = this.#parts;
-    if (peers.send(pod, message)) forwarded.noteCopy(invite, mesh.framesTo(pod));
+    const { forwarded, mesh, messenger } = this.#parts;
+    if (messenger.send(pod, message)) forwarded.noteCopy(invite, mesh.framesTo(pod));
   }
 
   /**

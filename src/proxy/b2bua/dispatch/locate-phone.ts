@@ -8,7 +8,7 @@ import type { RefusalRule } from '../../base/refusal-rules.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { NO_GROUP, type ShardTable } from '../../cluster/placement.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { shardOfAccount } from '../../routing/location/account-shards.ts';
 import { accountOf, type Binding } from '../../routing/location/binding.ts';
 import { PHONE_WAIT_MS } from '../../routing/location/flow-probes.ts';
@@ -37,7 +37,7 @@ export interface PhoneLocatorParts {
   readonly held: HeldRequests;
   readonly mesh: MeshView;
   readonly phones: Phones;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly refreshes: Refreshes;
   readonly registrationRoom: RegistrationRoom;
   readonly registrations: Registrations;
@@ -127,12 +127,12 @@ export class PhoneLocator {
 
   /** If no pod takes over a shard beyond a lasting network partition, a local one stands in (protocol §11). */
   #shardOf(request: SipMessage, account: string, group: string): string | undefined {
-    const { held, mesh, shards, reachability } = this.#parts;
+    const { held, mesh, shards, siteReach } = this.#parts;
     const all = shards.inGroup(group);
     const usual = shardOfAccount(account, all);
-    if (usual === undefined || !reachability.isGone(reachability.placeOf(usual))) return usual;
+    if (usual === undefined || !siteReach.isGone(siteReach.placeOf(usual))) return usual;
     if (mesh.hearsMajority() && held.waitedMs(request, this.#monotonicMs()) < TAKEOVER_WAIT_MS) return usual;
-    const local = all.filter((shard) => reachability.isAt(reachability.placeOf(shard)));
+    const local = all.filter((shard) => siteReach.isAt(siteReach.placeOf(shard)));
     return shardOfAccount(account, local) ?? usual;
   }
 
@@ -212,7 +212,7 @@ export class PhoneLocator {
     const hasWaited = this.#parts.held.waitedMs(request, this.#monotonicMs()) >= waitMs;
     if (!hasWaited) return { kind: 'hold', shard, lost };
     // Beyond a failed WAN, the phone most likely still has its flow.
-    return this.#parts.reachability.isNear(lost.pod) || isForFlow(request)
+    return this.#parts.siteReach.isNear(lost.pod) || isForFlow(request)
       ? unreachable(request, lost)
       : UNKNOWN_FOR_NOW;
   }

@@ -8,7 +8,7 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import { NO_GROUP, type NewCallPlacement, type Placement, type ShardTable } from '../../cluster/placement.ts';
 import type { RemoteTransactions } from '../../cluster/remote-transactions.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { RequestMarks } from '../requests/request-marks.ts';
 import type { NewCallNeeds } from '../../routing/health/new-call-needs.ts';
 import type { Flow } from '../../transport/flow.ts';
@@ -33,7 +33,7 @@ export interface PodLocatorParts {
   readonly mesh: MeshView;
   readonly newCallNeeds: NewCallNeeds;
   readonly placement: NewCallPlacement;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly remote: RemoteTransactions;
   readonly ringing: RingingCopies;
   readonly room: CallRoom;
@@ -80,10 +80,9 @@ export class PodLocator {
 
   /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
   untilSettled(among: 'all' | 'heard' = 'all'): RequestLocation | undefined {
-    const { shards, reachability } = this.#parts;
+    const { shards, siteReach } = this.#parts;
     const isAwaited = (shard: string): boolean =>
-      !this.#isSettled(shard) &&
-      (among === 'all' || !reachability.isPartitioned(reachability.placeOf(shard)));
+      !this.#isSettled(shard) && (among === 'all' || !siteReach.isPartitioned(siteReach.placeOf(shard)));
     // A pod that has just started knows no shards until its operator names them.
     if (shards.all.length === 0) return UNTIL_KNOWN;
     const shard = shards.all.find(isAwaited);
@@ -126,9 +125,9 @@ export class PodLocator {
   }
 
   #mayLackCopy(shard: string): boolean {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const isComparing = this.#monotonicMs() - this.#returnedMs < COMPARISON_MS;
-    return isComparing || mesh.silentPods().length > 0 || !mesh.mayAct(shard) || reachability.hasOutage;
+    return isComparing || mesh.silentPods().length > 0 || !mesh.mayAct(shard) || siteReach.hasOutage;
   }
 
   /** A forwarded request is held before it is forwarded again. So pods that disagree on the owner do not exchange it without a pause. */
@@ -144,10 +143,9 @@ export class PodLocator {
   unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const pod = this.#podThatHad(request);
     if (pod === undefined || pod === flow.via || location === TIMED_OUT) return location;
-    const { mesh, stalled, reachability } = this.#parts;
+    const { mesh, stalled, siteReach } = this.#parts;
     // A silent site may only be partitioned, and have called the callee.
-    const mayBePartitioned =
-      !reachability.isNear(pod) && mesh.silentPods().includes(pod) && !stalled.has(pod);
+    const mayBePartitioned = !siteReach.isNear(pod) && mesh.silentPods().includes(pod) && !stalled.has(pod);
     return location.kind === 'newCall' && mayBePartitioned
       ? UNAVAILABLE
       : this.#repeatedTo(pod, location, { request, flow });

@@ -24,7 +24,7 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { LateByes } from '../../calls/late-byes.ts';
 import { TIMER_C_MS } from '../../calls/outgoing-invite.ts';
 import type { RingingCopies } from '../../calls/ringing-copies.ts';
-import type { Transfers } from '../../calls/transferred-calls.ts';
+import type { TransferredCalls } from '../../calls/transferred-calls.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { NewCallPlacement, ShardTable } from '../../cluster/placement.ts';
@@ -72,7 +72,7 @@ export interface LocatorParts {
   readonly tokens: TokenKeys;
   readonly transactions: Transactions;
   readonly transferLocator: TransferLocator;
-  readonly transfers: Transfers;
+  readonly transfers: TransferredCalls;
 }
 
 /** Whom a request is for, or the answer of its route; undefined without a route. */

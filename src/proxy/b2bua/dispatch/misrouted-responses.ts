@@ -7,7 +7,7 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { SharedConnections } from '../../cluster/flows/shared-connections.ts';
 import { acceptsInvite, isValidResponse } from '../../transactions/responses.ts';
 import type { Flow } from '../../transport/flow.ts';
@@ -27,7 +27,7 @@ export interface MisroutedResponsesParts {
   readonly calls: Calls;
   readonly mesh: MeshView;
   readonly named: NamedSources;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly requests: OwnRequests;
   readonly sharedConnections: SharedConnections;
 }
@@ -69,8 +69,8 @@ export class MisroutedResponses {
 
   /** If the process that has written the Via is gone, the next owner owes an ACK, or has sent that CANCEL. A response names no shard. */
   #sendTo(pod: string | undefined, response: SipMessage, flow: Flow): boolean {
-    const { mesh, peers } = this.#parts;
-    const isSent = pod !== undefined && peers.send(pod, { kind: 'handle', flow, text: response.text });
+    const { mesh, messenger } = this.#parts;
+    const isSent = pod !== undefined && messenger.send(pod, { kind: 'handle', flow, text: response.text });
     if (isSent) this.#runtime.metrics.forwardedMessages.inc();
     if (response.method === 'CANCEL' && !mesh.isAlive(pod ?? '')) return this.#sendToAll(response, flow);
     return (
@@ -79,9 +79,9 @@ export class MisroutedResponses {
   }
 
   #sendToAll({ text }: SipMessage, flow: Flow): boolean {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const { length } = mesh.alivePods();
-    peers.broadcast({ kind: 'handle', flow, text });
+    messenger.broadcast({ kind: 'handle', flow, text });
     if (length > 0) this.#runtime.metrics.forwardedMessages.inc();
     return length > 0;
   }

@@ -1,9 +1,9 @@
 import type { SipMessage } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { ReplacedCalls } from '../../calls/replaced-calls.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { RequestLocator } from './locate-request.ts';
@@ -14,8 +14,8 @@ export interface RequestOfferParts {
   readonly forwarded: ForwardedRequests;
   readonly limitReports: LimitReports;
   readonly locator: RequestLocator;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly replaced: ReplacedCalls;
   readonly stalled: StalledPods;
 }
@@ -44,24 +44,24 @@ export class RequestOffers {
     { flow, request }: PendingRequest,
     outcomes: OfferOutcomes,
   ): void {
-    const { peers, replaced } = this.#parts;
+    const { messenger, replaced } = this.#parts;
     const goOn = otherwise && outcomes.act.bind(undefined, otherwise);
     if (isTransfer) replaced.ask(request, outcomes.retry);
     else if (!goOn) this.#offer(request, flow, outcomes);
-    else if (!peers.offer(request, flow, { declined: goOn, unanswered: goOn })) goOn();
+    else if (!messenger.offer(request, flow, { declined: goOn, unanswered: goOn })) goOn();
   }
 
   /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
   #offer(request: SipMessage, flow: Flow, { hold, unknown }: OfferOutcomes): void {
-    const { forwarded, limitReports, locator, peers, stalled, reachability } = this.#parts;
+    const { forwarded, limitReports, locator, messenger, stalled, siteReach } = this.#parts;
     const declined = (): void => {
       // An INVITE that this pod has forwarded may still wait somewhere, without a transaction.
       const mayFindInvite =
-        stalled.areCallsUnconfirmed || reachability.hasOutage || forwarded.podOf(request) !== undefined;
+        stalled.areCallsUnconfirmed || siteReach.hasOutage || forwarded.podOf(request) !== undefined;
       if ((request.method === 'CANCEL' && mayFindInvite) || !locator.isSettled) hold();
       else unknown();
     };
-    if (!peers.offer(request, flow, { declined, unanswered: hold }))
+    if (!messenger.offer(request, flow, { declined, unanswered: hold }))
       limitReports.add('offer_limit', flow.address);
   }
 }

@@ -1,7 +1,7 @@
-import type { AccountServices } from '../registrar/services.ts';
+import type { RegistrarServices } from '../registrar/services.ts';
 import type { AdmissionServices } from '../admission/services.ts';
 import type { Core } from '../../calls/core.ts';
-import type { DiallingServices, ProxyingServices } from '../requests/services.ts';
+import type { DiallingServices, RequestServices } from '../requests/services.ts';
 import { CallRequests } from './call-requests.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { emit } from './emit.ts';
@@ -23,15 +23,15 @@ import { RequestOffers } from './request-offers.ts';
 import { StunKeepAlives } from './stun-keep-alives.ts';
 
 /** Takes every SIP message that reaches the pod, and decides whom it belongs to. */
-export interface InboundServices {
+export interface DispatchServices {
   readonly dispatcher: Dispatcher;
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
 }
 
-type Given = Core & AccountServices & AdmissionServices & DiallingServices & ProxyingServices;
+type Given = Core & RegistrarServices & AdmissionServices & DiallingServices & RequestServices;
 
-export function buildInbound(given: Given): InboundServices {
+export function buildDispatch(given: Given): DispatchServices {
   const { config, live, memory, monotonicMs, remote, runtime } = given;
   const forwarded = new ForwardedRequests(config.limits.heldMessages, remote, memory);
   const held = new HeldRequests(
@@ -62,7 +62,7 @@ export function buildInbound(given: Given): InboundServices {
     offers: new RequestOffers(parts),
     reception,
   });
-  const services: Given & InboundServices = { ...given, dispatcher, forwarded, held };
+  const services: Given & DispatchServices = { ...given, dispatcher, forwarded, held };
   handlePodMessages(services);
   return services;
 }
@@ -83,8 +83,8 @@ export function buildLocator(
   });
 }
 
-function handlePodMessages(services: Given & InboundServices): void {
-  const { backlog, dispatcher, forwarded, inbox, peers } = services;
+function handlePodMessages(services: Given & DispatchServices): void {
+  const { backlog, dispatcher, forwarded, inbox, messenger } = services;
   inbox.on('copied', (_from, { key }) => {
     forwarded.copied(key);
   });
@@ -95,7 +95,7 @@ function handlePodMessages(services: Given & InboundServices): void {
     backlog.append(() => {
       const isWanted = dispatcher.hasPlaceFor(text, { ...flow, via: from });
       // No answer while this pod does not know whether the request is its own: a 481 would end a live call.
-      if (isWanted !== undefined) peers.send(from, { kind: isWanted ? 'accept' : 'decline', offerId });
+      if (isWanted !== undefined) messenger.send(from, { kind: isWanted ? 'accept' : 'decline', offerId });
     });
   });
 }

@@ -17,24 +17,24 @@ import type { HookReach } from './hook-reach.ts';
 import { hookRequest } from './hook-request.ts';
 import { verstatRules } from './redirect-answer.ts';
 import { RedirectQuestion, type RedirectQuestionParts } from './redirect-question.ts';
-import { ServiceGate, type Question, type ServiceReply } from './hook-gate.ts';
+import { HookGate, type Question, type ServiceReply } from './hook-gate.ts';
 
 type Kind = 'hook' | 'ask';
 type Use = (choice: TargetChoice) => void;
 
-export interface ServiceChooserParts extends RedirectQuestionParts {
+export interface HookChooserParts extends RedirectQuestionParts {
   readonly hookReach: HookReach;
   readonly live: LiveConfig;
 }
 
 /** Asks the hook of a route, and then its redirect server, which thus signs the numbers that the hook has chosen. */
-export class ServiceChooser implements TargetChooser {
-  readonly #parts: ServiceChooserParts;
+export class HookChooser implements TargetChooser {
+  readonly #parts: HookChooserParts;
   readonly #hooks: HookClient;
   /** By the URL of a hook, or the name of a target. */
-  readonly #gates = new Map<string, ServiceGate>();
+  readonly #gates = new Map<string, HookGate>();
 
-  constructor(parts: ServiceChooserParts, hooks: HookClient) {
+  constructor(parts: HookChooserParts, hooks: HookClient) {
     this.#parts = parts;
     this.#hooks = hooks;
     // A change of the routes may have repaired a service.
@@ -111,8 +111,8 @@ export class ServiceChooser implements TargetChooser {
     });
   }
 
-  #gateOf(kind: Kind, name: string): ServiceGate {
-    const gate = this.#gates.get(name) ?? new ServiceGate(this.#parts.runtime, kind, name);
+  #gateOf(kind: Kind, name: string): HookGate {
+    const gate = this.#gates.get(name) ?? new HookGate(this.#parts.runtime, kind, name);
     this.#gates.set(name, gate);
     return gate;
   }

@@ -35,7 +35,7 @@ export function failure(result: ServiceFailure['result'], why: string): ServiceF
 }
 
 /** One hook or redirect server: limits the number and the time of its questions, pauses it while it fails, and counts its replies. */
-export class ServiceGate {
+export class HookGate {
   readonly #runtime: Runtime;
   readonly #kind: 'hook' | 'ask';
   readonly #name: string;

@@ -5,7 +5,7 @@ import type { LiveConfig } from '../../base/live-config.ts';
 import type { ReachRow, ReachTable } from '../../cluster/reach/reach-table.ts';
 import type { Outcome } from '../../routing/targets/probe-request.ts';
 import type { PathComparisons } from '../../routing/health/path-comparisons.ts';
-import type { PathTrials } from '../../routing/health/path-tests.ts';
+import type { PathTests } from '../../routing/health/path-tests.ts';
 import type { HookClient } from './hook-client.ts';
 import type { ServiceReply } from './hook-gate.ts';
 
@@ -27,7 +27,7 @@ export interface HookReachParts {
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
   readonly reach: ReachTable;
-  readonly trials: PathTrials;
+  readonly pathTests: PathTests;
 }
 
 /** Writes the results of the questions to hooks into the table of which pod reaches what. */
@@ -39,7 +39,7 @@ export class HookReach {
   constructor(parts: HookReachParts, client: HookClient) {
     this.#parts = parts;
     this.#client = client;
-    parts.trials.tryHook = this.#try.bind(this);
+    parts.pathTests.tryHook = this.#try.bind(this);
     parts.live.follow(['routes'], ({ routes }) => {
       this.#replace(new Map(routes.flatMap(({ hook }) => (hook ? [[shownUrl(hook.url), hook]] : []))));
     });

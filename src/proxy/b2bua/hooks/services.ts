@@ -3,15 +3,15 @@ import type { Core } from '../../calls/core.ts';
 import type { TargetChooser } from '../../routing/routes/target-chooser.ts';
 import { HttpHookClient, type HookClient } from './hook-client.ts';
 import { HookReach } from './hook-reach.ts';
-import { ServiceChooser } from './hook-chooser.ts';
+import { HookChooser } from './hook-chooser.ts';
 
 /** The services that routes ask about new requests: HTTP hooks and SIP redirect servers. */
-export interface AskingServices {
+export interface HookServices {
   readonly chooser: TargetChooser;
 }
 
-export function buildAsking(given: Core, hooks: HookClient = newHttpClient(given)): AskingServices {
-  return { chooser: new ServiceChooser({ ...given, hookReach: new HookReach(given, hooks) }, hooks) };
+export function buildHooks(given: Core, hooks: HookClient = newHttpClient(given)): HookServices {
+  return { chooser: new HookChooser({ ...given, hookReach: new HookReach(given, hooks) }, hooks) };
 }
 
 /** The names of the hooks are resolved before the first call needs them. */

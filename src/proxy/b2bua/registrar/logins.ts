@@ -22,7 +22,7 @@ import type { PasswordStamps } from '../../routing/location/password-stamps.ts';
 import type { Answer } from '../requests/responder.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { FailedLogins } from './failed-logins.ts';
-import type { Guesses } from './password-guesses.ts';
+import type { PasswordGuesses } from './password-guesses.ts';
 import { isOwnNonce, type Nonces } from './nonces.ts';
 import { accountNamed, provesPassword } from './passwords.ts';
 import type { UsedAnswers } from './used-answers.ts';
@@ -39,7 +39,7 @@ export interface LoginsParts {
   readonly accounts: Accounts;
   readonly config: ProxyConfig;
   readonly failedLogins: FailedLogins;
-  readonly guesses: Guesses;
+  readonly guesses: PasswordGuesses;
   readonly nonces: Nonces;
   readonly passwordStamps: PasswordStamps;
   readonly usedAnswers: UsedAnswers;

@@ -48,7 +48,7 @@ export interface GuessesParts {
  * beyond an allowance is not checked, and counts at no level. So a device with an old password uses up only its own allowance. Whoever
  * has logged in from an address or port does not depend on the levels above it.
  */
-export class Guesses {
+export class PasswordGuesses {
   readonly #parts: GuessesParts;
   readonly #buckets: BoundedMap<string, TokenBucket>;
   /** For each address, when each name last had a wrong password. */

@@ -1,9 +1,9 @@
 import type { AdmissionServices } from '../admission/services.ts';
-import type { AskingServices } from '../hooks/services.ts';
+import type { HookServices } from '../hooks/services.ts';
 import type { Core } from '../../calls/core.ts';
 import { AccountChooser } from './account-chooser.ts';
 import { FailedLogins } from './failed-logins.ts';
-import { Guesses } from './password-guesses.ts';
+import { PasswordGuesses } from './password-guesses.ts';
 import { KnownDevices } from './known-devices.ts';
 import { Logins } from './logins.ts';
 import { Nonces } from './nonces.ts';
@@ -11,19 +11,19 @@ import { Registrar } from './registrar.ts';
 import { UsedAnswers } from './used-answers.ts';
 
 /** Endpoints with a user name and password: their logins and bindings. Its `chooser` takes the place of the given one. */
-export interface AccountServices extends AskingServices {
+export interface RegistrarServices extends HookServices {
   readonly devices: KnownDevices;
   readonly failedLogins: FailedLogins;
-  readonly guesses: Guesses;
+  readonly guesses: PasswordGuesses;
   readonly logins: Logins;
   readonly registrar: Registrar;
 }
 
-export function buildAccounts(given: Core & AdmissionServices & AskingServices): AccountServices {
+export function buildRegistrar(given: Core & AdmissionServices & HookServices): RegistrarServices {
   const { chooser, monotonicMs, runtime, tokens } = given;
   const devices = new KnownDevices(monotonicMs);
   const failedLogins = new FailedLogins(given);
-  const guesses = new Guesses({ ...given, devices });
+  const guesses = new PasswordGuesses({ ...given, devices });
   return {
     chooser: new AccountChooser(chooser, given, given.bindingSearch),
     devices,

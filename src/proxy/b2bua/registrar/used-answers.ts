@@ -3,7 +3,7 @@ import { BoundedMap } from '../../../common/bounded-map.ts';
 import { fnv1a } from '../../../common/fnv.ts';
 import { serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { KnownDevices } from './known-devices.ts';
@@ -32,7 +32,7 @@ export interface UsedAnswersParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
 }
 
 /** The digest responses that any pod has accepted, for as long as their nonces last. */
@@ -52,7 +52,7 @@ export class UsedAnswers {
 
   /** Notes that a request has this correct response. Its flow names the account. */
   use(response: string, request: SipMessage, flow: Flow): AnswerUse {
-    const { mesh, monotonicMs, peers } = this.#parts;
+    const { mesh, monotonicMs, messenger } = this.#parts;
     const key = fnv1a(serverKey(request) ?? '');
     const port = flow.transport === 'UDP' ? flow.port : undefined;
     const known = this.#uses.get(response);
@@ -64,7 +64,7 @@ export class UsedAnswers {
     // If the first pod has died, the sender's retransmission goes on here.
     this.#uses.set(flat(response), { key, pod: mesh.pod, port, atMs: monotonicMs() });
     this.#parts.devices.add(flow);
-    peers.broadcast({ kind: 'digestUsed', key, response, flow });
+    messenger.broadcast({ kind: 'digestUsed', key, response, flow });
     return 'first';
   }
 }

@@ -7,8 +7,8 @@ import type { RequestClaim, RequestClaims } from '../../calls/request-claims.ts'
 import type { RingingCopies, RingingCopy } from '../../calls/ringing-copies.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../../transactions/handles.ts';
 import { STALL_LIMIT_MS } from '../../../mesh/protocol/index.ts';
 import type { RequestMarks } from './request-marks.ts';
@@ -30,8 +30,8 @@ export interface ExclusiveInviteParts {
   readonly leaving: LeavingPods;
   readonly marks: RequestMarks;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly ringing: RingingCopies;
 }
 
@@ -112,7 +112,7 @@ export class ExclusiveInvite {
     if (this.#awaitsRepeat) this.#release();
     this.#afterClaim(() => {
       if (this.#winner === undefined) run();
-      else this.#parts.peers.send(this.#winner, { kind: 'handle', flow: this.#start.server.flow, text });
+      else this.#parts.messenger.send(this.#winner, { kind: 'handle', flow: this.#start.server.flow, text });
     });
   }
 
@@ -121,9 +121,9 @@ export class ExclusiveInvite {
    * begin a dialog that the majority denies (protocol §6). A pod of another site calls nobody again.
    */
   #leaveIfSuperseded(): void {
-    const { mesh, reachability, ringing } = this.#parts;
+    const { mesh, siteReach, ringing } = this.#parts;
     if (!this.mayBeTakenOver || !ringing.lacksCallee(this.#start.copy) || !mesh.isCutOff()) return;
-    if (mesh.silentPods().some((pod) => reachability.isNear(pod))) this.#lose(undefined);
+    if (mesh.silentPods().some((pod) => siteReach.isNear(pod))) this.#lose(undefined);
   }
 
   /** The pod that had the INVITE first was only partitioned, and has given this pod the answered call (protocol §6). */
@@ -195,12 +195,12 @@ export class ExclusiveInvite {
 
   /** A pod beyond the WAN needs the INVITE and both endpoints to go on with the call, and the lease has to be over (protocol §11). */
   #mayRingRemotely(): boolean {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const { call, copy, server } = this.#start;
     if (mesh.mayAct(call.record.shard)) return false;
     return (
-      !reachability.isNear(server.flow.via ?? '') ||
-      (copy.reach !== 'none' && !reachability.isBoundHere(call.record))
+      !siteReach.isNear(server.flow.via ?? '') ||
+      (copy.reach !== 'none' && !siteReach.isBoundHere(call.record))
     );
   }
 }

@@ -23,7 +23,7 @@ import type { OwnRequests } from '../../calls/own-requests.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
 import { allowingTransfers } from '../../calls/transferred-calls.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import { PHONE_WAIT_MS } from '../../routing/location/flow-probes.ts';
 import type { Credentials, SentRequest } from '../../routing/targets/credentials.ts';
@@ -115,7 +115,7 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly media: MediaSessions;
   readonly nextHops: NextHops;
   readonly owedAnswers: OwedAnswers;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly requests: OwnRequests;
   readonly responder: Responder;
   readonly runtime: Runtime;
@@ -449,7 +449,7 @@ export class InDialogExchange implements WaitingRequest {
     const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
     const { id, shard } = call.record;
     const remedy = remedyFor500(call, sent, {
-      hasLease: this.#parts.reachability.isOnlySender(call.record, otherLeg(from)),
+      hasLease: this.#parts.siteReach.isOnlySender(call.record, otherLeg(from)),
       hasEnded: mesh.hasEnded(shard, id),
     });
     if (remedy === undefined) return false;
@@ -628,16 +628,16 @@ function awaitOwner({ mesh, runtime }: InDialogExchangeParts, { outbox, phase, r
 
 /** A BYE is about to be passed on. Its sender must not wait for a site that is probably dead. */
 function beginHangUp(
-  { closer, responder, reachability }: InDialogExchangeParts,
+  { closer, responder, siteReach }: InDialogExchangeParts,
   { call, from, server }: Bye,
 ): void {
   closer.beginEnd(call);
-  if (reachability.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
+  if (siteReach.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
 }
 
 /** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
 function finishUndelivered(
-  { closer, reachability, requests, responder }: InDialogExchangeParts,
+  { closer, siteReach, requests, responder }: InDialogExchangeParts,
   { call, from, server }: Bye,
   cause: 'timeout' | 'transport',
 ): void {
@@ -646,7 +646,7 @@ function finishUndelivered(
   if (!endsCall(record, server.request)) return;
   call.slot.clear();
   // An end would win over the call that the caller may have with a new server by now (protocol §11).
-  if (call.phase.name === 'ending' && reachability.mayBeTakenOver(record)) {
+  if (call.phase.name === 'ending' && siteReach.mayBeTakenOver(record)) {
     closer.finishUnderLease(call);
     return;
   }

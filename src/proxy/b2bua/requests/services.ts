@@ -2,8 +2,8 @@ import { beginsSubscription } from '../../../dialog/subscription.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import { Admission } from '../admission/admission.ts';
 import type { AdmissionServices } from '../admission/services.ts';
-import type { AskingServices } from '../hooks/services.ts';
-import type { BalancingServices } from '../server-load/services.ts';
+import type { HookServices } from '../hooks/services.ts';
+import type { ServerLoadServices } from '../server-load/services.ts';
 import type { Core } from '../../calls/core.ts';
 import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
 import { CalleeSearch, type SearchStart } from './callee-search.ts';
@@ -34,7 +34,7 @@ export interface DiallingServices {
 }
 
 /** Passes requests and responses between endpoints. */
-export interface ProxyingServices {
+export interface RequestServices {
   readonly inDialog: InDialogRequests;
   readonly newRequests: NewRequests;
 }
@@ -46,7 +46,7 @@ export interface RequestTakers {
   readonly referrals: ReferTaker;
 }
 
-type Given = Core & AdmissionServices & AskingServices & BalancingServices;
+type Given = Core & AdmissionServices & HookServices & ServerLoadServices;
 
 export function buildDialling(given: Given): DiallingServices {
   const { runtime } = given;
@@ -64,7 +64,7 @@ export function buildDialling(given: Given): DiallingServices {
   };
 }
 
-export function buildProxying(given: Given & DiallingServices, takers: RequestTakers): ProxyingServices {
+export function buildRequests(given: Given & DiallingServices, takers: RequestTakers): RequestServices {
   const { runtime } = given;
   const parts = {
     ...given,

@@ -2,12 +2,12 @@ import type { BalanceSettings } from '../../../schema/routing/balance-settings.t
 import { reportFailure, type Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { BALANCE_LEVEL } from '../../cluster/pod-message.ts';
 import type { KeyPlace, TurnAnswer, TurnQuestion } from '../../cluster/server-messages.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { isShared } from '../../routing/balancer/balance-key.ts';
 import type { KeyPlaces } from '../../routing/balancer/key-places.ts';
 import { KeyAnnouncements } from './key-announcements.ts';
@@ -48,8 +48,8 @@ export interface BalanceTurnsParts {
   readonly inbox: PodInbox;
   readonly keyPlaces: KeyPlaces;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly shards: ShardTable;
 }
 
@@ -103,22 +103,22 @@ export class BalanceTurns {
   }
 
   #answer(pod: string, { keys, turn }: TurnQuestion): void {
-    const { keyPlaces, mesh, peers } = this.#parts;
+    const { keyPlaces, mesh, messenger } = this.#parts;
     this.#announcements.tell(pod);
     const places = keys.flatMap((key) => keyPlaces.own(key));
-    peers.send(pod, { kind: 'turnAnswer', turn, places, shards: [...mesh.ownedShards()] });
+    messenger.send(pod, { kind: 'turnAnswer', turn, places, shards: [...mesh.ownedShards()] });
   }
 
   #begin(): void {
     if (this.#turn || this.#waiting.length === 0) return;
-    const { mesh, peers, reachability } = this.#parts;
+    const { mesh, messenger, siteReach } = this.#parts;
     const users = this.#waiting.splice(0, MAX_CALLS);
     const number = ++this.#number;
     const keys = [...new Set(users.map(({ key }) => key))];
     const asked = mesh
       .alivePods()
-      .filter((pod) => reachability.isNear(pod) && !peers.isOutdated(pod, BALANCE_LEVEL))
-      .filter((pod) => peers.send(pod, { kind: 'turnQuestion', turn: number, keys }));
+      .filter((pod) => siteReach.isNear(pod) && !messenger.isOutdated(pod, BALANCE_LEVEL))
+      .filter((pod) => messenger.send(pod, { kind: 'turnQuestion', turn: number, keys }));
     const turn: Turn = {
       number,
       users,
@@ -159,13 +159,13 @@ export class BalanceTurns {
 
   /** Whether calls are missing from the answers, and may be there soon. */
   #isUnconfirmed(turn: Turn): boolean {
-    const { mesh, peers, shards, reachability } = this.#parts;
+    const { mesh, messenger, shards, siteReach } = this.#parts;
     const isTold = (shard: string): boolean =>
       turn.shards.has(shard) ||
-      !reachability.isAt(reachability.placeOf(shard)) ||
+      !siteReach.isAt(siteReach.placeOf(shard)) ||
       (mesh.owns(shard)
         ? mesh.isReady(shard)
-        : peers.isOutdated(mesh.ownerOf(shard)?.pod ?? '', BALANCE_LEVEL));
+        : messenger.isOutdated(mesh.ownerOf(shard)?.pod ?? '', BALANCE_LEVEL));
     const nowMs = this.#runtime.monotonicMs();
     const former = this.#missing;
     const sinceMs = former && nowMs - former.lastMs < FORGOTTEN_MS ? former.sinceMs : nowMs;

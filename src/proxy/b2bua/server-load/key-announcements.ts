@@ -1,11 +1,11 @@
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
 import type { KeyPlace } from '../../cluster/server-messages.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { isShared } from '../../routing/balancer/balance-key.ts';
 import type { KeyPlaces } from '../../routing/balancer/key-places.ts';
 
@@ -23,8 +23,8 @@ export interface KeyAnnouncementsParts {
   readonly inbox: PodInbox;
   readonly keyPlaces: KeyPlaces;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
 }
 
 /** Tells the remote pods where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
@@ -68,7 +68,7 @@ export class KeyAnnouncements {
   }
 
   #note(key: string): void {
-    if (!isShared(key) || this.#parts.reachability.remotePods().length === 0) return;
+    if (!isShared(key) || this.#parts.siteReach.remotePods().length === 0) return;
     this.#changed.add(key);
     this.#sends.wake();
     this.#repeats.wake();
@@ -76,16 +76,16 @@ export class KeyAnnouncements {
 
   /** Returns whether more keys have changed. */
   #send(): boolean {
-    const { keyPlaces, peers, reachability } = this.#parts;
+    const { keyPlaces, messenger, siteReach } = this.#parts;
     const keys: string[] = [];
     for (const key of this.#changed) {
       this.#changed.delete(key);
       if (keys.push(key) === KEYS_PER_MESSAGE) break;
     }
     const own = keys.flatMap((key) => keyPlaces.own(key)).filter(({ calls }) => calls > 0);
-    for (const pod of reachability.remotePods()) {
-      const places = own.filter((place) => reachability.isAt(place, pod) || !reachability.isConfined(place));
-      peers.send(pod, { kind: 'keyPlaces', keys, places });
+    for (const pod of siteReach.remotePods()) {
+      const places = own.filter((place) => siteReach.isAt(place, pod) || !siteReach.isConfined(place));
+      messenger.send(pod, { kind: 'keyPlaces', keys, places });
     }
     return this.#changed.size > 0;
   }

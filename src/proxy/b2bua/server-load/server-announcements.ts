@@ -4,12 +4,12 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { ServerCalls } from '../../calls/server-calls.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { REACH_TABLE_LEVEL, type PodMessage } from '../../cluster/pod-message.ts';
 import type { ReachTable } from '../../cluster/reach/reach-table.ts';
 import type { ServerNote } from '../../cluster/server-messages.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../../routing/targets/server.ts';
 import type { Servers } from '../../routing/targets/servers.ts';
 
@@ -33,9 +33,9 @@ interface Heard {
 export interface ServerAnnouncementsParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reach: ReachTable;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
   readonly sites: Sites;
@@ -103,7 +103,7 @@ export class ServerAnnouncements {
     const announcements = this.#announcements();
     // Those notes must be withdrawn even if the calls end before the next round.
     if (announcements.notes.length > 0) this.#sent.wasEmpty = false;
-    this.#parts.peers.send(pod, announcements);
+    this.#parts.messenger.send(pod, announcements);
   }
 
   /** Returns whether another round is needed. */
@@ -122,7 +122,7 @@ export class ServerAnnouncements {
     const announcements = this.#announcements();
     const isEmpty = announcements.notes.length === 0;
     if (isEmpty && this.#sent.wasEmpty) return;
-    this.#parts.peers.broadcastToCurrent(announcements);
+    this.#parts.messenger.broadcastToCurrent(announcements);
     this.#sent = { atMs: nowMs, wasEmpty: isEmpty };
   }
 
@@ -140,7 +140,7 @@ export class ServerAnnouncements {
   }
 
   #sumUp(): void {
-    const { servers, reachability } = this.#parts;
+    const { servers, siteReach } = this.#parts;
     const counted = new Set<Server>();
     for (const server of this.#counted) server.otherCalls = 0;
     for (const [pod, heard] of this.#heard) if (!this.#isValid(pod, heard)) this.#heard.delete(pod);
@@ -153,15 +153,15 @@ export class ServerAnnouncements {
       if (server.isRemote) this.#takeState(server);
     this.#counted = counted;
     for (const server of servers.probes.unanswering) {
-      const isTelling = servers.probes.isSilent(server) && !reachability.isPartitioned(server);
+      const isTelling = servers.probes.isSilent(server) && !siteReach.isPartitioned(server);
       servers.setLost(server, isTelling && !this.#answersOthers(server));
     }
   }
 
   /** Only the living pods of its own site say whether a remote server drains or is lost. */
   #takeState(server: Server): void {
-    const { servers, reachability } = this.#parts;
-    const notes = reachability.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
+    const { servers, siteReach } = this.#parts;
+    const notes = siteReach.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
     servers.setTold(server, {
       drainCause: notes.map(({ drainCause }) => drainCause).find(isDrainCause),
       isLost: notes.some(({ isLost }) => isLost),
@@ -177,11 +177,11 @@ export class ServerAnnouncements {
 
   /** A server that another pod still hears is not lost: the fault is on the way from this one. */
   #answersOthers(server: Server): boolean {
-    const { mesh, peers, reachability } = this.#parts;
+    const { mesh, messenger, siteReach } = this.#parts;
     return mesh.alivePods().some((pod) => {
       const hears = this.#hears(pod, server);
-      if (reachability.isNear(pod) || reachability.isAt(server, pod))
-        return !peers.isOutdated(pod) && hears !== false;
+      if (siteReach.isNear(pod) || siteReach.isAt(server, pod))
+        return !messenger.isOutdated(pod) && hears !== false;
       // Another site has its own config, and may not probe the server at all.
       return (
         server.site === NO_SITE &&
@@ -193,8 +193,8 @@ export class ServerAnnouncements {
 
   /** Undefined if a pod has not said. Before 0.7, it says so in its notes instead of the table. */
   #hears(pod: string, server: Server): boolean | undefined {
-    const { peers, reach, servers } = this.#parts;
-    if (peers.isOutdated(pod, REACH_TABLE_LEVEL)) {
+    const { messenger, reach, servers } = this.#parts;
+    if (messenger.isOutdated(pod, REACH_TABLE_LEVEL)) {
       const note = this.#heard.get(pod)?.notes.get(server);
       return note && !note.isUnanswered;
     }

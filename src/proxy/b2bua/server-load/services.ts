@@ -4,11 +4,11 @@ import { countKey } from './call-keys.ts';
 import { ServerAnnouncements } from './server-announcements.ts';
 
 /** The calls of each server on all pods, by which the server for the next call is chosen. */
-export interface BalancingServices {
+export interface ServerLoadServices {
   readonly turns: BalanceTurns;
 }
 
-export function buildBalancing(given: Core): BalancingServices {
+export function buildServerLoad(given: Core): ServerLoadServices {
   const { keyPlaces, runtime, serverCalls } = given;
   const announcements = new ServerAnnouncements(runtime, given);
   serverCalls.onChange((_server, call) => {

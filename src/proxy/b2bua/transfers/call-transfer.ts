@@ -19,7 +19,7 @@ import type { ChangeKind } from '../../calls/operation-rules.ts';
 import type { Run } from '../../calls/operation-run.ts';
 import type { Operation } from '../../calls/operation-slot.ts';
 import type { Operations } from '../../calls/operations.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { EITHER_LEG_LEVEL, JOIN_LEVEL } from '../../cluster/pod-message.ts';
 import { originalFor } from '../../media/new-servers.ts';
 import { CANCELLED } from '../requests/call-failures.ts';
@@ -53,7 +53,7 @@ export interface CallTransferParts extends DialledLegsParts, PartyMediaParts, Ri
   readonly newParty: (run: Run, transfer: Editable<Transfer>, start: DiallingStart) => DialledParty;
   readonly newSwitch: (start: SwitchStart) => ServerSwitch;
   readonly operations: Operations;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reports: TransferReports;
 }
 
@@ -157,7 +157,7 @@ export class CallTransfer implements Operation {
     if (this.#switch) this.#switch.step();
     else if (this.#failure) this.#fail(this.#failure);
     // That pod would forget the party.
-    else if (this.#parts.peers.podBelow(EITHER_LEG_LEVEL) !== undefined) this.#fail(INTERRUPTED);
+    else if (this.#parts.messenger.podBelow(EITHER_LEG_LEVEL) !== undefined) this.#fail(INTERRUPTED);
     else if (this.#party) this.#follow(this.#party);
   }
 
@@ -185,7 +185,7 @@ export class CallTransfer implements Operation {
       this.#rungMs += this.#parts.runtime.wallMs() - record.createdMs;
       this.#dropParty(failure ?? INTERRUPTED);
       this.dial();
-    } else if (joinable && this.#parts.peers.podBelow(JOIN_LEVEL) === undefined) {
+    } else if (joinable && this.#parts.messenger.podBelow(JOIN_LEVEL) === undefined) {
       this.#join(party, joinable);
     } else if (failure) {
       this.#fail(failure);

@@ -4,7 +4,7 @@ import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { CallCloser } from '../../calls/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
 
 /** The owner of the call may be changing. */
@@ -15,14 +15,14 @@ const JOINED = formatReason({ protocol: 'SIP', cause: 200, text: 'Call transferr
 export interface JoinedCallsParts {
   readonly calls: Calls;
   readonly closer: CallCloser;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
 }
 
 /** Ends a call, at whichever pod, from which a transfer has taken this leg. Only the other endpoint gets a BYE. */
 export function endJoinedCall(parts: JoinedCallsParts, joined: JoinedLeg, asked = 1): void {
   if (endHere(parts, joined)) return;
-  parts.peers.endJoined(joined, (isEnded) => {
+  parts.messenger.endJoined(joined, (isEnded) => {
     if (isEnded || asked === MAX_QUESTIONS) return;
     parts.runtime.wheel.set(QUESTION_PAUSE_MS, () => {
       endJoinedCall(parts, joined, asked + 1);
@@ -36,7 +36,10 @@ export function answerForJoined(
   from: string,
   { offerId, ...joined }: PodMessage & { kind: 'joined' },
 ): void {
-  parts.peers.send(from, endHere(parts, joined) ? { kind: 'accept', offerId } : { kind: 'decline', offerId });
+  parts.messenger.send(
+    from,
+    endHere(parts, joined) ? { kind: 'accept', offerId } : { kind: 'decline', offerId },
+  );
 }
 
 function endHere({ calls, closer, runtime }: JoinedCallsParts, { id, leg: by }: JoinedLeg): boolean {

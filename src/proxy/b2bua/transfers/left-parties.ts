@@ -2,7 +2,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 import { SUCCESSOR_MS } from '../../calls/invite-attempt.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PartyReport, PodMessage } from '../../cluster/pod-message.ts';
 import { Questions, type Question } from '../../cluster/questions.ts';
 
@@ -12,7 +12,7 @@ const REPORT_LIMIT_MS = 1_600;
 
 export interface LeftPartiesParts {
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
 }
 
@@ -77,7 +77,7 @@ export class LeftParties {
     if (party) this.add(id, party);
     const message = { kind: 'partyReport', id, ...(report && { report }) } as const;
     if (from === this.#parts.mesh.pod) this.reported(from, message);
-    else this.#parts.peers.send(from, message);
+    else this.#parts.messenger.send(from, message);
   }
 
   reported(from: string, { id, report }: PodMessage & { kind: 'partyReport' }): void {
@@ -89,10 +89,10 @@ export class LeftParties {
   }
 
   #ask({ id, pod }: Followed): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const question = { kind: 'partyQuestion', id } as const;
     if (pod === mesh.pod) this.asked(pod, question);
-    else if (mesh.isAlive(pod)) peers.send(pod, question);
+    else if (mesh.isAlive(pod)) messenger.send(pod, question);
     else this.#followed.close(id)?.use(undefined);
   }
 }

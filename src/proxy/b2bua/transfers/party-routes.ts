@@ -9,7 +9,7 @@ import { permitEndpoint, permitPhone, type Permitted } from '../admission/permit
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
 import { decodeBinding, encodeBinding, flowOf } from '../../routing/location/binding.ts';
@@ -44,7 +44,7 @@ export interface PartyRoutesParts {
   readonly limitReports: LimitReports;
   readonly mesh: MeshView;
   readonly passwordStamps: PasswordStamps;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly phones: Phones;
   readonly room: CallRoom;
   readonly routes: RouteTable;
@@ -69,7 +69,7 @@ export function findParty(parts: PartyRoutesParts, question: PartyQuestion, aske
   };
   const here = partyHere(parts, invite);
   if (here) found(here);
-  else if (isPhone || invite.has(H.Replaces)) parts.peers.findParty(invite.text, found);
+  else if (isPhone || invite.has(H.Replaces)) parts.messenger.findParty(invite.text, found);
   else route(parts, question);
 }
 
@@ -81,7 +81,7 @@ export function answerForParty(
 ): void {
   const request = parseMessage(invite);
   const record = request instanceof SipMessage && partyHere(parts, request);
-  parts.peers.send(from, record ? { kind: 'accept', offerId, record } : { kind: 'decline', offerId });
+  parts.messenger.send(from, record ? { kind: 'accept', offerId, record } : { kind: 'decline', offerId });
 }
 
 function partyHere({ calls, phones, shards }: PartyRoutesParts, invite: SipMessage): Uint8Array | undefined {

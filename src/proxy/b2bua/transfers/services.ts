@@ -1,9 +1,9 @@
 import type { AdmissionServices } from '../admission/services.ts';
-import type { AskingServices } from '../hooks/services.ts';
+import type { HookServices } from '../hooks/services.ts';
 import type { Core } from '../../calls/core.ts';
 import type { DiallingServices } from '../requests/services.ts';
 import type { RehomingServices } from '../../calls/rehoming/services.ts';
-import type { SwitchingServices } from '../../calls/leg-swap/services.ts';
+import type { LegSwapServices } from '../../calls/leg-swap/services.ts';
 import { CallTransfer, type CallTransferParts } from './call-transfer.ts';
 import { endDialledLegs } from './dialled-legs.ts';
 import { DialledParty } from './dialled-party.ts';
@@ -19,12 +19,7 @@ export interface TransfersServices {
   readonly referrals: Referrals;
 }
 
-type Given = Core &
-  AdmissionServices &
-  AskingServices &
-  DiallingServices &
-  RehomingServices &
-  SwitchingServices;
+type Given = Core & AdmissionServices & HookServices & DiallingServices & RehomingServices & LegSwapServices;
 
 export function buildTransfers(given: Given): TransfersServices {
   const { closer, inbox, lostCalls, operations } = given;

@@ -16,7 +16,7 @@ import type { Operations } from '../../calls/operations.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
@@ -49,7 +49,7 @@ export interface TransferReportsParts {
   readonly monotonicMs: () => number;
   readonly operations: Operations;
   readonly pacer: Pacer;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
   readonly wheel: TimingWheel;
@@ -124,9 +124,9 @@ export class TransferReports {
   }
 
   #isPartitioned({ referrer, sendings, untilMs }: Report): boolean {
-    const { monotonicMs, reachability } = this.#parts;
+    const { monotonicMs, siteReach } = this.#parts;
     return (
-      (sendings === 1 ? reachability.to(referrer) === 'wait' : reachability.isPartitioned(referrer)) &&
+      (sendings === 1 ? siteReach.to(referrer) === 'wait' : siteReach.isPartitioned(referrer)) &&
       monotonicMs() < untilMs
     );
   }
@@ -166,8 +166,8 @@ export class TransferReports {
       failed: () => {
         settle(
           !this.#parts.mesh.mayAct(dialog.shard) ||
-            this.#parts.reachability.hasOutage ||
-            this.#parts.reachability.to(referrer) !== 'send',
+            this.#parts.siteReach.hasOutage ||
+            this.#parts.siteReach.to(referrer) !== 'send',
         );
       },
     });

@@ -16,7 +16,7 @@ import { peersOf, type Pacer } from '../pacer.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
@@ -58,7 +58,7 @@ export interface CallTimerParts {
   readonly nextHops: NextHops;
   readonly pacer: Pacer;
   readonly phoneLegs: PhoneLegs;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly reconnections: Reconnections;
   readonly rehomeChecks: RehomeChecks;
   readonly rehoming: Rehoming;
@@ -91,7 +91,7 @@ export class CallTimers {
   constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, pacer, reachability } = parts;
+    const { calls, pacer, siteReach } = parts;
     calls.onAdded(this.#wake.bind(this));
     this.#deadlines = new CallRounds(runtime, {
       calls,
@@ -103,7 +103,7 @@ export class CallTimers {
       },
     });
     const lost = (call: Call, ending: Ending): void => {
-      if (reachability.silenceCounts(call.record)) this.#end(call, ending);
+      if (siteReach.silenceCounts(call.record)) this.#end(call, ending);
     };
     const refresh: KeepAliveParts['refresh'] = (call, leg, done) =>
       this.#refresh(call, leg, {
@@ -158,7 +158,7 @@ export class CallTimers {
     phoneLegs.check(record);
     if (record.media && this.#parts.mediaWatch.isSilent(call) && mesh.mayAct(record.shard))
       this.#end(call, NO_MEDIA);
-    if (this.#parts.reachability.isGivenUp(record)) this.#endAfterOutage(call);
+    if (this.#parts.siteReach.isGivenUp(record)) this.#endAfterOutage(call);
     if (record.formerPods.length > 0) this.#parts.lostConnections.checkAnswer(call, nowMs);
     if (this.#mayBeDue(record, nowMs)) this.#checkDeadlines(call, nowMs);
   }
@@ -171,16 +171,15 @@ export class CallTimers {
     if (owned === undefined || owned.epoch < record.epoch) return;
     if (call.phase.name !== 'up') return;
     if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
-    else if (!record.subscription && this.#parts.reachability.mayRefresh(record))
-      this.#refreshDue(call, nowMs);
+    else if (!record.subscription && this.#parts.siteReach.mayRefresh(record)) this.#refreshDue(call, nowMs);
   }
 
   #act(call: Call, ownedSinceMs: number, nowMs: number): void {
     const { record } = call;
-    const { closer, reachability } = this.#parts;
+    const { closer, siteReach } = this.#parts;
     this.#follow(call);
     // The endpoints may send their refreshes to a pod that is partitioned, or cannot reach this one.
-    if (!reachability.silenceCounts(record)) call.unconfirmedMs = nowMs;
+    if (!siteReach.silenceCounts(record)) call.unconfirmedMs = nowMs;
     const { unconfirmedMs } = call;
     if (record.subscription) {
       if (unconfirmedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');

@@ -13,7 +13,7 @@ import type { OwedResponses } from '../owed-responses.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import { SENDER_TIMEOUT_MS } from '../../transactions/handles.ts';
@@ -39,7 +39,7 @@ export interface LostConnectionsParts {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly owedResponses: OwedResponses;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
@@ -168,10 +168,9 @@ export class LostConnections {
 
   /** The re-home has acknowledged the callee's answer, so the pod has to give up in its place (RFC 3261 §13.3.1.4). */
   #endIfUnreached(id: string): void {
-    const { calls, closer, reachability } = this.#parts;
+    const { calls, closer, siteReach } = this.#parts;
     const call = calls.get(id);
     if (call?.phase.name !== 'up' || call.record.legs[0].rehomeResult.state !== 'unreached') return;
-    if (reachability.silenceCounts(call.record) && closer.mayHangUp(call, NO_ACK))
-      closer.hangUp(call, NO_ACK);
+    if (siteReach.silenceCounts(call.record) && closer.mayHangUp(call, NO_ACK)) closer.hangUp(call, NO_ACK);
   }
 }

@@ -7,13 +7,13 @@ import { PhoneLegs } from './phone-legs.ts';
 import { RehomeChecks } from './rehome-checks.ts';
 
 /** Refreshes sessions, and ends the calls that are over. */
-export interface UpkeepServices {
+export interface KeepAliveServices {
   readonly timers: CallTimers;
 }
 
 type Given = Core & RehomingServices;
 
-export function buildUpkeep(given: Given): UpkeepServices {
+export function buildKeepAlive(given: Given): KeepAliveServices {
   const phoneLegs = new PhoneLegs(given);
   const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
   const lostConnections = new LostConnections(given);

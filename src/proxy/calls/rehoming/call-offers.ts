@@ -26,7 +26,7 @@ import type { OwnRequests } from '../own-requests.ts';
 import type { Pacer, Turn } from '../pacer.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { SilentEndpoints } from '../../routing/health/silent-endpoints.ts';
@@ -54,7 +54,7 @@ export interface CallOfferParts {
   readonly pacer: Pacer;
   /** The number of legs of all calls that wait for their turn. */
   readonly queued: { legs: number };
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly reached: ReachedPeers;
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
@@ -196,7 +196,7 @@ export class CallOffers implements OwnOffers {
 
   /** Marks the legs that are left alone now; returns whether that has changed. */
   #review(): boolean {
-    const { calls, reachability } = this.#parts;
+    const { calls, siteReach } = this.#parts;
     const { legs, record, state } = this.#job;
     if (state !== 'active') return false;
     const replaced = this.#call.slot.current?.leg;
@@ -205,7 +205,7 @@ export class CallOffers implements OwnOffers {
       const { isLeftAlone, leg, reoffer } = progress;
       // The other endpoint gets one re-INVITE, for both its new server and this pod.
       const awaitsServer = isLeftAlone && otherLeg(leg) === replaced && !reoffer;
-      progress.isLeftAlone = awaitsServer || reachability.isLeftAlone(record, leg);
+      progress.isLeftAlone = awaitsServer || siteReach.isLeftAlone(record, leg);
       hasChanged ||= isLeftAlone !== progress.isLeftAlone;
     }
     calls.setLeftAlone(this.#call, legs[0].isLeftAlone && legs[1].isLeftAlone);
@@ -321,12 +321,11 @@ export class CallOffers implements OwnOffers {
 
   /** Whether the call waits for an endpoint to connect again. */
   #awaits(leg: LegIndex): boolean {
-    const { absent, reachability } = this.#parts;
+    const { absent, siteReach } = this.#parts;
     if (!this.#run.isCurrent) return false;
     return absent.add(this.#call, leg, (isBack) => {
       // The endpoint may still have its connection to a pod that is partitioned.
-      if (isBack || reachability.silenceCounts(this.#call.record))
-        this.notify({ type: 'awaited', leg, isBack });
+      if (isBack || siteReach.silenceCounts(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
     });
   }
 
@@ -347,8 +346,8 @@ export class CallOffers implements OwnOffers {
 
   /** Whether silence is the fault of the endpoint, and not of this pod's network or of a network partition. */
   #reachesOthers(flow: Flow): boolean {
-    const { reached, reachability, runtime } = this.#parts;
-    return reachability.silenceCounts(this.#call.record) && reached.hasOthers(flow, runtime.monotonicMs());
+    const { reached, siteReach, runtime } = this.#parts;
+    return siteReach.silenceCounts(this.#call.record) && reached.hasOthers(flow, runtime.monotonicMs());
   }
 
   #end(effect: RehomeEffect & { type: 'ended' }): void {

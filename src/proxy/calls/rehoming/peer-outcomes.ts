@@ -3,7 +3,7 @@ import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { OUTCOME_LEVEL, RELAY_OUTCOME_LEVEL } from '../../cluster/pod-message.ts';
 
@@ -26,7 +26,7 @@ export interface DatedOutcome {
 export interface PeerOutcomesParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
 }
 
@@ -127,12 +127,12 @@ export class PeerOutcomes {
 
   /** False if the pod cannot be reached now. */
   #send(pod: string, all: readonly DatedOutcome[]): boolean {
-    const { peers, runtime } = this.#parts;
-    if (peers.isOutdated(pod, LEVELS[this.#kind])) return true;
+    const { messenger, runtime } = this.#parts;
+    if (messenger.isOutdated(pod, LEVELS[this.#kind])) return true;
     const nowMs = runtime.monotonicMs();
     const aged = all.map(({ beganMs, outcome }) => ({ outcome, ageMs: Math.round(nowMs - beganMs) }));
     while (aged.length > 0)
-      if (!peers.send(pod, { kind: this.#kind, outcomes: aged.splice(0, MAX_IN_MESSAGE) })) return false;
+      if (!messenger.send(pod, { kind: this.#kind, outcomes: aged.splice(0, MAX_IN_MESSAGE) })) return false;
     return true;
   }
 }

@@ -16,7 +16,7 @@ export const REMEMBERED_MS: number = DAY_MS;
 /** A failure this recent stops a move without a new trial, in ms. */
 export const RECENT_MS = 600_000;
 /** So many calls of each peer move first. Two of them decide, so one odd call neither stops nor delays the others. */
-export const TRIAL_CALLS = 3;
+export const CANARY_CALLS = 3;
 export const DECIDING_CALLS = 2;
 /** A re-INVITE without a response has timed out by then, in ms. */
 export const RESULT_WITHIN_MS = 40_000;
@@ -70,7 +70,7 @@ export function suspicionIn(all: readonly DatedOutcome[], sinceMs: number): Faul
  * When a peer that has failed may be tried again, by the monotonic clock. The wait is twice as long as the peer has been failing, and at
  * least `leastMs`, because each trial may cost calls.
  */
-export function nextTrialMs(all: readonly DatedOutcome[], leastMs: number): number {
+export function nextCanaryMs(all: readonly DatedOutcome[], leastMs: number): number {
   const failures = all.filter((each) => isCertain(each) && hasFailed(each.outcome));
   const lastMs = failures.at(-1)?.beganMs ?? -Infinity;
   const firstMs = failures.find(({ beganMs }) => beganMs > lastMs - REMEMBERED_MS)?.beganMs;

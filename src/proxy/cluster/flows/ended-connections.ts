@@ -3,7 +3,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 import type { MeshView } from '../mesh-view.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import { CONNECTIONS_LEVEL } from '../pod-message.ts';
 import { Questions, type Question } from '../questions.ts';
 
@@ -20,7 +20,7 @@ interface OpenQuestion extends Question {
 export interface EndedConnectionsParts {
   readonly connections: SipConnections;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
 }
 
@@ -49,7 +49,7 @@ export class EndedConnections {
   }
 
   asked(pod: string, question: number, flows: readonly Flow[]): void {
-    this.#parts.peers.send(pod, { kind: 'connectionsEnded', question, ended: this.#endedHere(flows) });
+    this.#parts.messenger.send(pod, { kind: 'connectionsEnded', question, ended: this.#endedHere(flows) });
   }
 
   answered(question: number, ended: readonly number[]): void {
@@ -57,13 +57,13 @@ export class EndedConnections {
   }
 
   #ask(pod: string, all: readonly Flow[]): Promise<readonly number[]> {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     if (pod === mesh.pod) return Promise.resolve(this.#endedHere(all));
-    if (!mesh.isAlive(pod) || peers.isOutdated(pod, CONNECTIONS_LEVEL)) return Promise.resolve([]);
+    if (!mesh.isAlive(pod) || messenger.isOutdated(pod, CONNECTIONS_LEVEL)) return Promise.resolve([]);
     const question = ++this.#lastQuestion;
     return new Promise((settle) => {
       this.#open.open(question, { limitMs: LIMIT_MS, settle });
-      peers.send(pod, { kind: 'connectionsQuestion', question, flows: all.slice(0, MAX_ASKED) });
+      messenger.send(pod, { kind: 'connectionsQuestion', question, flows: all.slice(0, MAX_ASKED) });
     });
   }
 

@@ -6,7 +6,7 @@ import type { Gateways } from '../reach/gateways.ts';
 import type { MeshView } from '../mesh-view.ts';
 import type { PeerFlows } from './peer-flows.ts';
 import { aorsOf, deviceName, flowMark } from './peer-names.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 
 /** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
 const TTL_MS = 600_000;
@@ -28,7 +28,7 @@ export interface ReconnectionsParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly peerFlows: PeerFlows;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
 }
 
 /**
@@ -51,7 +51,7 @@ export class Reconnections {
   /** A phone has registered here over another connection; all pods learn that. */
   announce(reconnection: Reconnection): void {
     this.learn(reconnection);
-    this.#parts.peers.broadcast({ kind: 'reconnected', ...reconnection });
+    this.#parts.messenger.broadcast({ kind: 'reconnected', ...reconnection });
   }
 
   /** A phone has another connection, to whichever pod. For its legs on further connections, that is another flow of their peer. */

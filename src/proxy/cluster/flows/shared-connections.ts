@@ -6,7 +6,7 @@ import type { Flow } from '../../transport/flow.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 import type { Wire } from '../../transport/wire.ts';
 import type { LocalGateways } from '../reach/local-gateways.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import { keyOf } from './reconnections.ts';
 
 /** How long a response may take, in ms: a re-INVITE may wait for someone to accept video. */
@@ -24,7 +24,7 @@ export interface SharedConnectionsParts {
   readonly connections: SipConnections;
   readonly localGateways: LocalGateways;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly wheel: TimingWheel;
   readonly wire: Wire;
 }
@@ -50,10 +50,10 @@ export class SharedConnections {
 
   /** Sends a request for another pod, and reports to that pod if this fails. */
   send(pod: string, flow: Flow, request: SipMessage, { text = request.text, mayConnect = false } = {}): void {
-    const { peers, wire } = this.#parts;
+    const { messenger, wire } = this.#parts;
     const key = clientKey(request);
     const failed = (): void => {
-      if (key !== undefined) peers.send(pod, { kind: 'unsent', key });
+      if (key !== undefined) messenger.send(pod, { kind: 'unsent', key });
     };
     if (flow.transport !== 'UDP' && !mayConnect && !this.#isOpen(flow)) {
       this.#await(pod, flow);
@@ -68,7 +68,9 @@ export class SharedConnections {
   passBack(response: SipMessage, flow: Flow): boolean {
     if (this.#open.size === 0) return false;
     const pod = this.#open.get(clientKey(response) ?? '');
-    return pod !== undefined && this.#parts.peers.send(pod, { kind: 'handle', flow, text: response.text });
+    return (
+      pod !== undefined && this.#parts.messenger.send(pod, { kind: 'handle', flow, text: response.text })
+    );
   }
 
   #isOpen(flow: Flow): boolean {
@@ -84,7 +86,7 @@ export class SharedConnections {
 
   #isOver({ flow, pod, untilMs }: { pod: string; flow: Flow; untilMs: number }): boolean {
     const isBack = this.#isOpen(flow);
-    if (isBack) this.#parts.peers.send(pod, { kind: 'connected', flow });
+    if (isBack) this.#parts.messenger.send(pod, { kind: 'connected', flow });
     return isBack || this.#parts.monotonicMs() >= untilMs;
   }
 }

@@ -9,9 +9,9 @@ import type { SipConnections } from '../../transport/sockets.ts';
 import type { MeshView } from '../mesh-view.ts';
 import type { PeerFlows } from './peer-flows.ts';
 import { CERTIFIED, flowMark, placesIn, serverName, tenantAt, type ServerPlace } from './peer-names.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import { TRUNK_FLOWS_LEVEL } from '../pod-message.ts';
-import type { Reachability } from '../reach/site-reach.ts';
+import type { SiteReach } from '../reach/site-reach.ts';
 
 const MAX_FLOWS = 500;
 /** Further new flows wait for the next repeat. */
@@ -34,8 +34,8 @@ export interface TrunkFlowsParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly peerFlows: PeerFlows;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly targetHosts: TargetHosts;
 }
 
@@ -135,10 +135,10 @@ export class TrunkFlows {
   }
 
   #announce(flows: NamedFlow[]): void {
-    const { mesh, peers, reachability } = this.#parts;
+    const { mesh, messenger, siteReach } = this.#parts;
     this.learn(mesh.pod, flows);
     for (const pod of mesh.alivePods())
-      if (reachability.isNear(pod) && !peers.isOutdated(pod, TRUNK_FLOWS_LEVEL))
-        peers.send(pod, { kind: 'trunkFlows', flows });
+      if (siteReach.isNear(pod) && !messenger.isOutdated(pod, TRUNK_FLOWS_LEVEL))
+        messenger.send(pod, { kind: 'trunkFlows', flows });
   }
 }

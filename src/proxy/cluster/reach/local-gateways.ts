@@ -6,10 +6,10 @@ import { isBound } from '../../transport/path.ts';
 import type { LeavingPods } from '../leaving-pods.ts';
 import type { MeshView } from '../mesh-view.ts';
 import type { ReachRow, ReachTable } from './reach-table.ts';
-import type { Standings } from '../service-states.ts';
+import type { ServiceStates } from '../service-states.ts';
 
 /** While one call tries a silent path, no other call does, in ms. */
-const TRIAL_MS = 32_000;
+const RETRY_MS = 32_000;
 /** So long after a verdict, a pod has decided whether it steps back, in ms. */
 const DECIDED_MS = 1_500;
 
@@ -18,7 +18,7 @@ export interface LocalGatewaysParts {
   readonly mesh: Pick<MeshView, 'isAlive' | 'isStuck' | 'pod'>;
   readonly monotonicMs: () => number;
   readonly reach: ReachTable;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
 }
 
 /** The part of `Gateways` that chooses the pod of this site through which a server is reached while the path to it is broken (protocol §12). */
@@ -50,8 +50,8 @@ export class LocalGateways {
   routeNewCall(flow: Flow): Flow {
     const { monotonicMs, reach } = this.#parts;
     const verdict = reach.listedAt(flow)?.verdict;
-    if (verdict?.by !== 'calls' || monotonicMs() < verdict.trialAtMs) return this.route(flow);
-    if (verdict.state === 'silent') verdict.trialAtMs = monotonicMs() + TRIAL_MS;
+    if (verdict?.by !== 'calls' || monotonicMs() < verdict.retryAtMs) return this.route(flow);
+    if (verdict.state === 'silent') verdict.retryAtMs = monotonicMs() + RETRY_MS;
     return { ...flow, way: 'direct' };
   }
 
@@ -102,8 +102,8 @@ export class LocalGateways {
 
   /** The calls of a pod that steps back get their re-INVITE from its heirs. */
   #needsFirst(row: ReachRow | undefined): boolean {
-    const { monotonicMs, reach, standings } = this.#parts;
-    if (!row || !isCut(row) || standings.reason !== undefined) return false;
+    const { monotonicMs, reach, serviceStates } = this.#parts;
+    if (!row || !isCut(row) || serviceStates.reason !== undefined) return false;
     return monotonicMs() - row.entry.sinceMs >= DECIDED_MS && reach.isBroken(row);
   }
 

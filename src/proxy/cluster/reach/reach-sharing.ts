@@ -1,7 +1,7 @@
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../mesh-view.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import type { PodInbox } from '../pod-inbox.ts';
 import { REACH_TABLE_LEVEL, type PodMessage, type ReachNote } from '../pod-message.ts';
 import type { ReachTable } from './reach-table.ts';
@@ -13,7 +13,7 @@ const NOTES_PER_MESSAGE = 200;
 export interface ReachSharingParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reach: ReachTable;
   readonly runtime: Runtime;
 }
@@ -50,8 +50,8 @@ export class ReachSharing {
 
   /** A pod has announced the level of its messages, as it does at intervals. A stream that has broken since may have lost changes. */
   heard(pod: string): void {
-    const { mesh, peers } = this.#parts;
-    if (peers.isOutdated(pod, REACH_TABLE_LEVEL)) return;
+    const { mesh, messenger } = this.#parts;
+    if (messenger.isOutdated(pod, REACH_TABLE_LEVEL)) return;
     this.#readers.add(pod);
     if (this.#streams.get(pod) !== mesh.streamTo(pod)) this.#rounds.wake();
   }
@@ -77,7 +77,7 @@ export class ReachSharing {
     for (let at = 0; at === 0 || at < keys.length; at += NOTES_PER_MESSAGE) {
       const notes = keys.slice(at, at + NOTES_PER_MESSAGE).map((key) => this.#noteOf(key));
       const message = { kind: 'reachEntries', notes, wantsAll: wantsAll && at === 0 } as const;
-      if (!this.#parts.peers.send(pod, message)) this.#streams.delete(pod);
+      if (!this.#parts.messenger.send(pod, message)) this.#streams.delete(pod);
     }
   }
 

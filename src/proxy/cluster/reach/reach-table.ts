@@ -3,7 +3,7 @@
 //   fill it    `AddressProber` with each probe and check, `CallResults` with real requests, and `Dependencies` and `LastingContacts` for what is no server
 //   judge      `PathComparisons` and `CallResults`, which give a row its `verdict`
 //   shares it  `ReachSharing`
-//   read it    `NewCallNeeds` and `Gateways` for routing, `Heirs` for moves, `StepBack` for readiness, and the status and the drill
+//   read it    `NewCallNeeds` and `Gateways` for routing, `Successors` for moves, `StepBack` for readiness, and the status and the drill
 //
 // Invariants:
 //
@@ -18,9 +18,9 @@ import { SetMap } from '../../../common/set-map.ts';
 import { isBetter, UNKNOWN, type Finding, type ReachEntry } from '../../../policy/reach/entry.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { MeshView } from '../mesh-view.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import { REACH_LEVEL, type Dependency } from '../pod-message.ts';
-import type { Reachability } from './site-reach.ts';
+import type { SiteReach } from './site-reach.ts';
 import type { RegisteredGateways } from '../registered-trunks/registered-gateways.ts';
 
 /** The most entries that are kept of one other pod. */
@@ -30,7 +30,7 @@ const MAX_ENTRIES = 100_000;
 export type Verdict =
   | (Finding & { readonly by: 'surveys' })
   /** The same INVITE has failed from this pod, and has got through from the `witness`. From `trialAtMs` on, a new call tries the path again. */
-  | (Finding & { readonly by: 'calls'; readonly witness: string; trialAtMs: number });
+  | (Finding & { readonly by: 'calls'; readonly witness: string; retryAtMs: number });
 
 /** What this pod knows about its own path to one dependency. */
 export interface ReachRow {
@@ -52,8 +52,8 @@ export interface ReachRow {
 export interface ReachTableParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly registeredGateways: RegisteredGateways;
 }
 
@@ -77,9 +77,9 @@ export class ReachTable {
   }
 
   /** The pods with which this one can compare itself. Other sites have other networks. */
-  get neighbours(): string[] {
-    const { mesh, peers, reachability } = this.#parts;
-    return mesh.alivePods().filter((pod) => reachability.isNear(pod) && !peers.isOutdated(pod, REACH_LEVEL));
+  get sitePods(): string[] {
+    const { mesh, messenger, siteReach } = this.#parts;
+    return mesh.alivePods().filter((pod) => siteReach.isNear(pod) && !messenger.isOutdated(pod, REACH_LEVEL));
   }
 
   get rows(): Iterable<ReachRow> {
@@ -106,7 +106,7 @@ export class ReachTable {
 
   /** The neighbours that do better than this pod. If only calls have shown the fault, the checks of other pods say nothing about it. */
   betterPods({ entry, key, verdict }: ReachRow): string[] {
-    return this.neighbours.filter((pod) => {
+    return this.sitePods.filter((pod) => {
       const other = this.entryOf(pod, key);
       if (verdict?.by === 'calls') return pod === verdict.witness && other?.isBroken !== true;
       return other !== undefined && isBetter(other, entry);

@@ -18,7 +18,7 @@ import type { MeshView } from '../mesh-view.ts';
 
 export type { Place };
 
-export interface ReachabilityParts {
+export interface SiteReachParts {
   readonly config: ProxyConfig;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
@@ -30,8 +30,8 @@ export interface ReachabilityParts {
  * Keeps this pod's view of the sites, and answers by the rules of `src/policy/sites` how it reaches a leg, server or relay, and what their
  * silence means (protocol §11). Without sites, everything is near and nothing is partitioned.
  */
-export class Reachability {
-  readonly #parts: ReachabilityParts;
+export class SiteReach {
+  readonly #parts: SiteReachParts;
   readonly #mesh: MeshView;
   readonly #view: SiteView;
   /** By site. */
@@ -39,7 +39,7 @@ export class Reachability {
   readonly #everHeard = new Set<string>();
   #isDrained: (site: string) => boolean = () => false;
 
-  constructor(parts: ReachabilityParts, mesh: MeshView) {
+  constructor(parts: SiteReachParts, mesh: MeshView) {
     const { live, sites } = parts;
     this.#parts = parts;
     this.#mesh = mesh;

@@ -7,7 +7,7 @@ import { flowTo, type Flow } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import { isBound } from '../../transport/path.ts';
 import type { MeshView } from '../mesh-view.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import { REACH_LEVEL } from '../pod-message.ts';
 import type { RegisteredServers, Registration } from './registered-servers.ts';
 
@@ -24,7 +24,7 @@ export interface RegisteredGatewaysParts {
   readonly knownTargets: KnownTargets;
   readonly live: LiveConfig;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly registered: RegisteredServers;
   readonly wheel: TimingWheel;
 }
@@ -53,11 +53,11 @@ export class RegisteredGateways {
   /** The gateway to a target, which may be this pod; undefined while no pod that this one can use is registered there. */
   podFor(target: string | undefined): string | undefined {
     if (!this.accounts.has(target)) return undefined;
-    const { mesh, peers, registered } = this.#parts;
+    const { mesh, messenger, registered } = this.#parts;
     const registration = this.#registrationAt(target);
     if (!registration || !registered.isAlive(registration)) return undefined;
     const { pod } = registration;
-    return mesh.isStuck(pod) || peers.isOutdated(pod, REACH_LEVEL) ? undefined : pod;
+    return mesh.isStuck(pod) || messenger.isOutdated(pod, REACH_LEVEL) ? undefined : pod;
   }
 
   /** Whether the registration decides how a target is reached, so that the paths of the single pods do not matter. */

@@ -1,6 +1,6 @@
 import type { PeerAddress } from '../../../dialog/record.ts';
 import type { MeshView } from '../mesh-view.ts';
-import type { Peers } from '../pod-messenger.ts';
+import type { PodMessenger } from '../pod-messenger.ts';
 import type { PodMessage } from '../pod-message.ts';
 
 /** A pod repeats the registrations that it keeps up several times within this time, in ms. */
@@ -47,7 +47,7 @@ export interface Registration extends TargetAccount, RegisteredServer {
 export interface RegisteredServersParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
 }
 
 /**
@@ -152,12 +152,13 @@ export class RegisteredServers {
   }
 
   #send(pod: string, registration: Registration): void {
-    const { monotonicMs, peers } = this.#parts;
+    const { monotonicMs, messenger } = this.#parts;
     const { acceptedMs, account, address, domain, nonces, port, serviceRoute, target, untilMs } =
       registration;
     const nowMs = monotonicMs();
     const times = { ageMs: Math.floor(nowMs - acceptedMs), leftMs: Math.max(0, Math.floor(untilMs - nowMs)) };
     const server = { address, port, serviceRoute, domain, nonces };
-    if (!peers.isOutdated(pod)) peers.send(pod, { kind: 'registered', target, account, ...server, ...times });
+    if (!messenger.isOutdated(pod))
+      messenger.send(pod, { kind: 'registered', target, account, ...server, ...times });
   }
 }

@@ -3,14 +3,14 @@ import { publicPartOf } from '../../../dialog/token.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { ReachTable } from '../../cluster/reach/reach-table.ts';
 import type { PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';
-import { TRIAL_CALLS } from '../../calls/rehoming/peer-verdicts.ts';
+import { CANARY_CALLS } from '../../calls/rehoming/peer-verdicts.ts';
 import type { CallMoves } from '../call-moves/call-moves.ts';
-import type { Heirs } from '../takeover/successors.ts';
+import type { Successors } from '../takeover/successors.ts';
 import type { MoveResults } from '../call-moves/move-results.ts';
-import { MoveTrial, trialCalls } from './canary.ts';
+import { Canary, canaryCalls } from './canary.ts';
 
 /** A shard with more calls is no trial by itself while another pod can take single calls. */
 const SMALL_SHARD = 10;
@@ -26,34 +26,34 @@ export interface Load {
   readonly byPeer: ReadonlyMap<string, readonly Call[]>;
 }
 
-export interface MoveTrialsParts {
+export interface CanariesParts {
   readonly callMoves: CallMoves;
-  readonly heirs: Heirs;
+  readonly successors: Successors;
   readonly leaving: LeavingPods;
   readonly moveResults: MoveResults;
   readonly outcomes: PeerOutcomes;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reach: ReachTable;
   readonly runtime: Runtime;
 }
 
 /** Tries each peer at each pod that is to get its calls, at one pod at a time. */
-export class MoveTrials {
-  readonly #parts: MoveTrialsParts;
+export class Canaries {
+  readonly #parts: CanariesParts;
   /** The pods at which each peer was tried. */
   readonly #tried = new Map<string, Set<string>>();
   /** No call is chosen twice. */
   readonly #chosen = new WeakSet<Call>();
-  #current: MoveTrial | undefined;
+  #current: Canary | undefined;
 
-  constructor(parts: MoveTrialsParts) {
+  constructor(parts: CanariesParts) {
     this.#parts = parts;
     parts.outcomes.listen((outcome) => this.#current?.learn(outcome));
   }
 
   /** The pods that stay, and that report outcomes. Calls that go to another site may get no re-INVITE at all. */
   get receivers(): string[] {
-    return this.#parts.reach.neighbours.filter((pod) => !this.#parts.leaving.has(pod));
+    return this.#parts.reach.sitePods.filter((pod) => !this.#parts.leaving.has(pod));
   }
 
   /** Earlier trials say nothing about the moves that begin now. */
@@ -75,16 +75,17 @@ export class MoveTrials {
         mayHandOver,
       );
     // While single calls are on trial, all shards wait, even if those calls were their last ones.
-    const trial = this.#current;
-    const held = trial && trial.shard === undefined ? loads : waiting;
-    return held.map(({ shard }) => shard).filter((shard) => shard !== trial?.shard);
+    const canary = this.#current;
+    const held = canary && canary.shard === undefined ? loads : waiting;
+    return held.map(({ shard }) => shard).filter((shard) => shard !== canary?.shard);
   }
 
   #finish(receivers: readonly string[]): void {
-    const trial = this.#current;
-    if (!trial || (receivers.includes(trial.pod) && !trial.isOver(this.#parts.runtime.monotonicMs()))) return;
+    const canary = this.#current;
+    if (!canary || (receivers.includes(canary.pod) && !canary.isOver(this.#parts.runtime.monotonicMs())))
+      return;
     this.#current = undefined;
-    this.#noteTried(trial.decided, trial.pod);
+    this.#noteTried(canary.decided, canary.pod);
   }
 
   #noteTried(peers: readonly string[], pod: string): void {
@@ -96,59 +97,59 @@ export class MoveTrials {
   }
 
   /** A new pod has no shard that could take single calls, so it gets the smallest shard first. */
-  #begin({ calls, shard, to }: Load, loads: readonly Load[], mayHandOver: boolean): MoveTrial | undefined {
+  #begin({ calls, shard, to }: Load, loads: readonly Load[], mayHandOver: boolean): Canary | undefined {
     const peers = [...new Set(loads.flatMap((load) => this.#untried(load)))];
-    const whole = (): MoveTrial =>
-      new MoveTrial(
+    const whole = (): Canary =>
+      new Canary(
         { pod: to, shard },
         calls.filter(({ phase }) => phase.name === 'up'),
         peers,
         this.#parts.runtime.monotonicMs(),
       );
-    if (mayHandOver && calls.length <= TRIAL_CALLS) return whole();
+    if (mayHandOver && calls.length <= CANARY_CALLS) return whole();
     const mayGoWhole = mayHandOver && calls.length <= SMALL_SHARD;
-    const trial =
+    const canary =
       this.#moveSome(loads, peers, to) ?? (mayGoWhole ? undefined : this.#moveElsewhere(loads, peers));
-    if (trial ?? mayHandOver) return trial ?? whole();
+    if (canary ?? mayHandOver) return canary ?? whole();
     this.#noteTried(peers, to);
     return undefined;
   }
 
-  #moveElsewhere(loads: readonly Load[], peers: readonly string[]): MoveTrial | undefined {
+  #moveElsewhere(loads: readonly Load[], peers: readonly string[]): Canary | undefined {
     const unknown = peers.filter((peer) => !this.#tried.has(peer));
     for (const pod of this.receivers) {
-      const trial = this.#moveSome(loads, unknown, pod);
-      if (trial) return trial;
+      const canary = this.#moveSome(loads, unknown, pod);
+      if (canary) return canary;
     }
     return undefined;
   }
 
   /** Undefined if no call can move there now. The newest calls are the least likely to have lost their endpoints. */
-  #moveSome(loads: readonly Load[], peers: readonly string[], pod: string): MoveTrial | undefined {
+  #moveSome(loads: readonly Load[], peers: readonly string[], pod: string): Canary | undefined {
     const { callMoves, runtime } = this.#parts;
     const candidates = loads
       .flatMap(({ byPeer }) => peers.flatMap((peer) => byPeer.get(peer)?.slice(-MAX_CANDIDATES) ?? []))
       .filter((call) => !this.#chosen.has(call) && callMoves.mayMove(call, pod));
-    const calls = trialCalls(candidates.reverse(), peers);
+    const calls = canaryCalls(candidates.reverse(), peers);
     if (calls.length === 0) return undefined;
-    const trial = new MoveTrial({ pod }, calls, peers, runtime.monotonicMs());
+    const canary = new Canary({ pod }, calls, peers, runtime.monotonicMs());
     runtime.log.info('moving a few calls first', { to: pod, calls: calls.length });
-    for (const call of calls) this.#move(call, trial);
-    return trial;
+    for (const call of calls) this.#move(call, canary);
+    return canary;
   }
 
-  #move(call: Call, trial: MoveTrial): void {
-    const { callMoves, heirs, moveResults, peers, runtime } = this.#parts;
+  #move(call: Call, canary: Canary): void {
+    const { callMoves, successors, moveResults, messenger, runtime } = this.#parts;
     const { id } = call.record;
     // The trial has yet to learn the outcome that has settled the call.
-    const leaveOut = (): unknown => runtime.wheel.set(0, trial.leaveOut.bind(trial, publicPartOf(id)));
+    const leaveOut = (): unknown => runtime.wheel.set(0, canary.leaveOut.bind(canary, publicPartOf(id)));
     this.#chosen.add(call);
-    callMoves.move(call, trial.pod, (result) => {
+    callMoves.move(call, canary.pod, (result) => {
       if (result !== 'moved') leaveOut();
       else
-        moveResults.await(call, trial.pod, (failure) => {
-          if (failure ?? heirs.ofCall(trial.pod, call).kind === 'needsOwner')
-            peers.send(trial.pod, { kind: 'giveBack', id });
+        moveResults.await(call, canary.pod, (failure) => {
+          if (failure ?? successors.ofCall(canary.pod, call).kind === 'needsOwner')
+            messenger.send(canary.pod, { kind: 'giveBack', id });
           if (!failure) leaveOut();
         });
     });

@@ -6,7 +6,7 @@ import {
   DECIDING_CALLS,
   hasFailed,
   RESULT_WITHIN_MS,
-  TRIAL_CALLS,
+  CANARY_CALLS,
 } from '../../calls/rehoming/peer-verdicts.ts';
 
 /** The peers of a call, each once. */
@@ -16,7 +16,7 @@ export function peersOfCall({ record: { legs } }: Call): string[] {
 }
 
 /** A few of these calls for each of the peers, at different endpoints if there are several. */
-export function trialCalls(calls: readonly Call[], peers: readonly string[]): Call[] {
+export function canaryCalls(calls: readonly Call[], peers: readonly string[]): Call[] {
   const chosen = new Set<Call>();
   for (const peer of peers) {
     const own = [...chosen, ...calls].filter((call) => peersOfCall(call).includes(peer));
@@ -25,13 +25,14 @@ export function trialCalls(calls: readonly Call[], peers: readonly string[]): Ca
       const { address = '', port = 0 } = call.record.legs.find((leg) => peerOf(leg) === peer)?.peer ?? {};
       if (!byEndpoint.has(`${address} ${port}`)) byEndpoint.set(`${address} ${port}`, call);
     }
-    for (const call of [...new Set([...byEndpoint.values(), ...own])].slice(0, TRIAL_CALLS)) chosen.add(call);
+    for (const call of [...new Set([...byEndpoint.values(), ...own])].slice(0, CANARY_CALLS))
+      chosen.add(call);
   }
   return [...chosen];
 }
 
 /** The calls that go to a pod ahead of the others, and how their endpoints follow. */
-export class MoveTrial {
+export class Canary {
   readonly pod: string;
   /** The shard that takes these calls along; undefined if they move singly. */
   readonly shard: string | undefined;

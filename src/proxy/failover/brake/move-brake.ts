@@ -9,16 +9,16 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import {
   failureIn,
   faultText,
-  nextTrialMs,
+  nextCanaryMs,
   peersIn,
   RECENT_MS,
   REMEMBERED_MS,
   suspicionIn,
-  TRIAL_CALLS,
+  CANARY_CALLS,
   type Fault,
 } from '../../calls/rehoming/peer-verdicts.ts';
 import { peersOfCall } from './canary.ts';
-import { MoveTrials, type Load, type MoveTrialsParts } from './canaries.ts';
+import { Canaries, type Load, type CanariesParts } from './canaries.ts';
 import { RollCall, type RollCallParts } from './roll-call.ts';
 
 /**
@@ -71,7 +71,7 @@ export interface BrakeWait {
 /** The answered calls of one shard. */
 type ShardCalls = Pick<Load, 'byPeer' | 'calls'>;
 
-export interface MoveBrakeParts extends MoveTrialsParts, RollCallParts {
+export interface MoveBrakeParts extends CanariesParts, RollCallParts {
   readonly calls: Calls;
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
@@ -84,7 +84,7 @@ export class MoveBrake {
   /** Until when a pod that shuts down may keep calls. */
   stopsAtMs: number | undefined;
   readonly #parts: MoveBrakeParts;
-  readonly #trials: MoveTrials;
+  readonly #canaries: Canaries;
   /** The peers that have had more calls here than a trial takes, since the present moves began. */
   readonly #busyPeers = new Set<string>();
   readonly #rollCalls = new Map<string, RollCall>();
@@ -98,7 +98,7 @@ export class MoveBrake {
 
   constructor(parts: MoveBrakeParts) {
     this.#parts = parts;
-    this.#trials = new MoveTrials(parts);
+    this.#canaries = new Canaries(parts);
     parts.outcomes.listen((outcome) => this.#rollCalls.get(outcome.peer)?.learn(outcome));
   }
 
@@ -127,7 +127,7 @@ export class MoveBrake {
     const trying =
       untried.length > 0 && this.#awaitsRollCall()
         ? untried.map(({ shard }) => shard)
-        : this.#trials.advance(this.#loadsOf(untried), mayHandOver);
+        : this.#canaries.advance(this.#loadsOf(untried), mayHandOver);
     for (const shard of trying) waits.set(shard, TRYING);
     [this.#wait] = waits.values();
     return waits;
@@ -144,7 +144,7 @@ export class MoveBrake {
   /** Makes the trials for a restart while the pod can still refuse it. Resolves to why the calls have to stay; undefined if they can go. */
   async rehearse(): Promise<BrakeWait | undefined> {
     const { mesh, runtime } = this.#parts;
-    const { receivers } = this.#trials;
+    const { receivers } = this.#canaries;
     const moves = mesh.ownedShards().map((shard, index): BrakedMove => ({
       shard,
       to: receivers[index % receivers.length] ?? '',
@@ -166,14 +166,14 @@ export class MoveBrake {
     const nowMs = this.#parts.runtime.monotonicMs();
     if (nowMs - this.#reviewedMs >= PAUSE_MS) {
       this.#beganMs = nowMs;
-      this.#forgetTrials();
+      this.#forgetCanaries();
       this.#busyPeers.clear();
     }
     this.#reviewedMs = nowMs;
   }
 
-  #forgetTrials(): void {
-    this.#trials.reset();
+  #forgetCanaries(): void {
+    this.#canaries.reset();
     this.#rollCalls.clear();
   }
 
@@ -206,7 +206,7 @@ export class MoveBrake {
           holds.set(shard, { state: 'Holding', why: `${BRAKE_TEXTS.Holding}, because ${faultText(fault)}` });
       }
     }
-    if (this.#faulty.some((peer) => !faulty.includes(peer))) this.#forgetTrials();
+    if (this.#faulty.some((peer) => !faulty.includes(peer))) this.#forgetCanaries();
     this.#faulty = faulty;
     return holds;
   }
@@ -218,7 +218,7 @@ export class MoveBrake {
   #pathHolds(moves: readonly BrakedMove[]): [string, BrakeWait][] {
     if (this.stopsAtMs !== undefined && !this.#parts.config.managed) return [];
     return moves.flatMap(({ cause, shard, to = '' }) => {
-      const inheritance = BRAKING[cause] === 'tried' ? this.#parts.heirs.ofShard(to, shard) : undefined;
+      const inheritance = BRAKING[cause] === 'tried' ? this.#parts.successors.ofShard(to, shard) : undefined;
       if (inheritance?.kind !== 'needsOwner') return [];
       const why = `${BRAKE_TEXTS.Holding}, because no other pod reaches server ${inheritance.name}. Allow the addresses of all pods there`;
       return [[shard, { state: 'Holding', why }]];
@@ -228,7 +228,7 @@ export class MoveBrake {
   /** The trials also count by themselves, so that good moves just before them do not outweigh them. */
   #faultOf(peer: string, isOptional: boolean): Fault | undefined {
     const all = this.#parts.outcomes.of(peer).filter(({ outcome }) => isOptional || outcome.isPlanned);
-    if (isOptional && this.#parts.runtime.monotonicMs() >= nextTrialMs(all, RECENT_MS)) return undefined;
+    if (isOptional && this.#parts.runtime.monotonicMs() >= nextCanaryMs(all, RECENT_MS)) return undefined;
     return [0, isOptional ? REMEMBERED_MS : RECENT_MS]
       .map((agoMs) => failureIn(all, this.#beganMs - agoMs))
       .find((fault) => fault && fault.failed > 1);
@@ -241,7 +241,7 @@ export class MoveBrake {
       [...shards.values()].flatMap(({ byPeer }) => [...byPeer]),
       ([name]) => name,
     ))
-      if (sumOf(lists, ([, calls]) => calls.length) > TRIAL_CALLS) this.#busyPeers.add(peer);
+      if (sumOf(lists, ([, calls]) => calls.length) > CANARY_CALLS) this.#busyPeers.add(peer);
     return moves.map(({ shard, to = '' }) => {
       const { byPeer = [], calls = [] } = shards.get(shard) ?? {};
       const live = [...byPeer]

@@ -5,7 +5,7 @@ import type { CopyOutcome, CopyWaits } from '../../calls/copy-waits.ts';
 import type { Operations } from '../../calls/operations.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MovedCalls } from '../takeover/moved-calls.ts';
 
 export interface CallMoveParts {
@@ -13,7 +13,7 @@ export interface CallMoveParts {
   readonly mesh: MeshView;
   readonly moved: MovedCalls;
   readonly operations: Operations;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly shards: ShardTable;
   readonly writer: CallWriter;
 }
@@ -42,17 +42,17 @@ export class CallMoves {
 
   /** One of `pods` with a shard for the call that is at home there. Calls spread evenly over them. */
   homePodFor(call: Call, pods: readonly string[]): string | undefined {
-    const { reachability } = this.#parts;
+    const { siteReach } = this.#parts;
     const able = pods.filter((pod) => {
       const shard = this.#shardFor(call, pod);
-      return shard !== undefined && reachability.isHome(shard, pod);
+      return shard !== undefined && siteReach.isHome(shard, pod);
     });
     return able[parseInt(call.record.id.slice(-6, -3), 16) % able.length];
   }
 
   /** Moves a call that may move. */
   move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
-    const { copies, mesh, moved, operations, reachability, writer } = this.#parts;
+    const { copies, mesh, moved, operations, siteReach, writer } = this.#parts;
     const { record } = call;
     const { id, shard, version } = record;
     const to = this.#shardFor(call, pod);
@@ -64,7 +64,7 @@ export class CallMoves {
     const offer = (done: (outcome: CopyOutcome) => void): void => {
       moved.offer(shard, next);
       const sequence = writer.saveDeparture(shard, next, true) ?? Infinity;
-      copies.hold(call, { sequence, isRemote: reachability.mayHaveRemoteCopy(record) }, done);
+      copies.hold(call, { sequence, isRemote: siteReach.mayHaveRemoteCopy(record) }, done);
     };
     operations.runBrief(call, offer, (outcome, mayGoOn) => {
       const isOffered = moved.withdraw(shard, id);
@@ -81,14 +81,14 @@ export class CallMoves {
 
   /** Whether a call cannot move until a lasting network partition is over. */
   awaitsHealing(call: Call): boolean {
-    const { reachability } = this.#parts;
-    return reachability.isAnyGone && reachability.mayHaveRemoteCopy(call.record) && !this.#hasStandby(call);
+    const { siteReach } = this.#parts;
+    return siteReach.isAnyGone && siteReach.mayHaveRemoteCopy(call.record) && !this.#hasStandby(call);
   }
 
   /** A remote standby that took the shard over without knowing of the move could move the call a second time. */
   #hasStandby({ record }: Call): boolean {
-    const { mesh, reachability } = this.#parts;
-    if (reachability.mayHaveRemoteCopy(record)) return (mesh.remoteCopies(record.shard)?.inSync ?? 0) > 0;
+    const { mesh, siteReach } = this.#parts;
+    if (siteReach.mayHaveRemoteCopy(record)) return (mesh.remoteCopies(record.shard)?.inSync ?? 0) > 0;
     return mesh.inSyncStandbys(record.shard) > 0;
   }
 
@@ -102,9 +102,9 @@ export class CallMoves {
 
   /** The pod's shards of the same group. A shard that is not at home there would take the call along when it returns, so it is the last choice. */
   #shardsAt(pod: string, shard: string): string[] {
-    const { mesh, shards, reachability } = this.#parts;
+    const { mesh, shards, siteReach } = this.#parts;
     const all = shards.inGroup(shards.groupOf(shard)).filter((each) => mesh.ownerOf(each)?.pod === pod);
-    const atHome = all.filter((each) => reachability.isHome(each, pod));
-    return atHome.length > 0 || !reachability.isNear(pod) ? atHome : all;
+    const atHome = all.filter((each) => siteReach.isHome(each, pod));
+    return atHome.length > 0 || !siteReach.isNear(pod) ? atHome : all;
   }
 }

@@ -4,7 +4,7 @@ import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { OUTCOME_LEVEL } from '../../cluster/pod-message.ts';
 import type { PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';
 import { hasFailed, RESULT_WITHIN_MS } from '../../calls/rehoming/peer-verdicts.ts';
@@ -25,7 +25,7 @@ interface Awaited {
 export interface MoveResultsParts {
   readonly mesh: MeshView;
   readonly outcomes: PeerOutcomes;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
 }
 
@@ -48,7 +48,7 @@ export class MoveResults {
 
   /** The call has just left for `pod`. */
   await(call: Call, pod: string, done: Done): void {
-    const { peers, runtime } = this.#parts;
+    const { messenger, runtime } = this.#parts;
     const id = publicPartOf(call.record.id);
     this.#settle(id);
     this.#awaited.set(id, {
@@ -58,7 +58,7 @@ export class MoveResults {
       followed: new Set(),
       untilMs: runtime.monotonicMs() + RESULT_WITHIN_MS,
     });
-    if (peers.isOutdated(pod, OUTCOME_LEVEL)) this.#settle(id);
+    if (messenger.isOutdated(pod, OUTCOME_LEVEL)) this.#settle(id);
     this.#rounds.wake();
   }
 

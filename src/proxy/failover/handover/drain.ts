@@ -7,7 +7,7 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { CdrQueue } from '../../cdr/cdr-queue.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MissingTables } from '../../cluster/missing-tables.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../../cluster/placement.ts';
 import type { ForwardedRequests } from '../../b2bua/dispatch/forwarded-requests.ts';
 import type { HeldRequests } from '../../b2bua/dispatch/held-requests.ts';
@@ -56,7 +56,7 @@ export interface DrainParts extends FinalByesParts {
   readonly lastCalls: { ended: number };
   readonly leaving: LeavingPods;
   readonly missingTables: MissingTables;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly placement: NewCallPlacement;
   readonly shards: ShardTable;
   readonly targetRegistrations: TargetRegistrations;
@@ -146,9 +146,9 @@ export class Drain {
    * leave through its sockets. A pod without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
-    const { config, peers } = this.#parts;
+    const { config, messenger } = this.#parts;
     const { relayWaitMs } = config.drain;
-    const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
+    const rehoming = new RehomingWatch(messenger, this.#runtime.monotonicMs);
     let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
     let endMs = this.#runtime.monotonicMs() + relayWaitMs;
     await this.#until(Infinity, () => {
@@ -347,7 +347,7 @@ export class Drain {
     const nowMs = this.#runtime.monotonicMs();
     if (nowMs - this.#announcedMs < ANNOUNCE_INTERVAL_MS) return;
     this.#announcedMs = nowMs;
-    this.#parts.peers.broadcast({ kind: 'leaving', hasCalls: this.#needsSuccessor() });
+    this.#parts.messenger.broadcast({ kind: 'leaving', hasCalls: this.#needsSuccessor() });
   }
 
   async #until(limitMs: number, done: () => boolean): Promise<void> {

@@ -6,8 +6,8 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { MissingTables } from '../../cluster/missing-tables.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
-import { objectionTo, type Heirs } from '../takeover/successors.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
+import { objectionTo, type Successors } from '../takeover/successors.ts';
 import type { MoveBrake } from '../brake/move-brake.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
@@ -15,7 +15,7 @@ const BUSY_LIMIT_MS = 4_000;
 /** When a handover that did not happen is tried again, in ms. */
 const RETRY_MS = 2_000;
 /** A trial that ends sooner than this is not reported as a refusal, in ms. */
-const QUIET_TRIAL_MS = 3_000;
+const QUIET_CANARY_MS = 3_000;
 const CHECK_INTERVAL_MS = 50;
 /** Handovers in progress. Their calls are held, and receivers could not claim many more in time. */
 const MAX_PAUSED = 64;
@@ -48,11 +48,11 @@ export interface HandoversParts {
   readonly calls: Calls;
   /** Called when a handover is refused, or no longer refused. */
   readonly changed: () => void;
-  readonly heirs: Heirs;
+  readonly successors: Successors;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
 }
 
 interface Work extends PlannedMove {
@@ -176,7 +176,7 @@ export class Handovers {
       if (wait === undefined) continue;
       work.sinceMs = nowMs;
       work.brakedMs ??= nowMs;
-      if (wait.state === 'Holding' || nowMs - work.brakedMs > QUIET_TRIAL_MS)
+      if (wait.state === 'Holding' || nowMs - work.brakedMs > QUIET_CANARY_MS)
         this.#refuse(work, work.to ?? '', wait.why, wait.state);
     }
     return due.filter(({ shard }) => !waits.has(shard));
@@ -208,22 +208,24 @@ export class Handovers {
    * that stays becomes one.
    */
   #successor(work: Work): string | undefined {
-    const { heirs, leaving, mesh, reachability } = this.#parts;
+    const { successors, leaving, mesh, siteReach } = this.#parts;
     const stays = (pod: string): boolean =>
-      !leaving.has(pod) && heirs.ofShard(pod, work.shard).kind !== 'steppedBack' && this.#mayGet(work, pod);
-    const staysHere = (pod: string): boolean => stays(pod) && reachability.isNear(pod);
-    const best = heirs.best(mesh.alivePods().filter(staysHere), work.shard);
+      !leaving.has(pod) &&
+      successors.ofShard(pod, work.shard).kind !== 'steppedBack' &&
+      this.#mayGet(work, pod);
+    const staysHere = (pod: string): boolean => stays(pod) && siteReach.isNear(pod);
+    const best = successors.best(mesh.alivePods().filter(staysHere), work.shard);
     const local =
       mesh.successor(work.shard, (pod) => best.includes(pod)) ?? mesh.successor(work.shard, staysHere);
     if (local !== undefined) return local;
-    const [neighbour] = best;
-    if (mesh.inSyncStandbys(work.shard) > 0) mesh.setNextOwner(work.shard, neighbour);
-    return neighbour === undefined || this.#isLate(work) ? mesh.successor(work.shard, stays) : undefined;
+    const [sitePod] = best;
+    if (mesh.inSyncStandbys(work.shard) > 0) mesh.setNextOwner(work.shard, sitePod);
+    return sitePod === undefined || this.#isLate(work) ? mesh.successor(work.shard, stays) : undefined;
   }
 
   #objection(work: Work, pod: string): string | undefined {
     if (!this.#mayGet(work, pod)) return `${pod} waits for a number table`;
-    return objectionTo(pod, this.#parts.heirs.ofShard(pod, work.shard), work.cause);
+    return objectionTo(pod, this.#parts.successors.ofShard(pod, work.shard), work.cause);
   }
 
   #mayGet({ isOverdue }: Work, pod: string): boolean {

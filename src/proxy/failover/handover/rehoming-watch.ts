@@ -1,16 +1,16 @@
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 
 const ASK_INTERVAL_MS = 500;
 
 /** Finds out, for a pod that has handed over its shards, when the other pods have re-homed its calls. */
 export class RehomingWatch {
-  readonly #peers: Peers;
+  readonly #messenger: PodMessenger;
   readonly #monotonicMs: () => number;
   /** `reset` replaces this object, so that answers to earlier questions do not count. */
   #state = { askedMs: -Infinity, isDone: false };
 
-  constructor(peers: Peers, monotonicMs: () => number) {
-    this.#peers = peers;
+  constructor(messenger: PodMessenger, monotonicMs: () => number) {
+    this.#messenger = messenger;
     this.#monotonicMs = monotonicMs;
   }
 
@@ -20,7 +20,7 @@ export class RehomingWatch {
     const nowMs = this.#monotonicMs();
     if (nowMs - state.askedMs >= ASK_INTERVAL_MS) {
       state.askedMs = nowMs;
-      this.#peers.askIfNeeded((isNeeded) => {
+      this.#messenger.askIfNeeded((isNeeded) => {
         state.isDone = !isNeeded;
       });
     }

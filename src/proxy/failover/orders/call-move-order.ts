@@ -7,14 +7,14 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { RequestedMoves } from '../call-moves/requested-moves.ts';
 import type { Orders } from '../handover/orders.ts';
 import type { PodStatuses } from '../rebalance/pod-statuses.ts';
-import type { Steadiness } from '../rebalance/steady-pods.ts';
+import type { SteadyPods } from '../rebalance/steady-pods.ts';
 
 export interface CallMoveOrderParts {
   readonly mesh: MeshView;
   readonly orders: Orders;
   readonly requestedMoves: RequestedMoves;
   readonly statuses: PodStatuses;
-  readonly steadiness: Steadiness;
+  readonly steadyPods: SteadyPods;
 }
 
 /** Carries out the order to move calls, and ends it when no pod has any left to move. */
@@ -52,9 +52,9 @@ export class CallMoveOrder {
 
   /** The id of the move under way if this pod has nothing left to do for it; otherwise ''. */
   doneId(): string {
-    const { requestedMoves, steadiness } = this.#parts;
+    const { requestedMoves, steadyPods } = this.#parts;
     const report = requestedMoves.report(true);
-    return report?.waiting === 0 && steadiness.areShardsAtRest ? report.id : '';
+    return report?.waiting === 0 && steadyPods.areShardsAtRest ? report.id : '';
   }
 
   endIfDone(): void {

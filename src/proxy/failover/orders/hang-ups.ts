@@ -20,7 +20,7 @@ const ENDING: Ending = {
 };
 /** How long a request also applies to calls that come to this pod, in ms. */
 const STANDS_MS = 60_000;
-const MAX_STANDING = 20_000;
+const MAX_WANTED = 20_000;
 /** How long after the death of its pod a call rings again, if its callee ignores the CANCEL and the BYE, in ms. */
 const RINGS_AGAIN_MS = 5_000;
 /** A BYE should not overtake an answer (RFC 3261 §15), but no endpoint may keep a call by withholding its ACK. In ms. */
@@ -51,7 +51,7 @@ export class HangUps {
 
   constructor(parts: HangUpsParts) {
     this.#parts = parts;
-    this.#wanted = new BoundedMap({ count: MAX_STANDING, age: { ms: STANDS_MS, nowMs: parts.monotonicMs } });
+    this.#wanted = new BoundedMap({ count: MAX_WANTED, age: { ms: STANDS_MS, nowMs: parts.monotonicMs } });
     parts.mesh.onDeath(() => (this.#lastDeathMs = parts.monotonicMs()));
   }
 

@@ -7,7 +7,7 @@ import { withSite } from '../../../schema/config/proxy-config.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import type { MediaRelays } from '../../media/relays.ts';
 import type { Replacements } from '../server-replacement/replacements.ts';
@@ -15,21 +15,21 @@ import type { Servers } from '../../routing/targets/servers.ts';
 import type { Orders } from '../handover/orders.ts';
 import type { SiteDrain } from '../sites/site-drain.ts';
 import type { SiteStatuses } from '../sites/site-statuses.ts';
-import type { Steadiness } from '../rebalance/steady-pods.ts';
+import type { SteadyPods } from '../rebalance/steady-pods.ts';
 
 export interface OrderChecksParts {
   readonly drain: SiteDrain;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly orders: Orders;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly relays: MediaRelays;
   readonly replacements: Replacements;
   readonly servers: Servers;
   readonly shards: ShardTable;
   readonly sites: Sites;
   readonly siteStatuses: SiteStatuses;
-  readonly steadiness: Steadiness;
+  readonly steadyPods: SteadyPods;
 }
 
 /** Says why an order cannot be carried out, or has no effect. Each method returns undefined if there is no such reason. */
@@ -129,13 +129,13 @@ export class OrderChecks {
 
   /** What is in the way of an order that was taken. */
   obstacle({ kind, name, value }: OrderRequest): string | undefined {
-    const { mesh, siteStatuses, steadiness } = this.#parts;
+    const { mesh, siteStatuses, steadyPods } = this.#parts;
     if (kind === 'cordonSite') return this.#obstacleToDrain(name, value);
     if (kind !== 'cordon' || !isPodName(name)) return undefined;
     if (!mesh.isUp(name)) return `${name} is down, and learns of this when it is back`;
     if (
       value === undefined ||
-      [...steadiness.receivers, ...siteStatuses.takers()].some((pod) => pod !== name)
+      [...steadyPods.receivers, ...siteStatuses.takers()].some((pod) => pod !== name)
     )
       return undefined;
     return 'no pod is left that could take the calls, so they stay where they are';
@@ -177,10 +177,10 @@ export class OrderChecks {
   }
 
   #server(name: string): string | undefined {
-    const { mesh, peers, servers } = this.#parts;
+    const { mesh, messenger, servers } = this.#parts;
     const names = [...servers.values()].flatMap((server) => server.names);
     if (!names.includes(name)) return unknown('server', name, names);
-    const outdated = mesh.alivePods().find((pod) => peers.isOutdated(pod));
+    const outdated = mesh.alivePods().find((pod) => messenger.isOutdated(pod));
     return outdated && `${outdated} runs an earlier release, which would still send calls there`;
   }
 
@@ -201,8 +201,8 @@ export class OrderChecks {
   }
 
   #release(pod: string): string | undefined {
-    const { mesh, peers } = this.#parts;
-    if (!mesh.isAlive(pod) || !peers.isOutdated(pod)) return undefined;
+    const { mesh, messenger } = this.#parts;
+    if (!mesh.isAlive(pod) || !messenger.isOutdated(pod)) return undefined;
     return `${pod} runs an earlier release, which takes no orders; SIGTERM drains it`;
   }
 }

@@ -2,7 +2,7 @@ import { mayLeave, type Departure, type OtherPod, type Wait } from '../../../pol
 import type { Sites } from '../../base/sites.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Standings } from '../../cluster/service-states.ts';
+import type { ServiceStates } from '../../cluster/service-states.ts';
 import type { TargetRegistrations } from '../../routing/trunk-registration/target-registrations.ts';
 import type { ScarceTargets } from '../handover/scarce-targets.ts';
 import type { Orders } from '../handover/orders.ts';
@@ -16,7 +16,7 @@ export interface OwnDepartureParts {
   readonly scarceTargets: ScarceTargets;
   readonly sites: Sites;
   readonly siteStatuses: SiteStatuses;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
   readonly statuses: PodStatuses;
   readonly targetRegistrations: TargetRegistrations;
 }
@@ -58,9 +58,9 @@ export class OwnDeparture {
   }
 
   #stateOf(pod: string): OtherPod['state'] {
-    const { leaving, orders, standings, statuses } = this.#parts;
+    const { leaving, orders, serviceStates, statuses } = this.#parts;
     if (leaving.has(pod)) return 'leaving';
-    if (orders.valueOf('cordon', pod) !== undefined || standings.of(pod) === 'out') return 'aside';
+    if (orders.valueOf('cordon', pod) !== undefined || serviceStates.of(pod) === 'out') return 'aside';
     return statuses.isUnready(pod) ? 'unready' : 'serving';
   }
 

@@ -1,7 +1,7 @@
 import type { Core } from '../../calls/core.ts';
 import type { ReplacementServices } from '../server-replacement/services.ts';
 import type { PlannedMove } from '../handover/handovers.ts';
-import type { TakeoverServices } from '../services.ts';
+import type { FailoverServices } from '../services.ts';
 import { CallMoveOrder } from './call-move-order.ts';
 import { HangUps } from './hang-ups.ts';
 import { hasOperator } from '../handover/has-operator.ts';
@@ -19,13 +19,13 @@ import { SiteMoves } from '../sites/site-moves.ts';
 import { SiteStatuses } from '../sites/site-statuses.ts';
 import { SiteSteering, type SiteProcess } from '../sites/site-steering.ts';
 import { PodStatuses } from '../rebalance/pod-statuses.ts';
-import { Steadiness } from '../rebalance/steady-pods.ts';
+import { SteadyPods } from '../rebalance/steady-pods.ts';
 import { Steering, type SteeredProcess } from './steering.ts';
 import { StepBack } from '../step-back/step-back.ts';
-import { StrandedCalls } from '../step-back/relay-bound-calls.ts';
+import { RelayBoundCalls } from '../step-back/relay-bound-calls.ts';
 
 /** What takes the place of the operator in static mode: cordons, requested moves and rebalancing. In both modes, the moves between sites. */
-export interface SteeringServices {
+export interface OrderServices {
   readonly callMove: CallMoveOrder;
   readonly departure: OwnDeparture;
   readonly desk: OrderDesk;
@@ -38,10 +38,10 @@ export interface SteeringServices {
   startSteering(process: SteeredProcess & SiteProcess): Promise<void>;
 }
 
-type Given = Core & ReplacementServices & TakeoverServices;
+type Given = Core & ReplacementServices & FailoverServices;
 
-export function buildSteering(given: Given): SteeringServices {
-  const { config, inbox, mesh, monotonicMs, servers, reachability } = given;
+export function buildOrders(given: Given): OrderServices {
+  const { config, inbox, mesh, monotonicMs, servers, siteReach } = given;
   const orders = new Orders();
   orders.listen(() => {
     servers.setCordoned(orders.inForce.flatMap(({ kind, name }) => (kind === 'cordon' ? [name] : [])));
@@ -50,7 +50,7 @@ export function buildSteering(given: Given): SteeringServices {
   const base = { ...given, list: new MoveList(mesh, monotonicMs), orders, siteStatuses };
   const siteDrain = new SiteDrain(base);
   const statuses = new PodStatuses(base);
-  const parts = { ...base, drain: siteDrain, statuses, steadiness: new Steadiness(base) };
+  const parts = { ...base, drain: siteDrain, statuses, steadyPods: new SteadyPods(base) };
   const siteLoop = new SiteSteering({ ...parts, moves: new SiteMoves(parts) });
   const callMove = new CallMoveOrder(parts);
   const departure = new OwnDeparture(parts);
@@ -59,9 +59,9 @@ export function buildSteering(given: Given): SteeringServices {
   const desk = new OrderDesk({ ...steered, checks: new OrderChecks(parts), steering });
   const faults = new PodFaults({ ...base, quiet: new QuietListeners(base) });
   new StepBack({ ...base, faults }).start();
-  new StrandedCalls(base).start();
+  new RelayBoundCalls(base).start();
   new Resignation(base).start();
-  reachability.followDrains((site) => siteStatuses.isDrained(site));
+  siteReach.followDrains((site) => siteStatuses.isDrained(site));
   inbox.on('siteStatus', (from, status) => {
     siteStatuses.learn(from, status);
   });

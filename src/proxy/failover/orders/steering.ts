@@ -16,7 +16,7 @@ import type { Orders } from '../handover/orders.ts';
 import type { OwnDeparture } from './own-departure.ts';
 import type { ShardMoves } from '../rebalance/shard-moves.ts';
 import type { PodStatuses } from '../rebalance/pod-statuses.ts';
-import type { Steadiness } from '../rebalance/steady-pods.ts';
+import type { SteadyPods } from '../rebalance/steady-pods.ts';
 
 const ROUND_MS = 1_000;
 /** After this time, calls that are still being re-homed do not delay a rebalance any more, in ms. */
@@ -34,7 +34,7 @@ export interface SteeringParts {
   readonly placement: NewCallPlacement;
   readonly runtime: Runtime;
   readonly statuses: PodStatuses;
-  readonly steadiness: Steadiness;
+  readonly steadyPods: SteadyPods;
 }
 
 /** What steering needs of the process around the pod. */
@@ -124,8 +124,8 @@ export class Steering {
   }
 
   #planHandovers(cordon: string | undefined): void {
-    const { handovers, mesh, moves, placement, steadiness } = this.#parts;
-    steadiness.look();
+    const { handovers, mesh, moves, placement, steadyPods } = this.#parts;
+    steadyPods.look();
     if (this.#isLeaving) return;
     placement.isCordoned = cordon !== undefined;
     handovers.plan(

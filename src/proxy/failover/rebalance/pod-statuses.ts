@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodMessage, AnnouncedStatus } from '../../cluster/pod-message.ts';
 import type { Orders } from '../handover/orders.ts';
 
@@ -14,7 +14,7 @@ export interface PodStatusesParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
   readonly orders: Orders;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
 }
 
 /** What each pod has announced about itself. Pods whose orders differ exchange them. */
@@ -49,9 +49,9 @@ export class PodStatuses {
   }
 
   learn(pod: string, status: AnnouncedStatus): void {
-    const { orders, peers } = this.#parts;
+    const { orders, messenger } = this.#parts;
     this.#heard.set(pod, { status, atMs: this.#parts.monotonicMs() });
-    if (status.orders !== orders.digest) peers.send(pod, { kind: 'orders', orders: orders.all });
+    if (status.orders !== orders.digest) messenger.send(pod, { kind: 'orders', orders: orders.all });
   }
 
   /** Gives the other pods the orders now, rather than after their next announcement. */
@@ -61,7 +61,7 @@ export class PodStatuses {
 
   /** Pods of earlier releases would count these messages as malformed. */
   #broadcast(message: PodMessage): void {
-    const { mesh, peers } = this.#parts;
-    for (const pod of mesh.alivePods()) if (!peers.isOutdated(pod)) peers.send(pod, message);
+    const { mesh, messenger } = this.#parts;
+    for (const pod of mesh.alivePods()) if (!messenger.isOutdated(pod)) messenger.send(pod, message);
   }
 }

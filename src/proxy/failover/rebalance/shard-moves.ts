@@ -6,18 +6,18 @@ import type { Sites } from '../../base/sites.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import type { PlannedMove } from '../handover/handovers.ts';
-import type { Heirs } from '../takeover/successors.ts';
+import type { Successors } from '../takeover/successors.ts';
 import { nextMoves, type HeldShard } from './even-shares.ts';
 import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from '../handover/move-list.ts';
 import type { Orders } from '../handover/orders.ts';
 import type { PodStatuses } from './pod-statuses.ts';
-import type { Steadiness } from './steady-pods.ts';
+import type { SteadyPods } from './steady-pods.ts';
 
 const PLANNER = Symbol('shares');
 
 export interface ShardMovesParts {
   readonly config: ProxyConfig;
-  readonly heirs: Heirs;
+  readonly successors: Successors;
   readonly list: MoveList;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
@@ -25,7 +25,7 @@ export interface ShardMovesParts {
   readonly shards: ShardTable;
   readonly sites: Sites;
   readonly statuses: PodStatuses;
-  readonly steadiness: Steadiness;
+  readonly steadyPods: SteadyPods;
 }
 
 /** Decides which shards this pod hands over, and to which pod of its pool. */
@@ -40,9 +40,9 @@ export class ShardMoves {
 
   /** Whether this pod, for its part, lets a rebalance begin. */
   get mayRebalance(): boolean {
-    const { config, list, steadiness } = this.#parts;
+    const { config, list, steadyPods } = this.#parts;
     const isIdle = list.of(PLANNER).length === 0 && this.#asked.size === 0;
-    return config.rebalance.enabled && isIdle && steadiness.isSteady && steadiness.areShardsAtRest;
+    return config.rebalance.enabled && isIdle && steadyPods.isSteady && steadyPods.areShardsAtRest;
   }
 
   /** A person has asked to move this shard. */
@@ -52,9 +52,9 @@ export class ShardMoves {
 
   /** The moves of a pod that stays: those that a person has asked for, and its part of a rebalance. */
   planShares(): PlannedMove[] {
-    const { list, steadiness } = this.#parts;
-    const { receivers } = steadiness;
-    for (const { to } of this.#dropEnded(receivers)) steadiness.failed(to);
+    const { list, steadyPods } = this.#parts;
+    const { receivers } = steadyPods;
+    for (const { to } of this.#dropEnded(receivers)) steadyPods.failed(to);
     // What is left of a cordon that has been withdrawn.
     for (const move of list.of(PLANNER)) if (move.cause === 'PodCordoned') list.drop(move);
     this.#addAsked(receivers);
@@ -64,12 +64,12 @@ export class ShardMoves {
 
   /** The moves that empty this pod. */
   planExit(why: MoveReason): PlannedMove[] {
-    const { list, mesh, steadiness } = this.#parts;
-    const others = steadiness.receivers.filter((pod) => pod !== mesh.pod);
+    const { list, mesh, steadyPods } = this.#parts;
+    const others = steadyPods.receivers.filter((pod) => pod !== mesh.pod);
     const failed = new Map(this.#dropEnded(others).map(({ shard, to }) => [shard, to]));
     for (const shard of mesh.ownedShards()) {
       if (list.get(shard)) continue;
-      const to = this.#heirOf(shard, others, failed.get(shard));
+      const to = this.#successorOf(shard, others, failed.get(shard));
       if (to !== undefined) this.#add({ shard, to, ...why });
     }
     return list.of(PLANNER);
@@ -100,14 +100,14 @@ export class ShardMoves {
 
   /** Every receiver has to agree, and no other pod may still have shards of the pool. */
   #isRebalanceDue(receivers: readonly string[]): boolean {
-    const { mesh, statuses, steadiness } = this.#parts;
+    const { mesh, statuses, steadyPods } = this.#parts;
     if (!this.mayRebalance || !receivers.every((pod) => statuses.of(pod)?.mayRebalance)) return false;
-    return steadiness.shards.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
+    return steadyPods.shards.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
   }
 
   #addRebalance(receivers: readonly string[]): void {
-    const { config, mesh, steadiness } = this.#parts;
-    const held = steadiness.shards.map((shard) => this.#held(shard, receivers));
+    const { config, mesh, steadyPods } = this.#parts;
+    const held = steadyPods.shards.map((shard) => this.#held(shard, receivers));
     for (const { shard, to } of nextMoves(held, receivers, config.rebalance.maxShardsInFlight)) {
       if (!mesh.owns(shard)) continue;
       const isHome = this.#held(shard, receivers).home === to;
@@ -135,14 +135,14 @@ export class ShardMoves {
   }
 
   /** Prefers, in this order: a pod that has not just failed, one that reaches what the calls need, one with a complete copy, the shard's home, the fewest shards. */
-  #heirOf(shard: string, pods: readonly string[], failed: string | undefined): string | undefined {
-    const { heirs, list, mesh, shards } = this.#parts;
+  #successorOf(shard: string, pods: readonly string[], failed: string | undefined): string | undefined {
+    const { successors, list, mesh, shards } = this.#parts;
     const { home } = this.#held(shard, pods);
     const owners = new Tally(shards.all.map((each) => list.nextOwnerOf(each)));
     const inSync = mesh.standbysInSync(shard);
     return sortedBy(pods, (pod) => [
       pod === failed,
-      costOf(heirs.ofShard(pod, shard)),
+      costOf(successors.ofShard(pod, shard)),
       !inSync.includes(pod),
       pod !== home,
       owners.countOf(pod),

@@ -2,7 +2,7 @@ import type { Sites } from '../../base/sites.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
-import type { Standings } from '../../cluster/service-states.ts';
+import type { ServiceStates } from '../../cluster/service-states.ts';
 import type { Orders } from '../handover/orders.ts';
 import { RecentFailures, STEADY_MS } from '../handover/recent-failures.ts';
 import type { SiteStatuses } from '../sites/site-statuses.ts';
@@ -12,7 +12,7 @@ const ABROAD_MS = 60_000;
 /** The pause after a shard has changed its owner, in ms. All pods announce their status within it. */
 const PAUSE_MS = 2_000;
 
-export interface SteadinessParts {
+export interface SteadyPodsParts {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
@@ -20,15 +20,15 @@ export interface SteadinessParts {
   readonly shards: ShardTable;
   readonly sites: Sites;
   readonly siteStatuses: SiteStatuses;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
 }
 
 /**
  * The pool is the pods of this site, which share shards evenly; without sites, all pods. Tells which of them can get shards, and whether
  * they and the owners of the shards have stayed the same for long enough.
  */
-export class Steadiness {
-  readonly #parts: SteadinessParts;
+export class SteadyPods {
+  readonly #parts: SteadyPodsParts;
   /** For each receiver at the last look, how often it had counted as dead. */
   #deaths = new Map<string, number>();
   readonly #failures: RecentFailures;
@@ -39,7 +39,7 @@ export class Steadiness {
   #steadyAtMs = Infinity;
   #restedAtMs = Infinity;
 
-  constructor(parts: SteadinessParts) {
+  constructor(parts: SteadyPodsParts) {
     this.#parts = parts;
     this.#failures = new RecentFailures(parts.monotonicMs);
   }
@@ -58,10 +58,10 @@ export class Steadiness {
 
   /** The pods of the pool that are alive, and neither cordoned, stepped back nor known to shut down. This pod is among them. */
   get receivers(): string[] {
-    const { leaving, mesh, orders, sites, siteStatuses, standings } = this.#parts;
+    const { leaving, mesh, orders, sites, siteStatuses, serviceStates } = this.#parts;
     return [mesh.pod, ...mesh.alivePods()]
       .filter((pod) => !leaving.has(pod) && orders.valueOf('cordon', pod) === undefined)
-      .filter((pod) => standings.of(pod) !== 'out')
+      .filter((pod) => serviceStates.of(pod) !== 'out')
       .filter((pod) => sites.isLocal(pod) && siteStatuses.of(pod)?.takesShards !== false)
       .sort();
   }

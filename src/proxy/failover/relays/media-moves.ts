@@ -3,7 +3,7 @@ import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { offersOf } from '../../calls/rehoming/call-offers.ts';
 import type { RehomeObserver } from '../../calls/rehoming/rehome-observer.ts';
 import { leaveWhenUnused, type FormerSessionsParts } from './former-sessions.ts';
@@ -23,7 +23,7 @@ export interface MediaMovesParts extends FormerSessionsParts {
   readonly calls: Calls;
   readonly muteCalls: MuteCalls;
   readonly plannedMoves: PlannedMoves;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly runtime: Runtime;
   readonly switches: RelaySwitches;
 }
@@ -134,10 +134,9 @@ export class MediaMoves {
 
   /** An endpoint that is partitioned may still have audio, and keeps its relay until it responds. */
   #isStranded(call: Call): boolean {
-    const { calls, reachability } = this.#parts;
+    const { calls, siteReach } = this.#parts;
     const isAway = (leg: Leg, index: number): boolean =>
-      reachability.isAway(leg) ||
-      ((call.servers[index]?.silences ?? 0) > 0 && reachability.isPartitioned(leg));
+      siteReach.isAway(leg) || ((call.servers[index]?.silences ?? 0) > 0 && siteReach.isPartitioned(leg));
     return calls.isLeftAlone(call) || call.record.legs.some(isAway);
   }
 

@@ -35,7 +35,7 @@ export interface MovePlan {
   readonly from: MediaSession;
   readonly to: RelayAddress;
   /** Whether other calls wait for its outcome. */
-  readonly isTrial: boolean;
+  readonly isCanary: boolean;
   readonly done: (end: MoveEnd) => void;
 }
 
@@ -68,8 +68,8 @@ export class PlannedMove {
   }
 
   start(): void {
-    const { from, isTrial } = this.#plan;
-    if (isTrial) this.#outcomes.open();
+    const { from, isCanary } = this.#plan;
+    if (isCanary) this.#outcomes.open();
     this.#audio.listenBefore(relayOf(from), this.#prepare.bind(this));
   }
 

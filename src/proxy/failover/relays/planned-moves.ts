@@ -2,7 +2,7 @@ import { groupBy } from '../../../common/group-by.ts';
 import type { MediaSession } from '../../../dialog/record.ts';
 import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
 import type { Call } from '../../calls/call.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';
 import { RECENT_MS } from '../../calls/rehoming/peer-verdicts.ts';
 import { pauseLonger } from './move-pauses.ts';
@@ -24,7 +24,7 @@ export interface UnemptiedRelay {
 }
 
 export interface PlannedMovesParts extends PlannedMoveParts, RelayBrakeParts {
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
 }
 
 /** Decides when the calls of a working relay leave it: because the relay is removed, its site is drained, or a user asks for it. */
@@ -79,7 +79,7 @@ export class PlannedMoves {
       if (verdict.kind === 'hold' && media)
         staying.push({ relay: nameOfRelay(media.relay), why: verdict.why });
       if (!('relay' in verdict) || !this.mayBegin(call)) continue;
-      this.begin(call, verdict.relay, { isTrial: verdict.kind === 'trial' });
+      this.begin(call, verdict.relay, { isCanary: verdict.kind === 'canary' });
       if (++begun === PER_ROUND) return true;
     }
     this.#unemptied = [...groupBy(staying, ({ relay }) => relay)].map(([relay, own]) => {
@@ -94,7 +94,7 @@ export class PlannedMoves {
   begin(
     call: Call,
     to: RelayAddress,
-    { done, isTrial = false }: { done?: (end: MoveEnd) => void; isTrial?: boolean },
+    { done, isCanary = false }: { done?: (end: MoveEnd) => void; isCanary?: boolean },
   ): void {
     const { relays, runtime } = this.#parts;
     const from = call.record.media;
@@ -110,18 +110,18 @@ export class PlannedMoves {
       done?.(end);
     };
     this.#moving.set(call, from);
-    new PlannedMove(this.#parts, { call, from, to, isTrial, done: ended }).start();
+    new PlannedMove(this.#parts, { call, from, to, isCanary, done: ended }).start();
   }
 
   #review(call: Call): RelayVerdict {
-    const { reachability, relays, runtime } = this.#parts;
+    const { siteReach, relays, runtime } = this.#parts;
     const { record, slot } = call;
     const { media } = record;
     if (!media || slot.isPaused(PAUSE, runtime.monotonicMs()))
       return { kind: 'hold', why: this.#failures.get(call) ?? '' };
     const others = relays
       .forCall(media.target, record)
-      .filter((relay) => !reachability.isDrained(relay) && !relays.isSame(relay, relayOf(media)));
+      .filter((relay) => !siteReach.isDrained(relay) && !relays.isSame(relay, relayOf(media)));
     const [relay] = others;
     // The drain of a site has no brake, and its calls get a re-INVITE in any case.
     return relay && !relays.isToBeEmptied(media) ? { kind: 'go', relay } : this.#brake.review(call, others);

@@ -12,11 +12,11 @@ import {
   failureIn,
   faultText,
   hasFailed,
-  nextTrialMs,
+  nextCanaryMs,
   RECENT_MS,
   REMEMBERED_MS,
   RESULT_WITHIN_MS,
-  TRIAL_CALLS,
+  CANARY_CALLS,
   type Fault,
 } from '../../calls/rehoming/peer-verdicts.ts';
 
@@ -30,11 +30,11 @@ const PAUSE_MS = 3_000;
 
 /** What the brake says about the move of a call. `wait`: other calls are on trial. */
 export type RelayVerdict =
-  | { readonly kind: 'go' | 'trial'; readonly relay: RelayAddress }
+  | { readonly kind: 'go' | 'canary'; readonly relay: RelayAddress }
   | { readonly kind: 'wait' }
   | { readonly kind: 'hold'; readonly why: string };
 
-type PeerVerdict = { readonly kind: 'go' | 'trial' | 'wait' } | (RelayVerdict & { kind: 'hold' });
+type PeerVerdict = { readonly kind: 'go' | 'canary' | 'wait' } | (RelayVerdict & { kind: 'hold' });
 
 export interface RelayBrakeParts {
   readonly config: ProxyConfig;
@@ -71,7 +71,7 @@ export class RelayBrake {
       if (hold) held = hold;
       else if (verdicts.every(({ kind }) => kind === 'go')) return { kind: 'go', relay };
       else if (!this.#isOwnTurn() || verdicts.some(({ kind }) => kind === 'wait')) return { kind: 'wait' };
-      else return { kind: 'trial', relay };
+      else return { kind: 'canary', relay };
     }
     return held;
   }
@@ -114,11 +114,11 @@ function verdictIn(outcomes: readonly DatedOutcome[], relay: string, nowMs: numb
   const open = recent
     .filter(({ beganMs, outcome }) => outcome.doubt === 'checking' && beganMs > nowMs - RESULT_WITHIN_MS)
     .map(({ outcome }) => outcome);
-  const isFull = open.length > 0 && callsIn([...open, ...certain.filter(hasFailed)]) >= TRIAL_CALLS;
-  return { kind: isFull ? 'wait' : 'trial' };
+  const isFull = open.length > 0 && callsIn([...open, ...certain.filter(hasFailed)]) >= CANARY_CALLS;
+  return { kind: isFull ? 'wait' : 'canary' };
 }
 
 function holdingFault(all: readonly DatedOutcome[], nowMs: number): Fault | undefined {
-  const fault = nowMs < nextTrialMs(all, RECENT_MS) ? failureIn(all, nowMs - REMEMBERED_MS) : undefined;
+  const fault = nowMs < nextCanaryMs(all, RECENT_MS) ? failureIn(all, nowMs - REMEMBERED_MS) : undefined;
   return fault && fault.failed >= DECIDING_CALLS ? fault : undefined;
 }

@@ -1,10 +1,10 @@
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import type { DrainAnswer, ServerSelector } from '../../cluster/server-messages.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { Server } from '../../routing/targets/server.ts';
 import type { Servers } from '../../routing/targets/servers.ts';
 
@@ -14,8 +14,8 @@ const DRAIN_HOLD_MS = 10_000;
 export interface DrainQuestionsParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly servers: Servers;
   readonly stalled: StalledPods;
 }
@@ -31,7 +31,7 @@ export class DrainQuestions {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.inbox.on('drainQuestion', (from, { question, selectors }) => {
-      parts.peers.send(from, { kind: 'drainAnswer', question, answer: this.answer(selectors, from) });
+      parts.messenger.send(from, { kind: 'drainAnswer', question, answer: this.answer(selectors, from) });
     });
   }
 
@@ -51,7 +51,7 @@ export class DrainQuestions {
     if (selector.drains) for (const server of selected) this.#drain(server);
     // The operator has not seen the pod terminate yet.
     if (this.#parts.servers.hasTarget(selector.target) && selected.length === 0)
-      return this.#parts.reachability.isNear(asker);
+      return this.#parts.siteReach.isNear(asker);
     return selected.some((server) => server.ownCalls > 0 || server.mayGetCalls);
   }
 

@@ -90,14 +90,15 @@ export class DrainWaits {
 
   /** Returns whether there are waits. */
   #round(): boolean {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     this.#judge();
     const waits = [...this.#waits];
     const selectors = waits.map(({ selector }) => selector);
     const number = this.#question.number + 1;
     const answers = new Map([[mesh.pod, this.#questions.answer(selectors, mesh.pod)]]);
     this.#question = { number, waits, answers };
-    if (waits.length > 0) peers.broadcastToCurrent({ kind: 'drainQuestion', question: number, selectors });
+    if (waits.length > 0)
+      messenger.broadcastToCurrent({ kind: 'drainQuestion', question: number, selectors });
     return waits.length > 0;
   }
 
@@ -136,7 +137,7 @@ export class DrainWaits {
 
   /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of release 0.2 give none. */
   #coverage(): 'all' | 'heard' | 'unknown' {
-    const { mesh, shards, reachability } = this.#parts;
+    const { mesh, shards, siteReach } = this.#parts;
     const { answers } = this.#question;
     const acting = new Set([...answers.values()].flatMap((answer) => answer.shards));
     if ([...answers.values()].some(({ isUnconfirmed }) => isUnconfirmed) || acting.size === 0)
@@ -144,15 +145,13 @@ export class DrainWaits {
     if (!mesh.alivePods().every((pod) => answers.has(pod))) return 'unknown';
     const missing = shards.all.filter((shard) => !acting.has(shard));
     if (missing.length === 0) return 'all';
-    return missing.every((shard) => reachability.isGone(reachability.placeOf(shard))) ? 'heard' : 'unknown';
+    return missing.every((shard) => siteReach.isGone(siteReach.placeOf(shard))) ? 'heard' : 'unknown';
   }
 
   /** Whether the servers of a wait are near this pod, and the pods that are gone had no calls there when they were last heard. */
   #isIdleAtHome({ selector }: Wait): boolean {
-    const { mesh, servers, reachability } = this.#parts;
-    return servers
-      .select(selector, mesh.pod)
-      .every((server) => reachability.isAt(server) && server.calls === 0);
+    const { mesh, servers, siteReach } = this.#parts;
+    return servers.select(selector, mesh.pod).every((server) => siteReach.isAt(server) && server.calls === 0);
   }
 
   #finish(wait: Wait, outcome: DrainOutcome): void {

@@ -5,11 +5,11 @@ import { DrainWaits } from './drain-waits.ts';
 import { RestartChecks } from './restart-checks.ts';
 
 /** The drains and restarts of the servers behind the pods. */
-export interface ServersServices {
+export interface ServerDrainServices {
   readonly drainWaits: DrainWaits;
 }
 
-export function buildServers(given: Core): ServersServices {
+export function buildServerDrain(given: Core): ServerDrainServices {
   const { runtime, servers } = given;
   const drainWaits = new DrainWaits(runtime, given);
   runtime.metrics.onScrape(() => {

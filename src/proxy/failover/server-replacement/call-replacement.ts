@@ -10,7 +10,7 @@ import type { Run } from '../../calls/operation-run.ts';
 import type { Operation } from '../../calls/operation-slot.ts';
 import type { Operations } from '../../calls/operations.ts';
 import { peersOf } from '../../calls/pacer.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { placeOfServer, policyOf } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 import { ServerSearch, type SearchStart } from './server-search.ts';
@@ -38,7 +38,7 @@ export interface CallReplacementParts extends StandInParts {
   readonly newSwitch: (start: SwitchStart) => ServerSwitch;
   readonly notes: ReplacementNotes;
   readonly operations: Operations;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
 }
 
 /** The replacement of one call's server: a search, then a switch. A call that is left without a server is ended. */
@@ -173,9 +173,9 @@ export class CallReplacement implements Operation {
 
   /** A server that is no longer partitioned may still have the call, and may have withdrawn its consent. */
   #isServerBack(): boolean {
-    const { reachability } = this.#parts;
+    const { siteReach } = this.#parts;
     if (this.#request.isStranded !== true || this.#loss || this.#stage instanceof ServerSwitch) return false;
-    return !reachability.isPartitioned(placeOfServer(this.#call, this.leg, reachability));
+    return !siteReach.isPartitioned(placeOfServer(this.#call, this.leg, siteReach));
   }
 
   #end(result: ReplacementResult): void {

@@ -3,7 +3,7 @@ import type { CalleeStart } from '../../../dialog/call-start.ts';
 import type { LegIndex, ReplacementCause } from '../../../dialog/record.ts';
 import { uriAtNewServer } from '../../../policy/replacement/request-uri.ts';
 import type { Call } from '../../calls/call.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { isShared } from '../../routing/balancer/balance-key.ts';
 import type { Balancer } from '../../routing/balancer/balancer.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
@@ -15,7 +15,7 @@ export interface CandidatesParts {
   readonly balancer: Balancer;
   readonly monotonicMs: () => number;
   readonly paused: PausedServers;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly routes: RouteTable;
   readonly targets: Targets;
 }
@@ -84,8 +84,8 @@ export class Candidates {
 
   /** A call does not go to a place that is being emptied nor stay in one that is partitioned. */
   #mayUse(server: Server, own: Server): boolean {
-    const { reachability } = this.#parts;
-    return !reachability.isDrained(server) && !(reachability.isPartitioned(server) && server.isNear(own));
+    const { siteReach } = this.#parts;
+    return !siteReach.isDrained(server) && !(siteReach.isPartitioned(server) && server.isNear(own));
   }
 
   /** A server that has missed a probe may have died with the call's own. One that has forgotten the call may crash on it again. */

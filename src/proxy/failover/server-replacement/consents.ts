@@ -17,7 +17,7 @@ import type { SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import { handlesTransfers } from '../../calls/transferred-calls.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { ConsentTaker } from '../../b2bua/requests/request-takers.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
@@ -26,7 +26,7 @@ import type { ReplacementNotes } from './replacement-notes.ts';
 export interface ConsentsParts {
   readonly knownTargets: KnownTargets;
   readonly notes: ReplacementNotes;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly writer: CallWriter;
 }
 
@@ -106,7 +106,7 @@ export class Consents implements ConsentTaker {
 
   /** A local standby still acknowledges, but a pod beyond a network partition may have the call by now. */
   #isPartitioned({ record }: Call): boolean {
-    const { reachability } = this.#parts;
-    return reachability.mayHaveLost(record.shard);
+    const { siteReach } = this.#parts;
+    return siteReach.mayHaveLost(record.shard);
   }
 }

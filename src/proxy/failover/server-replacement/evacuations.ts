@@ -4,7 +4,7 @@ import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { ServerCalls } from '../../calls/server-calls.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { Server } from '../../routing/targets/server.ts';
 import type { Servers } from '../../routing/targets/servers.ts';
 import { placeOfServer } from './policy-of.ts';
@@ -17,7 +17,7 @@ const RETRY_ROUNDS = 2;
 
 export interface EvacuationParts {
   readonly mesh: MeshView;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly replacements: Replacements;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
@@ -53,17 +53,17 @@ export class Evacuations {
   }
 
   #isWatched(server: Server): boolean {
-    return mayBeEmptied(server) || (this.#parts.reachability.hasOutage && isReplaced(server));
+    return mayBeEmptied(server) || (this.#parts.siteReach.hasOutage && isReplaced(server));
   }
 
   /** Returns whether there may be calls to replace. */
   #round(): boolean {
-    const { serverCalls, reachability } = this.#parts;
+    const { serverCalls, siteReach } = this.#parts;
     const watched = [...serverCalls.busy].filter((server) => this.#isWatched(server));
-    const stranded = reachability.isAnyGone ? watched.filter(isReplaced).filter(isSilent) : [];
+    const stranded = siteReach.isAnyGone ? watched.filter(isReplaced).filter(isSilent) : [];
     const draining = watched
       .filter(mayBeEmptied)
-      .filter((server) => server.drainCause !== undefined || reachability.isDrained(server));
+      .filter((server) => server.drainCause !== undefined || siteReach.isDrained(server));
     if (stranded.length + draining.length === 0 || this.#roundsToWait-- > 0) return watched.length > 0;
     for (const server of stranded) for (const [call, leg] of this.#legsAt(server)) this.#rescue(call, leg);
     for (const server of draining)
@@ -79,19 +79,19 @@ export class Evacuations {
   }
 
   #rescue(call: Call, leg: LegIndex): void {
-    const { replacements, reachability } = this.#parts;
+    const { replacements, siteReach } = this.#parts;
     if (
-      reachability.isGone(placeOfServer(call, leg, reachability)) &&
-      reachability.to(call.record.legs[otherLeg(leg)]) !== 'wait'
+      siteReach.isGone(placeOfServer(call, leg, siteReach)) &&
+      siteReach.to(call.record.legs[otherLeg(leg)]) !== 'wait'
     )
       replacements.attempt(call, { leg, cause: 'lost', isStranded: true });
   }
 
   #drain(call: Call, leg: LegIndex, server: Server): void {
-    const { replacements, reachability } = this.#parts;
-    if (isOnlyMissingInDns(server, call.record.legs[leg]) && !reachability.isDrained(server)) return;
+    const { replacements, siteReach } = this.#parts;
+    if (isOnlyMissingInDns(server, call.record.legs[leg]) && !siteReach.isDrained(server)) return;
     // The media of a caller behind a gateway might not reach a server here.
-    if (reachability.to(call.record.legs[otherLeg(leg)]) === 'send')
+    if (siteReach.to(call.record.legs[otherLeg(leg)]) === 'send')
       replacements.attempt(call, { leg, cause: 'drain' });
   }
 }

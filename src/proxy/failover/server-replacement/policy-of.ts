@@ -2,7 +2,7 @@ import type { LegIndex } from '../../../dialog/record.ts';
 import type { ReplacementPolicy } from '../../../policy/replacement/policy.ts';
 import type { TargetConfig } from '../../../schema/config/proxy-config.ts';
 import type { Call } from '../../calls/call.ts';
-import type { Place, Reachability } from '../../cluster/reach/site-reach.ts';
+import type { Place, SiteReach } from '../../cluster/reach/site-reach.ts';
 
 const DEFAULTS: ReplacementPolicy = {
   calls: 'WithState',
@@ -23,6 +23,6 @@ export function replacesServers({ whenServerDrains, whenServerLost }: TargetConf
 }
 
 /** Where the server is that a call would lose. */
-export function placeOfServer({ record, servers }: Call, leg: LegIndex, reachability: Reachability): Place {
-  return reachability.placeOfServer(record.legs[leg], servers[leg]);
+export function placeOfServer({ record, servers }: Call, leg: LegIndex, siteReach: SiteReach): Place {
+  return siteReach.placeOfServer(record.legs[leg], servers[leg]);
 }

@@ -11,7 +11,7 @@ import type { InheritedCallee } from '../../calls/inherited-callee.ts';
 import type { Intent } from '../../calls/operation-rules.ts';
 import type { Resumable } from '../../calls/operations.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../../calls/lost-calls.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
@@ -35,7 +35,7 @@ export interface ReplacementsParts extends CallReplacementParts {
   readonly media: MediaSessions;
   readonly mesh: MeshView;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
 }
 
 /** Begins to give calls another server (protocol §10). */
@@ -48,12 +48,12 @@ export class Replacements implements Rescuer, Resumable {
 
   /** Why no replacement begins; undefined if all pods that may take a call over understand them. */
   get whyOff(): string | undefined {
-    const outdated = this.#parts.peers.podBelow(REPLACEMENT_LEVEL);
+    const outdated = this.#parts.messenger.podBelow(REPLACEMENT_LEVEL);
     return outdated && `no server is replaced while ${podNameOf(outdated)} runs an earlier release`;
   }
 
   #isOn(leg: LegIndex): boolean {
-    return this.#parts.peers.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
+    return this.#parts.messenger.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
   }
 
   /** The targets whose settings have no effect for that reason. */

@@ -1,6 +1,6 @@
-import type { BalancingServices } from '../../b2bua/server-load/services.ts';
+import type { ServerLoadServices } from '../../b2bua/server-load/services.ts';
 import type { Core } from '../../calls/core.ts';
-import type { SwitchingServices } from '../../calls/leg-swap/services.ts';
+import type { LegSwapServices } from '../../calls/leg-swap/services.ts';
 import { Candidates } from './candidates.ts';
 import { Consents } from './consents.ts';
 import { ReplacementNotes } from './replacement-notes.ts';
@@ -14,7 +14,7 @@ export interface ReplacementServices {
   readonly replacements: Replacements;
 }
 
-type Given = Core & BalancingServices & SwitchingServices;
+type Given = Core & ServerLoadServices & LegSwapServices;
 
 export function buildReplacement(given: Given): ReplacementServices {
   const { lostCalls, operations, runtime } = given;

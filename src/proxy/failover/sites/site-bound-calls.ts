@@ -11,7 +11,7 @@ import type { SiteStatuses } from './site-statuses.ts';
 /** Calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
-export interface BoundCallsParts {
+export interface SiteBoundCallsParts {
   readonly callMoves: CallMoves;
   readonly calls: Calls;
   readonly mesh: MeshView;
@@ -20,12 +20,12 @@ export interface BoundCallsParts {
 }
 
 /** Moves each call that only one site can reach into a shard of that site (protocol §11). */
-export class BoundCalls {
-  readonly #parts: BoundCallsParts;
+export class SiteBoundCalls {
+  readonly #parts: SiteBoundCallsParts;
   /** Calls for which that site has no shard left. */
   readonly #failed = new WeakSet<Call>();
 
-  constructor(parts: BoundCallsParts) {
+  constructor(parts: SiteBoundCallsParts) {
     this.#parts = parts;
   }
 

@@ -2,7 +2,7 @@ import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { MoveCause } from '../../../schema/status/move-causes.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import type { PlannedMove } from '../handover/handovers.ts';
-import { BoundCalls, type BoundCallsParts } from './site-bound-calls.ts';
+import { SiteBoundCalls, type SiteBoundCallsParts } from './site-bound-calls.ts';
 import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from '../handover/move-list.ts';
 import type { Orders } from '../handover/orders.ts';
 import type { SiteDrain } from './site-drain.ts';
@@ -16,7 +16,7 @@ const RETURN_HOME = 'ReturnHome';
 const PLANNER = Symbol('sites');
 
 /** What the steering between sites has. */
-export interface SiteParts extends BoundCallsParts {
+export interface SiteParts extends SiteBoundCallsParts {
   readonly config: ProxyConfig;
   readonly drain: SiteDrain;
   readonly list: MoveList;
@@ -35,7 +35,7 @@ export interface Exit extends MoveReason {
 /** Decides which shards this pod hands to other sites, and where the shards of other sites go when it leaves (protocol §11). */
 export class SiteMoves {
   readonly #parts: SiteParts;
-  readonly #bound: BoundCalls;
+  readonly #bound: SiteBoundCalls;
   /** The last owner of each shard in its home site. Endpoints that a cut has kept there still send to it. */
   readonly #homeOwners = new Map<string, string>();
   /** Since when each shard of this pod could have returned, but for its calls that are bound to this site. */
@@ -43,7 +43,7 @@ export class SiteMoves {
 
   constructor(parts: SiteParts) {
     this.#parts = parts;
-    this.#bound = new BoundCalls(parts);
+    this.#bound = new SiteBoundCalls(parts);
   }
 
   /** The moves of a pod that stays: shards of other sites return. Only a round begins new ones, which paces them. */
@@ -100,15 +100,15 @@ export class SiteMoves {
   /** Each shard goes home if it can, and otherwise to the site that gets the calls of this one. */
   #planRemote(): Map<string, string> {
     const { drain, mesh, shards, sites, siteStatuses } = this.#parts;
-    const heir = drain.isDrained ? drain.to : drain.receiverOf(sites.own, undefined);
+    const successor = drain.isDrained ? drain.to : drain.receiverOf(sites.own, undefined);
     // A site that is to be drained, or has just failed, is better than none.
     const lastResort = drain.isDrained ? [] : siteStatuses.takers().filter((pod) => !sites.isLocal(pod));
-    const heirs = heir === undefined ? lastResort : drain.receivers(heir);
+    const successors = successor === undefined ? lastResort : drain.receivers(successor);
     const homes = new Set(mesh.ownedShards().map((shard) => sites.homeOf(shard)));
     const plans = [...homes].flatMap((home) => {
       const atHome = home === sites.own ? [] : drain.receivers(home);
       const all = shards.all.filter((shard) => sites.homeOf(shard) === home);
-      return [...this.#spread(all, atHome.length > 0 ? atHome : heirs)];
+      return [...this.#spread(all, atHome.length > 0 ? atHome : successors)];
     });
     return new Map(plans);
   }

@@ -2,7 +2,7 @@ import { sortedBy } from '../../../common/order.ts';
 import type { AnnouncedSiteStatus } from '../../../policy/sites/site-status.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { RecentFailures, STEADY_MS } from '../handover/recent-failures.ts';
 
 /** How long a pod must have been ready, in ms. After a partition or a drain, this is the whole wait: its process is known. */
@@ -22,7 +22,7 @@ interface Taker {
 export interface SiteStatusesParts {
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly sites: Sites;
 }
 
@@ -71,10 +71,10 @@ export class SiteStatuses {
   }
 
   announce(status: AnnouncedSiteStatus): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     for (const pod of this.#heard.keys()) if (!mesh.isUp(pod)) this.#heard.delete(pod);
     this.learn(mesh.pod, status);
-    peers.broadcast({ kind: 'siteStatus', ...status });
+    messenger.broadcast({ kind: 'siteStatus', ...status });
   }
 
   learn(pod: string, status: AnnouncedSiteStatus): void {

@@ -5,7 +5,7 @@ import type { Core } from '../../calls/core.ts';
 import type { Dependency } from '../../cluster/pod-message.ts';
 import type { ReachRow } from '../../cluster/reach/reach-table.ts';
 import type { ComparedPath } from '../../routing/health/path-comparisons.ts';
-import type { Heirs } from '../takeover/successors.ts';
+import type { Successors } from '../takeover/successors.ts';
 import type { MoveBrake } from '../brake/move-brake.ts';
 import { flowTo } from '../../transport/flow.ts';
 import { hasOperator } from '../handover/has-operator.ts';
@@ -27,7 +27,7 @@ export interface PodFaultsParts extends Pick<
   'calls' | 'comparisons' | 'config' | 'listeners' | 'monotonicMs' | 'reach' | 'servers' | 'silentEndpoints'
 > {
   readonly brake: MoveBrake;
-  readonly heirs: Heirs;
+  readonly successors: Successors;
   readonly quiet: QuietListeners;
 }
 
@@ -127,10 +127,10 @@ export class PodFaults {
   }
 
   #stakes(paths: readonly ComparedPath[], stranded: ReadonlySet<string>): Stakes {
-    const { brake, calls, heirs } = this.#parts;
+    const { brake, calls, successors } = this.#parts;
     const rows = new Set(paths.map(({ row }) => row));
     const isAffected = (call: Call): boolean =>
-      heirs.rowsOf(call).some((row) => rows.has(row)) ||
+      successors.rowsOf(call).some((row) => rows.has(row)) ||
       call.record.legs.some((leg) => stranded.has(leg.listener));
     const own = [...calls.values()].filter(({ phase }) => phase.name === 'up');
     return {

@@ -55,7 +55,7 @@ export class QuietListeners {
   /** While a path is in doubt, each listener has to show that it still works, also without calls. Returns whether to go on. */
   #round(): boolean {
     const { calls, comparisons, config, reach, runtime } = this.#parts;
-    if (reach.neighbours.length === 0) return false;
+    if (reach.sitePods.length === 0) return false;
     const nowMs = runtime.monotonicMs();
     const doubts = comparisons.examined
       .filter(

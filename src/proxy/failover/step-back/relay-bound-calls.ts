@@ -2,17 +2,17 @@ import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Core } from '../../calls/core.ts';
 import type { ReachRow } from '../../cluster/reach/reach-table.ts';
-import type { TakeoverServices } from '../services.ts';
+import type { FailoverServices } from '../services.ts';
 
 const ROUND_MS = 1_000;
 /** Calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
 type Parts = Pick<Core, 'calls' | 'leaving' | 'reach' | 'runtime'> &
-  Pick<TakeoverServices, 'brake' | 'callMoves' | 'heirs'>;
+  Pick<FailoverServices, 'brake' | 'callMoves' | 'successors'>;
 
 /** Moves each call whose media relay only other pods reach to one of them. A call that could get another relay has got it long before. */
-export class StrandedCalls {
+export class RelayBoundCalls {
   readonly #parts: Parts;
 
   constructor(parts: Parts) {
@@ -29,7 +29,7 @@ export class StrandedCalls {
 
   /** Returns whether the path to a relay is still broken. */
   #round(): boolean {
-    const { brake, calls, heirs, reach } = this.#parts;
+    const { brake, calls, successors, reach } = this.#parts;
     const relays = reach.broken.filter(
       ({ dependency, last }) => dependency.kind === 'relay' && last.state === 'silent',
     );
@@ -38,17 +38,17 @@ export class StrandedCalls {
     const isKept = brake.keeps();
     let left = MOVES_PER_ROUND;
     for (const call of [...calls.values()]) {
-      const relay = call.record.media && heirs.rowsOf(call).find((row) => relays.includes(row));
+      const relay = call.record.media && successors.rowsOf(call).find((row) => relays.includes(row));
       if (relay && !isKept(call) && this.#move(call, relay) && --left === 0) break;
     }
     return true;
   }
 
   #move(call: Call, relay: ReachRow): boolean {
-    const { callMoves, heirs, leaving, reach } = this.#parts;
+    const { callMoves, successors, leaving, reach } = this.#parts;
     const pods = reach
       .betterPods(relay)
-      .filter((pod) => !leaving.has(pod) && heirs.ofCall(pod, call).kind === 'yes');
+      .filter((pod) => !leaving.has(pod) && successors.ofCall(pod, call).kind === 'yes');
     const pod = callMoves.homePodFor(call, pods);
     if (pod === undefined || !callMoves.mayMove(call, pod)) return false;
     callMoves.move(call, pod, () => undefined);

@@ -19,8 +19,8 @@ import type { OwedResponses } from '../../calls/owed-responses.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { RecordCopy } from '../../cluster/pod-message.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
-import type { Standings } from '../../cluster/service-states.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
+import type { ServiceStates } from '../../cluster/service-states.ts';
 import { offersOf } from '../../calls/rehoming/call-offers.ts';
 import type { Rehoming } from '../../calls/rehoming/rehoming.ts';
 import type { MediaMoves } from '../relays/media-moves.ts';
@@ -46,10 +46,10 @@ export interface CallTakeoverParts {
   readonly operations: Operations;
   readonly owedResponses: OwedResponses;
   readonly owned: OwnedShards;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly rehoming: Rehoming;
   readonly routes: RouteTable;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
   readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
@@ -291,9 +291,9 @@ export class CallTakeover {
     const owned = this.#parts.owned.get(record.shard);
     if (!owned) return;
     const { deadOwner, homeSince, inSync, progress } = owned;
-    const { mediaMoves, mesh, rehoming, routes, standings } = this.#parts;
+    const { mediaMoves, mesh, rehoming, routes, serviceStates } = this.#parts;
     // A pod that steps back may not have heard the repeats of a 2xx, either.
-    const hasFailed = owned.unattendedSinceMs !== undefined || standings.of(owned.previous) !== 'serving';
+    const hasFailed = owned.unattendedSinceMs !== undefined || serviceStates.of(owned.previous) !== 'serving';
     const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, isStale, hasFailed };
     const target =
       rehoming.policy.body === 'Inbound' ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
@@ -307,8 +307,8 @@ export class CallTakeover {
 
   /** The last owner has written nothing, so the record may still lack what a pod beyond a network partition has sent (protocol §11). */
   #wasLeftAlone(record: DialogRecord, { previous }: OwnedShard): boolean {
-    const { reachability } = this.#parts;
-    const isRemote = ({ home }: Leg): boolean => !reachability.isNear(home.pod, previous);
+    const { siteReach } = this.#parts;
+    const isRemote = ({ home }: Leg): boolean => !siteReach.isNear(home.pod, previous);
     return record.epoch < this.#epochOf(record) - 1 && record.legs.some(isRemote);
   }
 

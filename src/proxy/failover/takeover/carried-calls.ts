@@ -6,8 +6,8 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { CarriedReports } from './carried-reports.ts';
 
 const STEP_MS = 20;
@@ -28,8 +28,8 @@ interface Report {
 export interface CarriedCallParts {
   readonly calls: Calls;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   /** Takes a report for a shard that has come back to this pod. */
   readonly take: CarriedReports['take'];
 }
@@ -53,13 +53,13 @@ export class CarriedCalls {
 
   /** This pod has lost a shard with these calls without handing it over. */
   lost(shard: string, calls: readonly Call[]): void {
-    const { mesh, reachability } = this.#parts;
-    if (!reachability.hasOutage && reachability.isNear(mesh.ownerOf(shard)?.pod ?? '')) return;
+    const { mesh, siteReach } = this.#parts;
+    if (!siteReach.hasOutage && siteReach.isNear(mesh.ownerOf(shard)?.pod ?? '')) return;
     const nowMs = this.#runtime.monotonicMs();
     for (const call of calls) {
       const { phase, record } = call;
       if ((phase.name !== 'up' && phase.name !== 'ending') || this.#parts.calls.isLeftAlone(call)) continue;
-      const mayHaveEnded = reachability.mayHaveEnded(record);
+      const mayHaveEnded = siteReach.mayHaveEnded(record);
       this.#reports.set(record.id, {
         call,
         record,
@@ -91,7 +91,7 @@ export class CarriedCalls {
   }
 
   #send({ call, mayHaveEnded, record }: Report): void {
-    const { mesh, peers, take } = this.#parts;
+    const { mesh, messenger, take } = this.#parts;
     // The end of a call travels with its CDR.
     if (record.state === 'ended' && record.hangUp) this.confirmed(record.id);
     const isFinishing = call.phase.name === 'finishing' && call.transactions.bytes > 0;
@@ -99,6 +99,6 @@ export class CarriedCalls {
     if (isFinishing || !this.#reports.has(record.id) || !mesh.isUp(owner)) return;
     const bytes = encodeRecord({ ...record, state: 'confirmed' });
     if (owner === mesh.pod) take(bytes, mayHaveEnded, this.confirmed.bind(this));
-    else peers.send(owner, { kind: 'carried', record: bytes, mayHaveEnded });
+    else messenger.send(owner, { kind: 'carried', record: bytes, mayHaveEnded });
   }
 }

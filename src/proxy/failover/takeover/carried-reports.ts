@@ -9,7 +9,7 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
@@ -19,7 +19,7 @@ export interface CarriedReportParts {
   readonly closer: CallCloser;
   readonly mesh: MeshView;
   readonly owners: OwnerChanges;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly requests: OwnRequests;
   readonly writer: CallWriter;
 }
@@ -80,12 +80,12 @@ export class CarriedReports {
 
   /** The call has ended here, and no BYE could reach an endpoint beyond the partition. */
   #endConfined(carried: EditableRecord): void {
-    const { mesh, requests, reachability } = this.#parts;
+    const { mesh, requests, siteReach } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {
       // The numbers that this pod has used have gone with the call.
       skipLostMove(carried.legs[leg]);
-      if (carried.hangUp?.by !== leg && reachability.isConfined(carried.legs[leg]))
+      if (carried.hangUp?.by !== leg && siteReach.isConfined(carried.legs[leg]))
         requests.hangUp({ ...carried, epoch }, leg);
     }
   }

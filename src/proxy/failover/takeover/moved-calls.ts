@@ -8,7 +8,7 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { FormerCalls } from '../../calls/former-calls.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
 
@@ -35,7 +35,7 @@ export interface MovedCallsParts {
   readonly formerCalls: FormerCalls;
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly writer: CallWriter;
 }
 
@@ -178,11 +178,11 @@ export class MovedCalls {
 
   /** Tells the owner of the shard `to` that a call has left the shard `former`. */
   tell(to: string, former: string, record: DialogRecord): void {
-    const { inbox, mesh, peers } = this.#parts;
+    const { inbox, mesh, messenger } = this.#parts;
     const owner = mesh.ownerOf(to)?.pod;
     const message: PodMessage = { kind: 'moved', shard: former, record: encodeRecord(record) };
     if (owner === mesh.pod) inbox.deliver(owner, message);
-    else if (owner !== undefined) peers.send(owner, message);
+    else if (owner !== undefined) messenger.send(owner, message);
   }
 
   /** Another pod owns the shard, and knows which calls have left it. This one relays late messages. */

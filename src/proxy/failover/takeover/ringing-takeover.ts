@@ -11,7 +11,7 @@ import type { RingingCopies } from '../../calls/ringing-copies.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../../cluster/record-kinds.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { ForwardedRequests } from '../../b2bua/dispatch/forwarded-requests.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
@@ -45,7 +45,7 @@ export interface RingingTakeoverParts {
     settled: () => void,
   ) => InheritedInvite;
   readonly pacer: Pacer;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly records: RecordKinds;
   readonly ringing: RingingCopies;
   readonly routes: RouteTable;
@@ -132,10 +132,10 @@ export class RingingTakeover implements RecordKind {
   }
 
   #end(call: RingingCall<EditableRecord>): Turn {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const { pod } = call.record.legs[0].home;
     // A pod beyond a cut may never have died. If it has, its own file is newer.
-    const invite = reachability.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
+    const invite = siteReach.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
     if (!invite) return 'needless';
     const inherited = this.#inviteFor(call, invite, () => undefined);
     if (call.refusal) inherited.resume();
@@ -195,10 +195,10 @@ export class RingingTakeover implements RecordKind {
 
   /** A site that is only partitioned goes on with a call of which no other one reaches an endpoint (protocol §11). */
   #awaitsSite(inherited: Inherited): boolean {
-    const { reachability } = this.#parts;
+    const { siteReach } = this.#parts;
     const { legs } = inherited.call.record;
-    inherited.awaited ??= legs.find((leg) => reachability.to(leg) === 'wait');
-    return inherited.awaited !== undefined && reachability.isAwaited(inherited.awaited);
+    inherited.awaited ??= legs.find((leg) => siteReach.to(leg) === 'wait');
+    return inherited.awaited !== undefined && siteReach.isAwaited(inherited.awaited);
   }
 
   #forget({ call, invite, key }: Inherited): void {
@@ -231,9 +231,9 @@ export class RingingTakeover implements RecordKind {
 
   /** A silent site may only be partitioned, and have answered the call. Then nobody must be rung again. */
   #goOn(inherited: Inherited): void {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const { call, pod } = inherited;
-    const mayLive = !reachability.isNear(pod) && mesh.silentPods().includes(pod);
+    const mayLive = !siteReach.isNear(pod) && mesh.silentPods().includes(pod);
     if (mayLive && !call.refusal) this.#settle(inherited).fail('site_lost');
     else this.#settle(inherited).resume();
   }

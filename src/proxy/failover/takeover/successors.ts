@@ -11,8 +11,8 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import { reachKey, type ReachRow, type ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
-import type { Standings } from '../../cluster/service-states.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
+import type { ServiceStates } from '../../cluster/service-states.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';
 import { flowTo } from '../../transport/flow.ts';
 
@@ -26,20 +26,20 @@ const OPTIONAL: ReadonlySet<MoveCause> = new Set(['Preferred', 'Rebalance', 'Ret
 /** How many calls need each row. */
 type Demand = ReadonlyMap<ReachRow, number>;
 
-export interface HeirsParts {
+export interface SuccessorsParts {
   readonly calls: Calls;
   readonly reach: ReachTable;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly runtime: Runtime;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
 }
 
 /** Gathers the facts from which `mayInherit` judges a pod that is to get calls of this one. */
-export class Heirs {
-  readonly #parts: HeirsParts;
+export class Successors {
+  readonly #parts: SuccessorsParts;
   #census: ReadonlyMap<string, Demand> | undefined;
 
-  constructor(parts: HeirsParts) {
+  constructor(parts: SuccessorsParts) {
     this.#parts = parts;
   }
 
@@ -66,22 +66,22 @@ export class Heirs {
   }
 
   #judge(pod: string, demand: Demand = new Map()): Inheritance {
-    const { reach, runtime, standings } = this.#parts;
+    const { reach, runtime, serviceStates } = this.#parts;
     const needs = [...demand].map(([row, calls]): Need => ({
       name: row.dependency.name,
       calls,
       hasDetour: row.dependency.kind === 'peer',
-      isOnlyAtOwner: reach.neighbours.every((each) => this.#misses(each, row)),
+      isOnlyAtOwner: reach.sitePods.every((each) => this.#misses(each, row)),
       atOwner: row.entry,
-      atHeir: reach.entryOf(pod, row.key),
+      atSuccessor: reach.entryOf(pod, row.key),
     }));
-    return mayInherit({ standing: standings.of(pod), needs }, runtime.monotonicMs());
+    return mayInherit({ serviceState: serviceStates.of(pod), needs }, runtime.monotonicMs());
   }
 
   /** Most moves need no count of the calls. In another site, the same private address is another server. */
   #missesAny(pod: string): boolean {
-    const { reach, reachability } = this.#parts;
-    return reachability.isNear(pod) && [...reach.rows].some((row) => this.#misses(pod, row));
+    const { reach, siteReach } = this.#parts;
+    return siteReach.isNear(pod) && [...reach.rows].some((row) => this.#misses(pod, row));
   }
 
   #misses(pod: string, { entry, key }: ReachRow): boolean {

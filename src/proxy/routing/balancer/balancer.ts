@@ -1,7 +1,7 @@
 import { sortedBy } from '../../../common/order.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { PausedServers } from '../../transactions/paused-servers.ts';
 import { isShared } from './balance-key.ts';
 import type { KeyPlaces } from './key-places.ts';
@@ -12,7 +12,7 @@ import type { RoutedServer } from '../targets/targets.ts';
 export interface BalancerParts {
   readonly keyPlaces: KeyPlaces;
   readonly paused: PausedServers;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly servers: Servers;
 }
 
@@ -106,7 +106,7 @@ export class Balancer {
 
   /** Half a call is added so that few calls are shared fairly, too (the method of Sainte-Laguë). Equals keep their order. */
   #byLoad({ target }: BalancedCall, inOrder: readonly RoutedServer[]): RoutedServer[] {
-    const { paused, servers, reachability } = this.#parts;
+    const { paused, servers, siteReach } = this.#parts;
     return sortedBy(inOrder, (server) => {
       const { weight = 1 } = server;
       // A server that has just died soon has the fewest calls.
@@ -114,7 +114,7 @@ export class Balancer {
       const trouble = servers.isDown(target, server) ? 2 : Number(isStale);
       const load = (this.callsAt(target, server) + 0.5) / Math.max(weight, 1);
       const isReserve = weight === 0;
-      return [trouble, isReserve, reachability.distanceTo(server), load];
+      return [trouble, isReserve, siteReach.distanceTo(server), load];
     });
   }
 }

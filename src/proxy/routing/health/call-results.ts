@@ -4,7 +4,7 @@ import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { parseMessage, SipMessage } from '../../../sip/index.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { ReachRow, ReachTable, Verdict } from '../../cluster/reach/reach-table.ts';
 import type { Servers } from '../targets/servers.ts';
 import type { ClientHandle } from '../../transactions/handles.ts';
@@ -20,7 +20,7 @@ const MAX_WITNESSES = 4;
 /** A silent server causes copies of an INVITE, or a question to its gateway, at most this often, in ms. */
 const PACE_MS = { copies: 1_000, question: 10_000 };
 /** The time until a call tries a silent path again, and until a server that has refused this pod gets its next INVITE, in ms. */
-const RETRIAL_MS = { silent: 60_000, refused: 300_000 };
+const RETRY_MS = { silent: 60_000, refused: 300_000 };
 /** A verdict ends when no call has confirmed it for this time, in ms. */
 const VERDICT_MS = 300_000;
 /** How long the OPTIONS may take that shows a silent server to be awake, in ms. */
@@ -49,7 +49,7 @@ export interface CallResultsParts {
   readonly gateways: Gateways;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reach: ReachTable;
   readonly servers: Servers;
   readonly surveys: Surveys;
@@ -134,7 +134,7 @@ export class CallResults implements RequestWatcher {
     if (++streak.failed < STREAK) return [];
     if (monotonicMs() < (this.#nextTryMs.get(row) ?? 0))
       return this.#witnesses(row).filter((pod) => pod === streak.witness);
-    this.#nextTryMs.set(row, monotonicMs() + RETRIAL_MS.refused);
+    this.#nextTryMs.set(row, monotonicMs() + RETRY_MS.refused);
     return this.#witnesses(row);
   }
 
@@ -173,8 +173,8 @@ export class CallResults implements RequestWatcher {
   #judge(row: ReachRow, failure: Finding, witness: string): void {
     const { monotonicMs, reach } = this.#parts;
     if (row.verdict?.by === 'surveys') return;
-    const trialAtMs = monotonicMs() + (failure.state === 'silent' ? RETRIAL_MS.silent : RETRIAL_MS.refused);
-    const verdict: Verdict = { ...failure, by: 'calls', witness, trialAtMs };
+    const retryAtMs = monotonicMs() + (failure.state === 'silent' ? RETRY_MS.silent : RETRY_MS.refused);
+    const verdict: Verdict = { ...failure, by: 'calls', witness, retryAtMs };
     this.#nextTryMs.delete(row);
     this.#streakOf(row).witness = witness;
     reach.judge(row, verdict);
@@ -214,7 +214,7 @@ export class CallResults implements RequestWatcher {
   /** The copies are retransmissions, so one server is not called twice. */
   #copy(row: ReachRow, request: ClientHandle): void {
     this.#copied.add(request);
-    for (const pod of this.#witnesses(row)) this.#parts.peers.emit(pod, request.flow, request.tx.request);
+    for (const pod of this.#witnesses(row)) this.#parts.messenger.emit(pod, request.flow, request.tx.request);
   }
 
   /** The neighbours that may do better. If the server answers checks, their entries tell. */
@@ -224,13 +224,13 @@ export class CallResults implements RequestWatcher {
       const entry = reach.entryOf(pod, row.key);
       return entry?.isBroken !== true && (entry?.state !== 'silent' || !this.#answersChecks(row));
     };
-    return reach.neighbours.filter(mayReach).slice(0, MAX_WITNESSES);
+    return reach.sitePods.filter(mayReach).slice(0, MAX_WITNESSES);
   }
 
   #answersChecks(row: ReachRow): boolean {
     const { reach, servers } = this.#parts;
     if (servers.probes.at(row)?.hasAnswered) return true;
-    return reach.neighbours.some((pod) => (reach.entryOf(pod, row.key)?.status ?? 0) > 0);
+    return reach.sitePods.some((pod) => (reach.entryOf(pod, row.key)?.status ?? 0) > 0);
   }
 
   #takeTurn(row: ReachRow, pauseMs: number): boolean {

@@ -5,11 +5,11 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Dependency } from '../../cluster/pod-message.ts';
 import { reachKey, type ReachRow, type ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaRelays } from '../../media/relays.ts';
 import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
 import type { PathComparisons } from './path-comparisons.ts';
-import type { PathTrials } from './path-tests.ts';
+import type { PathTests } from './path-tests.ts';
 import { SURVEY_MS } from './surveys.ts';
 
 const ROUND_MS = 1_000;
@@ -23,11 +23,11 @@ export interface DependenciesParts {
   readonly live: LiveConfig;
   readonly mesh: MeshView;
   readonly reach: ReachTable;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly relays: MediaRelays;
   readonly runtime: Runtime;
   readonly targetHosts: TargetHosts;
-  readonly trials: PathTrials;
+  readonly pathTests: PathTests;
 }
 
 /** Keeps the rows of DNS names, media relays and the other pods of the site, and has each of them compared while this pod misses it. */
@@ -57,18 +57,18 @@ export class Dependencies {
   /** A name without which a new pod should not take calls yet. */
   get awaitedName(): string | undefined {
     const { comparisons, reach, runtime, targetHosts } = this.#parts;
-    if (runtime.monotonicMs() - this.#startedMs > START_MS || reach.neighbours.length === 0) return undefined;
+    if (runtime.monotonicMs() - this.#startedMs > START_MS || reach.sitePods.length === 0) return undefined;
     return targetHosts.unresolved.find((name) => !comparisons.isAlike(reachKey({ kind: 'name', name })));
   }
 
   /** Returns whether anything is still missed. */
   #round(): boolean {
-    const { comparisons, reach, relays, trials } = this.#parts;
+    const { comparisons, reach, relays, pathTests } = this.#parts;
     const rows = new Set(this.#list().map((dependency) => reach.add(dependency)));
     for (const row of this.#rows) if (!rows.has(row)) reach.remove(row);
     this.#rows = rows;
     this.#relayChanges = relays.changes;
-    for (const row of rows) reach.note(row, trials.findingOf(row.dependency));
+    for (const row of rows) reach.note(row, pathTests.findingOf(row.dependency));
     const missed = [...rows].filter(({ last }) => last.state === 'silent');
     for (const row of missed) if (this.#isDoubted(row)) comparisons.doubt(row);
     return missed.length > 0;
@@ -85,11 +85,11 @@ export class Dependencies {
 
   /** If the others hear a silent pod, it keeps calls to which this one can pass nothing. A pod that is really gone loses its shards. */
   #pods(): string[] {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const silent = mesh.silentPods().filter((pod) => mesh.wasAlive(pod));
     const owners = silent.length === 0 ? [] : mesh.report().shards.map(({ owner }) => owner?.pod);
     const pods = [...mesh.alivePods(), ...silent.filter((pod) => owners.includes(pod))];
-    return pods.filter((pod) => reachability.isNear(pod));
+    return pods.filter((pod) => siteReach.isNear(pod));
   }
 
   #isDoubted({ dependency: { kind, name }, entry }: ReachRow): boolean {

@@ -3,7 +3,7 @@ import { podNameOf } from '../../../schema/base/member-id.ts';
 import type { LiveConfig } from '../../base/live-config.ts';
 import type { PodFacts } from '../../cluster/facts-message.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 import type { SharedFacts } from './shared-facts.ts';
 
@@ -22,7 +22,7 @@ export interface FloatingAddressesParts {
   readonly connections: SipConnections;
   readonly live: LiveConfig;
   readonly mesh: MeshView;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly sharedFacts: SharedFacts;
 }
 
@@ -47,11 +47,11 @@ export class FloatingAddresses {
 
   /** Compares the reports of all pods. */
   look(): Holding[] {
-    const { live, mesh, reachability, sharedFacts } = this.#parts;
+    const { live, mesh, siteReach, sharedFacts } = this.#parts;
     const { own } = this;
     if (own.length === 0) return [];
     // The last report that came over a stuck stream is out of date.
-    const others = sharedFacts.others.filter(({ pod }) => reachability.isNear(pod) && !mesh.isStuck(pod));
+    const others = sharedFacts.others.filter(({ pod }) => siteReach.isNear(pod) && !mesh.isStuck(pod));
     const all = [{ pod: mesh.pod, floating: own }, ...others];
     const { roster, site } = live.current;
     const expected = roster.members.filter((member) => member.role === 'proxy' && member.site === site);

@@ -98,7 +98,7 @@ export class LastingContacts {
     if (pod !== undefined) return { state: 'onePod', pod: podNameOf(pod) };
     if (!watch) return { state: 'untested' };
     const { entry, hasWorked, key } = watch.row;
-    const others = reach.neighbours.map((each) => reach.entryOf(each, key));
+    const others = reach.sitePods.map((each) => reach.entryOf(each, key));
     const isOnLink = entry.state === 'silent' && hosts.some((host) => connections.isOnLink?.(host));
     return { state: contactReach({ own: entry, others, hasWorked, isOnLink }) };
   }

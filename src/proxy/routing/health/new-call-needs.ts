@@ -26,7 +26,7 @@ export class NewCallNeeds {
     if (reach.judged.size === 0) return [];
     const essentials = this.#essentialsOf(route);
     const missed = essentials.filter((keys) => reach.missesAll(mesh.pod, keys));
-    const able = reach.neighbours.filter((pod) => !essentials.some((keys) => reach.missesAll(pod, keys)));
+    const able = reach.sitePods.filter((pod) => !essentials.some((keys) => reach.missesAll(pod, keys)));
     if (missed.length > 0) return able.filter((pod) => missed.every((keys) => this.#doesBetter(pod, keys)));
     const servers = reach.keysOfTarget(route.target);
     if (from.via !== undefined || !reach.missesAll(mesh.pod, servers)) return [];

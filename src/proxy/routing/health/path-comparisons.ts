@@ -10,10 +10,10 @@ import {
 import { mayBeRefusal, REACHED, showsAdmission, SILENT } from '../../../policy/reach/entry.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { REACH_TABLE_LEVEL } from '../../cluster/pod-message.ts';
 import type { ReachRow, ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { Standings } from '../../cluster/service-states.ts';
+import type { ServiceStates } from '../../cluster/service-states.ts';
 import type { Surveys } from './surveys.ts';
 
 const ROUND_MS = 500;
@@ -57,10 +57,10 @@ interface History {
 const NO_HISTORY: History = { atMs: -Infinity, pauseMs: 0, toMend: STREAK, wasAlike: false };
 
 export interface PathComparisonsParts {
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reach: ReachTable;
   readonly runtime: Runtime;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
   readonly surveys: Surveys;
 }
 
@@ -113,21 +113,21 @@ export class PathComparisons {
    * pods of 0.6 tell that only when asked.
    */
   #review(row: ReachRow): void {
-    const { peers, reach } = this.#parts;
+    const { messenger, reach } = this.#parts;
     if (isDisproven(row)) reach.judge(row, undefined);
     if (!row.verdict && this.#examined.get(row)?.comparison.state === 'broken') this.#examined.delete(row);
     if (!row.dependency.flow || row.verdict) return;
     const mayDiffer =
       reach.betterPods(row).some((pod) => reach.entryOf(pod, row.key)?.status !== 0) ||
       (row.last.state === 'silent' &&
-        reach.neighbours.some((pod) => peers.isOutdated(pod, REACH_TABLE_LEVEL)));
+        reach.sitePods.some((pod) => messenger.isOutdated(pod, REACH_TABLE_LEVEL)));
     const { atMs, pauseMs } = this.#histories.get(row.key) ?? NO_HISTORY;
     if (mayDiffer) this.#examine(row, atMs + pauseMs);
   }
 
   #examine(row: ReachRow, dueMs: number): void {
     const { reach, runtime } = this.#parts;
-    if (reach.neighbours.length === 0) return;
+    if (reach.sitePods.length === 0) return;
     const examination = this.#examined.get(row) ?? {
       row,
       sinceMs: runtime.monotonicMs(),
@@ -154,7 +154,7 @@ export class PathComparisons {
     examination.isOpen = true;
     this.#open++;
     const purpose = comparison.state === 'broken' ? 'repair' : 'proof';
-    surveys.take({ dependency: row.dependency, purpose }, reach.neighbours, (survey) => {
+    surveys.take({ dependency: row.dependency, purpose }, reach.sitePods, (survey) => {
       this.#open--;
       if (this.#examined.get(row) === examination) this.#conclude(examination, survey);
       this.#surveyed?.();
@@ -168,7 +168,7 @@ export class PathComparisons {
     if (verdict?.state === 'refused' && mayBeRefusal(last.status)) return surveyedMs + RECHECK_MS.most;
     if (!dependency.flow || comparison.streak > 0 || (last.state === 'reached' && !mayBeRefusal(last.status)))
       return surveyedMs;
-    const pauseMs = this.#parts.standings.reason === undefined ? (surveyedMs - sinceMs) / 4 : 0;
+    const pauseMs = this.#parts.serviceStates.reason === undefined ? (surveyedMs - sinceMs) / 4 : 0;
     return surveyedMs + within(RECHECK_MS, pauseMs);
   }
 

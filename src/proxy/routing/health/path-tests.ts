@@ -3,29 +3,29 @@ import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Dependency } from '../../cluster/pod-message.ts';
 import { reachKey, type ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { Standings } from '../../cluster/service-states.ts';
+import type { ServiceStates } from '../../cluster/service-states.ts';
 import type { MediaRelays } from '../../media/relays.ts';
 import { sendCheck, type CheckParts, type Outcome } from '../targets/probe-request.ts';
 import type { Servers } from '../targets/servers.ts';
 import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
 import type { Flow } from '../../transport/flow.ts';
 
-export interface PathTrialsParts extends CheckParts {
+export interface PathTestsParts extends CheckParts {
   readonly mesh: MeshView;
   readonly reach: ReachTable;
   readonly relays: MediaRelays;
   readonly servers: Servers;
-  readonly standings: Standings;
+  readonly serviceStates: ServiceStates;
   readonly targetHosts: TargetHosts;
 }
 
 /** Finds out now whether this pod reaches something, from the part that watches it. */
-export class PathTrials {
+export class PathTests {
   /** Tries the hook with this name. The feature that asks hooks sets it. */
   tryHook: (name: string) => Outcome = () => () => SILENT;
-  readonly #parts: PathTrialsParts;
+  readonly #parts: PathTestsParts;
 
-  constructor(parts: PathTrialsParts) {
+  constructor(parts: PathTestsParts) {
     this.#parts = parts;
   }
 
@@ -52,8 +52,8 @@ export class PathTrials {
 
   /** Names, relays and pods are asked all the time. A pod that has stepped back is no reason for another one to do so. */
   findingOf({ kind, name }: Dependency): Finding {
-    const { mesh, relays, standings, targetHosts } = this.#parts;
-    if (kind === 'pod') return mesh.isAlive(name) && standings.of(name) === 'serving' ? REACHED : SILENT;
+    const { mesh, relays, serviceStates, targetHosts } = this.#parts;
+    if (kind === 'pod') return mesh.isAlive(name) && serviceStates.of(name) === 'serving' ? REACHED : SILENT;
     return (kind === 'name' ? targetHosts.hasResolved(name) : relays.isAvailable(name)) ? REACHED : SILENT;
   }
 

@@ -1,7 +1,7 @@
 import type { BaseServices } from '../../base/services.ts';
 import type { ClusterServices } from '../../cluster/services.ts';
 import type { MediaServices } from '../../media/services.ts';
-import type { RoutesServices } from '../services.ts';
+import type { RoutingServices } from '../services.ts';
 import type { TransactionsServices } from '../../transactions/services.ts';
 import type { TransportServices } from '../../transport/services.ts';
 import { CallResults } from './call-results.ts';
@@ -10,13 +10,13 @@ import { FloatingAddresses } from './floating-addresses.ts';
 import { LastingContacts } from './lasting-contacts.ts';
 import { NewCallNeeds } from './new-call-needs.ts';
 import { PathComparisons } from './path-comparisons.ts';
-import { PathTrials } from './path-tests.ts';
+import { PathTests } from './path-tests.ts';
 import { SharedFacts } from './shared-facts.ts';
 import { SilentEndpoints } from './silent-endpoints.ts';
 import { Surveys } from './surveys.ts';
 
 /** Whether other pods reach what this one misses, and how else they differ. */
-export interface SurveyServices {
+export interface HealthServices {
   readonly callResults: CallResults;
   readonly comparisons: PathComparisons;
   readonly dependencies: Dependencies;
@@ -26,21 +26,21 @@ export interface SurveyServices {
   readonly sharedFacts: SharedFacts;
   readonly silentEndpoints: SilentEndpoints;
   readonly surveys: Surveys;
-  readonly trials: PathTrials;
+  readonly pathTests: PathTests;
 }
 
 type Given = BaseServices &
   TransportServices &
   ClusterServices &
   TransactionsServices &
-  RoutesServices &
+  RoutingServices &
   MediaServices;
 
-export function buildSurveys(given: Given): SurveyServices {
-  const trials = new PathTrials(given);
-  const surveys = new Surveys({ ...given, trials });
+export function buildHealth(given: Given): HealthServices {
+  const pathTests = new PathTests(given);
+  const surveys = new Surveys({ ...given, pathTests });
   const comparisons = new PathComparisons({ ...given, surveys });
-  const parts = { ...given, comparisons, surveys, trials };
+  const parts = { ...given, comparisons, surveys, pathTests };
   const callResults = new CallResults(parts);
   const sharedFacts = new SharedFacts(given);
   const floatingAddresses = new FloatingAddresses({ ...given, sharedFacts });
@@ -55,6 +55,6 @@ export function buildSurveys(given: Given): SurveyServices {
     sharedFacts,
     silentEndpoints: new SilentEndpoints(parts),
     surveys,
-    trials,
+    pathTests,
   };
 }

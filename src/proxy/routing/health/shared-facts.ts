@@ -3,7 +3,7 @@ import { BoundedMap } from '../../../common/bounded-map.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { PodFacts } from '../../cluster/facts-message.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { FACTS_LEVEL } from '../../cluster/pod-message.ts';
 
@@ -20,7 +20,7 @@ export interface KnownFacts extends PodFacts {
 export interface SharedFactsParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly runtime: Runtime;
 }
 
@@ -46,7 +46,7 @@ export class SharedFacts {
 
   /** Returns the facts of all living pods, those of this pod first. */
   exchange(facts: PodFacts): [KnownFacts, ...KnownFacts[]] {
-    const { mesh, peers, runtime } = this.#parts;
+    const { mesh, messenger, runtime } = this.#parts;
     const atMs = runtime.monotonicMs();
     if (
       atMs - this.#sent.atMs >=
@@ -55,7 +55,7 @@ export class SharedFacts {
       const systemMs = Math.round(runtime.clock.read().systemMs);
       this.#sent = { facts, atMs };
       for (const pod of mesh.alivePods())
-        if (!peers.isOutdated(pod, FACTS_LEVEL)) peers.send(pod, { kind: 'facts', facts, systemMs });
+        if (!messenger.isOutdated(pod, FACTS_LEVEL)) messenger.send(pod, { kind: 'facts', facts, systemMs });
     }
     return [{ ...facts, pod: mesh.pod, aheadMs: 0 }, ...this.others];
   }

@@ -4,7 +4,7 @@ import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { isMissedHere } from '../../../policy/reach/comparison.ts';
 import { localFlow } from '../../cluster/pod-messenger.ts';
 import type { ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { nowhere } from '../next-hop/leg-paths.ts';
 import type { NextHops } from '../next-hop/next-hop.ts';
 import { flowTo } from '../../transport/flow.ts';
@@ -26,7 +26,7 @@ export interface SilentEndpointsParts {
   readonly monotonicMs: () => number;
   readonly nextHops: NextHops;
   readonly reach: ReachTable;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly surveys: Surveys;
 }
 
@@ -56,8 +56,8 @@ export class SilentEndpoints {
   }
 
   #canCompare(leg: Leg): boolean {
-    const { reach, reachability } = this.#parts;
-    return reach.neighbours.length > 0 && reachability.to(leg) === 'send' && reach.mattersAt(leg.target);
+    const { reach, siteReach } = this.#parts;
+    return reach.sitePods.length > 0 && siteReach.to(leg) === 'send' && reach.mattersAt(leg.target);
   }
 
   #ask(key: string, record: DialogRecord, index: LegIndex): void {
@@ -68,7 +68,7 @@ export class SilentEndpoints {
       // A flow belongs to one pod, so the pods compare the path that remains without it.
       const flow = localFlow(paths.find((each) => !isBound(each)) ?? nowhere(record.legs[index]));
       const dependency = { kind: 'peer', name: key, flow } as const;
-      surveys.take({ dependency, purpose: 'proof' }, reach.neighbours.slice(0, OPINIONS), (survey) => {
+      surveys.take({ dependency, purpose: 'proof' }, reach.sitePods.slice(0, OPINIONS), (survey) => {
         this.#open.delete(key);
         const isSilent = survey.own.state === 'silent';
         if (isSilent && survey.opinions.length === 0) return;

@@ -2,7 +2,7 @@ import type { Opinion, Survey } from '../../../policy/reach/comparison.ts';
 import type { Finding } from '../../../policy/reach/entry.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { lacksTable } from '../../../schema/routing/number-settings.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { NewCallPlacement } from '../../cluster/placement.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import {
@@ -13,13 +13,13 @@ import {
 } from '../../cluster/pod-message.ts';
 import { reachKey, type ReachTable } from '../../cluster/reach/reach-table.ts';
 import { CHECK_MS } from '../targets/probe-request.ts';
-import type { PathTrials } from './path-tests.ts';
+import type { PathTests } from './path-tests.ts';
 
 /** How long the pod that asks waits for a response, in ms. The others wait less, so that a slow peer does not look like a broken path. */
 export const SURVEY_MS: number = CHECK_MS;
 const OPINION_MS = 1_400;
 /** A pod tries so many paths for others at a time. */
-const MAX_TRIALS = 500;
+const MAX_TESTS = 500;
 
 /** What a survey tries, and why. */
 export interface SurveyQuestion {
@@ -31,10 +31,10 @@ export interface SurveysParts {
   readonly config: ProxyConfig;
   readonly inbox: PodInbox;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly placement: NewCallPlacement;
   readonly reach: ReachTable;
-  readonly trials: PathTrials;
+  readonly pathTests: PathTests;
 }
 
 /** Has several pods try one path at the same moment. */
@@ -58,7 +58,7 @@ export class Surveys {
     const opinions: Opinion[] = [];
     const question = this.ask(asked, pods);
     this.#open.set(question, opinions);
-    this.#parts.trials.try(asked.dependency, SURVEY_MS, (own) => {
+    this.#parts.pathTests.try(asked.dependency, SURVEY_MS, (own) => {
       this.#open.delete(question);
       this.#enter(reachKey(asked.dependency), opinions);
       use({ own, opinions });
@@ -67,25 +67,25 @@ export class Surveys {
 
   /** Has other pods try a path, which brings their entries up to date. Returns the number of the question. */
   ask({ dependency, purpose }: SurveyQuestion, pods: readonly string[]): number {
-    const { peers } = this.#parts;
+    const { messenger } = this.#parts;
     const question = ++this.#lastQuestion;
     for (const pod of pods)
-      if (dependency.kind !== 'hook' || !peers.isOutdated(pod, REACH_TABLE_LEVEL))
-        peers.send(pod, { kind: 'reachQuestion', question, path: dependency, purpose });
+      if (dependency.kind !== 'hook' || !messenger.isOutdated(pod, REACH_TABLE_LEVEL))
+        messenger.send(pod, { kind: 'reachQuestion', question, path: dependency, purpose });
     return question;
   }
 
   /** Pods of 0.6 share no entries, so their opinions stand in for them. */
   #enter(key: string, opinions: readonly Opinion[]): void {
-    const { monotonicMs, peers, reach } = this.#parts;
+    const { monotonicMs, messenger, reach } = this.#parts;
     if (!reach.get(key)) return;
     for (const { pod, state, status } of opinions)
-      if (peers.isOutdated(pod, REACH_TABLE_LEVEL))
+      if (messenger.isOutdated(pod, REACH_TABLE_LEVEL))
         reach.learn(pod, key, { state, status, isBroken: false, sinceMs: monotonicMs() });
   }
 
   #try(asker: string, { path, purpose, question }: PodMessage & { kind: 'reachQuestion' }): void {
-    const { reach, trials } = this.#parts;
+    const { reach, pathTests } = this.#parts;
     const row = path.flow && reach.listedAt(path.flow);
     // The server gets no further OPTIONS for what the table already knows.
     if (
@@ -97,18 +97,18 @@ export class Surveys {
       return;
     }
     const key = JSON.stringify([path, purpose]);
-    if (this.#askers.get(key)?.set(asker, question) ?? this.#askers.size >= MAX_TRIALS) return;
+    if (this.#askers.get(key)?.set(asker, question) ?? this.#askers.size >= MAX_TESTS) return;
     const askers = new Map([[asker, question]]);
     this.#askers.set(key, askers);
-    trials.try(path, OPINION_MS, (finding) => {
+    pathTests.try(path, OPINION_MS, (finding) => {
       this.#askers.delete(key);
       for (const [pod, asked] of askers) this.#answer(pod, asked, finding);
     });
   }
 
   #answer(asker: string, question: number, { state, status }: Finding): void {
-    const { config, peers, placement } = this.#parts;
+    const { config, messenger, placement } = this.#parts;
     const takesCalls = placement.isStaying && !config.routes.some(lacksTable);
-    peers.send(asker, { kind: 'reach', question, reaches: state === 'reached', status, takesCalls });
+    messenger.send(asker, { kind: 'reach', question, reaches: state === 'reached', status, takesCalls });
   }
 }

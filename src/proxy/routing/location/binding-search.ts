@@ -1,12 +1,12 @@
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { parseUri, uriPort } from '../../../sip/index.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { NO_GROUP, type ShardTable } from '../../cluster/placement.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { NEIGHBOUR_LEVEL, type NeighbourQuestion } from '../../cluster/pod-message.ts';
 import { Questions, type Question } from '../../cluster/questions.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { shardOfAccount } from './account-shards.ts';
 import { decodeBinding, encodeBinding, type Binding } from './binding.ts';
 import type { Registrations } from './registrations.ts';
@@ -32,9 +32,9 @@ interface Search extends Question {
 export interface BindingSearchParts {
   readonly inbox: PodInbox;
   readonly mesh: MeshView;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly ofAccount: (key: string) => Binding[];
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly registrations: Registrations;
   readonly shards: ShardTable;
   readonly wheel: TimingWheel;
@@ -50,7 +50,7 @@ export class BindingSearch {
   #lastId = 0;
 
   constructor(parts: BindingSearchParts) {
-    const { inbox, peers, wheel } = parts;
+    const { inbox, messenger, wheel } = parts;
     this.#parts = parts;
     this.#open = new Questions(wheel, {
       repeat: { everyMs: REPEAT_MS, ask: this.#ask.bind(this) },
@@ -60,7 +60,7 @@ export class BindingSearch {
     });
     inbox.on('bindingsQuestion', (from, asked) => {
       const [found, isOwner] = this.#findHere(asked);
-      peers.send(from, {
+      messenger.send(from, {
         kind: 'bindings',
         question: asked.question,
         bindings: found.map(encodeBinding),
@@ -81,10 +81,10 @@ export class BindingSearch {
 
   /** Calls `use` once, at once or later, with the newest binding first. `account` is a key of a table. */
   find(account: string, use: Search['use']): void {
-    const { reachability, shards } = this.#parts;
+    const { siteReach, shards } = this.#parts;
     const shard = shardOfAccount(account, shards.inGroup(NO_GROUP)) ?? '';
     const search = { account, id: ++this.#lastId, limitMs: OWNER_WAIT_MS, shard, use };
-    if (shard === '' || reachability.isGone(reachability.placeOf(shard))) this.#askAll(search);
+    if (shard === '' || siteReach.isGone(siteReach.placeOf(shard))) this.#askAll(search);
     else this.#begin(search);
   }
 
@@ -115,15 +115,15 @@ export class BindingSearch {
   }
 
   #askAll(search: Search, limitMs: number = OTHERS_WAIT_MS): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const pods = mesh
       .alivePods()
-      .filter((pod) => !search.neighbour || !peers.isOutdated(pod, NEIGHBOUR_LEVEL));
+      .filter((pod) => !search.neighbour || !messenger.isOutdated(pod, NEIGHBOUR_LEVEL));
     this.#begin({ ...search, ageMs: 0, limitMs, others: new Set([mesh.pod, ...pods]) });
   }
 
   #ask(search: Search): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const { account, ageMs = 0, id, limitMs, neighbour, others, shard } = search;
     // The bindings of a pod that has died go to pods that may have answered already.
     if (neighbour && [...(others ?? [])].some((pod) => pod !== mesh.pod && !mesh.isAlive(pod))) {
@@ -133,7 +133,7 @@ export class BindingSearch {
     for (const pod of others ? [...others] : [mesh.ownerOf(shard)?.pod]) {
       if (this.#open.get(id) !== search || pod === undefined) return;
       if (pod === mesh.pod) this.#answered(search, pod, ...this.#findHere(search));
-      else peers.send(pod, { kind: 'bindingsQuestion', question: id, account, shard, neighbour });
+      else messenger.send(pod, { kind: 'bindingsQuestion', question: id, account, shard, neighbour });
     }
   }
 

@@ -1,11 +1,11 @@
 import { orderForCall } from '../../../common/rendezvous.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { evidenceOf } from '../../transactions/guessed-answers.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { contactFlowOf, flowOf, type Binding } from './binding.ts';
-import type { Neighbours } from './nat-neighbours.ts';
+import type { NatNeighbours } from './nat-neighbours.ts';
 import { pingPhone, type PhonePingsParts } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -16,8 +16,8 @@ const PAUSE_MS = 4_000;
 
 export interface FlowProbesParts extends PhonePingsParts {
   readonly mesh: MeshView;
-  readonly neighbours: Neighbours;
-  readonly reachability: Reachability;
+  readonly natNeighbours: NatNeighbours;
+  readonly siteReach: SiteReach;
   readonly reconnections: Reconnections;
   readonly registrations: Registrations;
 }
@@ -44,18 +44,16 @@ export class FlowProbes {
     this.#parts.runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
     if (flow === lost.flow) this.#probe(lost, flow);
     else
-      this.#parts.neighbours.askAt(lost, flow.port, (isShared) => {
+      this.#parts.natNeighbours.askAt(lost, flow.port, (isShared) => {
         if (!isShared) this.#probe(lost, flow);
       });
   }
 
   #probe(lost: Binding, flow: Flow): void {
-    const { mesh, reachability } = this.#parts;
+    const { mesh, siteReach } = this.#parts;
     const spare = flow === lost.flow ? sparePodOf(lost, this.#parts) : undefined;
     const pods = [mesh.pod, spare ?? mesh.pod];
-    for (const via of new Set(
-      pods.filter((pod) => reachability.isSameHost(lost.flow.address, lost.pod, pod)),
-    ))
+    for (const via of new Set(pods.filter((pod) => siteReach.isSameHost(lost.flow.address, lost.pod, pod))))
       pingPhone(this.#parts, { contact: lost.contact, flow: { ...flow, via } }, (_isAnswered, response) => {
         if (response && (flow === lost.flow || evidenceOf(response) !== 'denies'))
           this.#move(lost, flow, via);
@@ -75,19 +73,19 @@ export class FlowProbes {
 
 export interface SparePodOfParts {
   readonly mesh: MeshView;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
 }
 
 /**
  * The pod that takes over the flow of a phone over UDP if the one that has it dies; undefined if there is no other. Every pod finds the
  * same one, before and after that death. It is near that pod if any is.
  */
-export function sparePodOf(binding: Binding, { mesh, reachability }: SparePodOfParts): string | undefined {
+export function sparePodOf(binding: Binding, { mesh, siteReach }: SparePodOfParts): string | undefined {
   const { id, pod } = binding;
   const others = [mesh.pod, ...mesh.alivePods()].filter((each) => each !== pod);
   const inOrder = orderForCall(others, id, (key) => ({ key, weight: 1 }));
   return (
-    inOrder.find((each) => reachability.isNear(each, pod)) ??
-    inOrder.find((each) => reachability.isSameHost(binding.flow.address, pod, each))
+    inOrder.find((each) => siteReach.isNear(each, pod)) ??
+    inOrder.find((each) => siteReach.isSameHost(binding.flow.address, pod, each))
   );
 }

@@ -2,7 +2,7 @@ import type { Leg } from '../../../dialog/record.ts';
 import { isSameDestination } from '../../../sip/index.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { aorsOf, instanceAt } from '../../cluster/flows/peer-names.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
@@ -31,7 +31,7 @@ export interface FlowSearchParts {
   readonly flowProbes: FlowProbes;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly reconnections: Reconnections;
   readonly registrations: Registrations;
 }
@@ -61,9 +61,9 @@ export class FlowSearch {
 
   /** Asks all pods, because only the route of the phone's REGISTER tells which shard has its binding. */
   #ask(sought: SoughtPhone): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     for (const pod of mesh.alivePods())
-      if (!peers.isOutdated(pod)) peers.send(pod, { kind: 'findPhone', ...sought });
+      if (!messenger.isOutdated(pod)) messenger.send(pod, { kind: 'findPhone', ...sought });
     this.answer(mesh.pod, sought);
   }
 

@@ -3,8 +3,8 @@ import type { TimerEntry, TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { LiveConfig } from '../../base/live-config.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
 import { sparePodOf, type FlowProbes } from './flow-probes.ts';
 import { openNat, pingPhone, type PhonePingsParts } from './phone-pings.ts';
@@ -39,8 +39,8 @@ export interface NatKeepAliveParts extends PhonePingsParts {
   readonly flowProbes: FlowProbes;
   readonly live: LiveConfig;
   readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reachability: Reachability;
+  readonly messenger: PodMessenger;
+  readonly siteReach: SiteReach;
   readonly registrations: Registrations;
   readonly wheel: TimingWheel;
 }
@@ -173,15 +173,15 @@ export class NatKeepAlive {
   }
 
   #answered(watched: Watched): void {
-    const { mesh, peers } = this.#parts;
+    const { mesh, messenger } = this.#parts;
     const { binding } = watched;
     watched.hasAnswered = true;
     this.#setMisses(watched, 0);
     const spare = sparePodOf(binding, this.#parts);
     const phone = { contact: binding.contact, flow: flowOf(binding) };
     if (spare === mesh.pod) openNat(this.#parts, phone);
-    else if (spare !== undefined && !peers.isOutdated(spare))
-      peers.send(spare, { kind: 'openNat', ...phone });
+    else if (spare !== undefined && !messenger.isOutdated(spare))
+      messenger.send(spare, { kind: 'openNat', ...phone });
   }
 
   #missed(watched: Watched): void {

@@ -12,7 +12,7 @@ const MAX_ANSWERS = 10_000;
 type Use = (isShared: boolean) => void;
 
 /** Finds out whether another account has registered from the address at which an endpoint is to be tried, as happens behind a NAT. */
-export class Neighbours {
+export class NatNeighbours {
   readonly #search: BindingSearch;
   /** Each answer, or the requests that wait for it, in their order. */
   readonly #answers: BoundedMap<string, boolean | Use[]>;

@@ -6,7 +6,7 @@ import type { ShardTable } from '../../cluster/placement.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 import { contactFlowOf, flowOf, ownNewestFirst, decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
-import type { Neighbours } from './nat-neighbours.ts';
+import type { NatNeighbours } from './nat-neighbours.ts';
 import type { PasswordStamps } from './password-stamps.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -28,7 +28,7 @@ export interface PhoneParts {
   readonly connections: SipConnections;
   readonly keepAlive: NatKeepAlive;
   readonly mesh: MeshView;
-  readonly neighbours: Neighbours;
+  readonly natNeighbours: NatNeighbours;
   readonly passwordStamps: PasswordStamps;
   readonly registrations: Registrations;
   readonly runtime: Runtime;
@@ -83,7 +83,7 @@ export class Phones {
       });
     };
     if (reached && reached.flow.port !== first.flow.port)
-      this.#parts.neighbours.askAt(first, reached.flow.port, goOn);
+      this.#parts.natNeighbours.askAt(first, reached.flow.port, goOn);
     else goOn(false);
   }
 

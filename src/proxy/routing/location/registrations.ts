@@ -5,7 +5,7 @@ import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { KindKey, RecordKind, RecordKinds } from '../../cluster/record-kinds.ts';
 import type { Flow } from '../../transport/flow.ts';
 import {
@@ -36,7 +36,7 @@ export interface RegistrationsParts {
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
   readonly passwordStamps: PasswordStamps;
-  readonly peers: Peers;
+  readonly messenger: PodMessenger;
   readonly records: RecordKinds;
   readonly runtime: Runtime;
   readonly wheel: TimingWheel;
@@ -141,7 +141,7 @@ export class Registrations implements RecordKind {
         version,
         bytes: encodeBinding(stored),
       };
-      this.#parts.peers.send(owner.pod, { kind: 'adopt', record });
+      this.#parts.messenger.send(owner.pod, { kind: 'adopt', record });
       return;
     }
     this.#add(stored);

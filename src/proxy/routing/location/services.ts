@@ -7,7 +7,7 @@ import { BindingSearch } from './binding-search.ts';
 import { FlowProbes } from './flow-probes.ts';
 import { FlowSearch } from './flow-search.ts';
 import { NatKeepAlive } from './nat-keep-alive.ts';
-import { Neighbours } from './nat-neighbours.ts';
+import { NatNeighbours } from './nat-neighbours.ts';
 import { PasswordStamps } from './password-stamps.ts';
 import { openNat } from './phone-pings.ts';
 import { Phones } from './phones.ts';
@@ -16,12 +16,12 @@ import { RegistrationRoom } from './registration-room.ts';
 import { Registrations } from './registrations.ts';
 
 /** Registered phones: their bindings, and the way to each. */
-export interface PhonesServices {
+export interface LocationServices {
   readonly awaitedPhones: AwaitedPhones;
   readonly bindingSearch: BindingSearch;
   readonly flowProbes: FlowProbes;
   readonly flowSearch: FlowSearch;
-  readonly neighbours: Neighbours;
+  readonly natNeighbours: NatNeighbours;
   readonly passwordStamps: PasswordStamps;
   readonly phones: Phones;
   readonly refreshes: Refreshes;
@@ -31,7 +31,7 @@ export interface PhonesServices {
 
 type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices;
 
-export function buildPhones(given: Given): PhonesServices {
+export function buildLocation(given: Given): LocationServices {
   const stamps = { ...given, passwordStamps: new PasswordStamps(given) };
   const bindings = { ...stamps, registrations: new Registrations(stamps) };
   const awaitedPhones = new AwaitedPhones(given.monotonicMs);
@@ -39,7 +39,7 @@ export function buildPhones(given: Given): PhonesServices {
   const searches = {
     ...bindings,
     bindingSearch,
-    neighbours: new Neighbours(bindingSearch, given.monotonicMs),
+    natNeighbours: new NatNeighbours(bindingSearch, given.monotonicMs),
   };
   const parts = { ...searches, awaitedPhones, flowProbes: new FlowProbes(searches) };
   const phones: Phones = new Phones({ ...parts, keepAlive: new NatKeepAlive(parts) });

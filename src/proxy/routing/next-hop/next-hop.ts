@@ -17,7 +17,7 @@ import type { PeerFlows } from '../../cluster/flows/peer-flows.ts';
 import { aorsOf } from '../../cluster/flows/peer-names.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
 import type { FlowSearch } from '../location/flow-search.ts';
-import type { Neighbours } from '../location/nat-neighbours.ts';
+import type { NatNeighbours } from '../location/nat-neighbours.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
 import { isBound, pathKey, type Path, type PathFailure, type PathList } from '../../transport/path.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
@@ -79,7 +79,7 @@ export interface NextHopsParts extends LegAddressesParts {
   readonly connections: SipConnections;
   readonly flowSearch: FlowSearch;
   readonly mesh: MeshView;
-  readonly neighbours: Neighbours;
+  readonly natNeighbours: NatNeighbours;
   readonly peerFlows: PeerFlows;
   readonly reconnections: Reconnections;
   readonly runtime: Runtime;
@@ -264,7 +264,7 @@ export class NextHops {
       return;
     }
     const question = { address, aors: aorsOf(leg), port: path.guess ? 0 : path.port, sourcePort };
-    this.#parts.neighbours.ask(question, isDevice, (isShared) => {
+    this.#parts.natNeighbours.ask(question, isDevice, (isShared) => {
       const source: Path[] = leg.transport === 'UDP' ? [{ ...flowTo(leg), kind: 'source' }] : [];
       use(isShared ? [...found.filter((each) => each !== path), ...source] : found);
     });

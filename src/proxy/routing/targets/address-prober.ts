@@ -195,7 +195,7 @@ export class AddressProber {
   /** A pod that is alone has nobody to compare itself with. */
   get #wantsChecks(): boolean {
     const { config, reach } = this.#parts;
-    if (config.rehoming.checkTargets === false || reach.neighbours.length === 0) return false;
+    if (config.rehoming.checkTargets === false || reach.sitePods.length === 0) return false;
     return isIP(this.server.address) !== 0 && this.#user.isChecked();
   }
 
@@ -209,7 +209,7 @@ export class AddressProber {
     const isBetterElsewhere = (): boolean => reach.betterPods(this.row).length > 0;
     if (!mayBeRefusal(last.status)) return verdict?.by === 'surveys' && isBetterElsewhere();
     if (!mesh.hearsMajority() || (verdict?.by !== 'calls' && isBetterElsewhere())) return true;
-    const others = reach.neighbours.map((pod) => reach.entryOf(pod, key));
+    const others = reach.sitePods.map((pod) => reach.entryOf(pod, key));
     return (
       verdict?.state === 'refused' && !others.some((entry) => entry?.state === 'silent' && !entry.isBroken)
     );

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { BoundedMap } from '../../../common/bounded-map.ts';
 import { H, serverKey, type SipMessage } from '../../../sip/index.ts';
-import type { Peers } from '../../cluster/pod-messenger.ts';
+import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { TriedServer } from '../../cluster/server-messages.ts';
 import { shiftedLimits } from '../routes/time-limits.ts';
 
@@ -20,13 +20,13 @@ const RESUMED = 'resumed:';
  * of its pod.
  */
 export class Challenges {
-  readonly #peers: Pick<Peers, 'broadcast'>;
+  readonly #messenger: Pick<PodMessenger, 'broadcast'>;
   readonly #open: BoundedMap<string, readonly TriedServer[]>;
   readonly #resumed: BoundedMap<string, readonly TriedServer[]>;
   readonly #nowMs: () => number;
 
-  constructor(peers: Pick<Peers, 'broadcast'>, nowMs: () => number) {
-    this.#peers = peers;
+  constructor(messenger: Pick<PodMessenger, 'broadcast'>, nowMs: () => number) {
+    this.#messenger = messenger;
     this.#open = new BoundedMap({ count: MAX_CHALLENGES, age: { ms: TTL_MS, nowMs } });
     this.#resumed = new BoundedMap({ count: MAX_CHALLENGES, age: { ms: TTL_MS, nowMs } });
     this.#nowMs = nowMs;
@@ -37,7 +37,7 @@ export class Challenges {
     const key = keyOf(request);
     const tried = servers.slice(-MAX_TRIED);
     this.learn(key, tried);
-    if (tried.length > 1) this.#peers.broadcast({ kind: 'challenged', key, tried });
+    if (tried.length > 1) this.#messenger.broadcast({ kind: 'challenged', key, tried });
   }
 
   /** A call was at the last of these servers when its pod died. Any pod may get its INVITE now. */
@@ -45,7 +45,7 @@ export class Challenges {
     const key = resumedKeyOf(invite);
     const tried = servers.slice(-MAX_TRIED);
     this.learn(key, tried);
-    this.#peers.broadcast({ kind: 'challenged', key, tried });
+    this.#messenger.broadcast({ kind: 'challenged', key, tried });
   }
 
   learn(key: string, tried: readonly TriedServer[]): void {

@@ -3,13 +3,13 @@ import { shardHash } from '../../../dialog/token.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { Reachability } from '../../cluster/reach/site-reach.ts';
+import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { RegisteredServers, Registration } from '../../cluster/registered-trunks/registered-servers.ts';
 
 export interface RegisteringPodsParts {
   readonly mesh: MeshView;
   readonly reach: ReachTable;
-  readonly reachability: Reachability;
+  readonly siteReach: SiteReach;
   readonly registered: RegisteredServers;
   readonly sites: Sites;
 }
@@ -28,8 +28,8 @@ export class RegisteringPods {
 
   /** `shards` are in the same order at all pods. */
   constructor(parts: RegisteringPodsParts, shards: readonly string[]) {
-    const { mesh, reachability, sites } = parts;
-    const places = new Set(shards.map((shard) => reachability.placeOf(shard).site));
+    const { mesh, siteReach, sites } = parts;
+    const places = new Set(shards.map((shard) => siteReach.placeOf(shard).site));
     this.#parts = parts;
     this.#shards = shards;
     this.otherSites = [...places].filter((site) => site !== sites.own).sort();
@@ -54,10 +54,10 @@ export class RegisteringPods {
 
   /** Each target has one shard, whose owner registers. Those of other homes come and go, so they count last, as do those whose owners miss the target. */
   #byShard(target: string): string | undefined {
-    const { mesh, reach, reachability, sites } = this.#parts;
+    const { mesh, reach, siteReach, sites } = this.#parts;
     const first = parseInt(shardHash(target), 16) % this.#shards.length;
     const here = [...this.#shards.slice(first), ...this.#shards.slice(0, first)].filter(
-      (shard) => reachability.placeOf(shard).site === sites.own,
+      (shard) => siteReach.placeOf(shard).site === sites.own,
     );
     const servers = reach.keysOfTarget(target);
     const [shard] = sortedBy(here, (each) => {

@@ -152,11 +152,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'a call that has changed pods gets no CDR': {
     edits: [
-      [
-        'proxy/cdr/cdr-writer.ts',
-        'else this.#wait(cdr, this.#parts.reachability.mayBeTakenOver(record));',
-        '',
-      ],
+      ['proxy/cdr/cdr-writer.ts', 'else this.#wait(cdr, this.#parts.siteReach.mayBeTakenOver(record));', ''],
     ],
     needs: ['crash', 'no-receiver'],
     shows: 'has 0 CDRs',

@@ -54,7 +54,7 @@ export class Peer {
     );
     if (neighbour) {
       this.#connect(publicAddressOf(plan), { account: neighbour }, {});
-      run.sip.neighbours.push(publicAddressOf(plan));
+      run.sip.sitePods.push(publicAddressOf(plan));
     }
     if (shapeOf(plan) === 'farm') run.sip.middleboxes.farms.set(publicAddressOf(plan), endpointsOf(plan));
   }

@@ -58,7 +58,7 @@ export interface Observations {
   /** Messages to a private address of another site. */
   readonly strays: readonly WireEntry[];
   /** The endpoints of accounts that take part in no call. */
-  readonly neighbours?: readonly string[];
+  readonly sitePods?: readonly string[];
   /** The servers behind each address of a farm. */
   readonly farms?: ReadonlyMap<string, readonly string[]> | undefined;
   /** The time of day at which the clock of the wire showed 0. */

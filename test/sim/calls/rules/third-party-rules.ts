@@ -20,7 +20,7 @@ export const THIRD_PARTY_RULES = {
 
 function* misdirected({ invite, received, seen }: History): Generator<Finding> {
   if (!invite) return;
-  for (const entry of once(received.filter(({ endpoint }) => seen.neighbours?.includes(endpoint))))
+  for (const entry of once(received.filter(({ endpoint }) => seen.sitePods?.includes(endpoint))))
     if (entry.message.isRequest) yield [entry, `reached ${entry.endpoint}`];
 }
 

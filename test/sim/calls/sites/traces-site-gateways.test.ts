@@ -145,7 +145,7 @@ it('a dead site that is removed from the cluster has no outage any more, and its
   call.caller?.hangUp();
   await run.run(9_000);
   const survivors = ['C', 'D', 'E'].map((name) => run.calls.proxy(name).pod);
-  const outages = (): boolean[] => survivors.map((pod) => pod.reachability.hasOutage);
+  const outages = (): boolean[] => survivors.map((pod) => pod.siteReach.hasOutage);
   expect(outages()).toEqual([true, true, true]);
   // What is left of the lists of the sites when a roster has no voter of fra.
   const pods = { C: 'ams', D: 'ams', E: 'par' };

@@ -10,23 +10,27 @@ const JUST_SILENT = { ...SILENT, sinceMs: NOW_MS - 1_000 };
 const YES = { kind: 'yes', detours: 0 };
 
 test.each([
-  ['reaches the server', { atHeir: WORKS }, YES],
-  ['has said nothing about it', { atHeir: undefined }, YES],
-  ['needs a gateway for it', { atHeir: BROKEN }, { kind: 'yes', detours: 7 }],
-  ['has just got no response', { atHeir: JUST_SILENT }, { kind: 'comparing', name: 'x' }],
-  ['has long had no response, and no verdict', { atHeir: SILENT }, YES],
-  ['misses a server that is dead', { atHeir: JUST_SILENT, atOwner: SILENT }, YES],
-  ['misses a server that ignores OPTIONS', { atHeir: JUST_SILENT, atOwner: { ...WORKS, status: 0 } }, YES],
+  ['reaches the server', { atSuccessor: WORKS }, YES],
+  ['has said nothing about it', { atSuccessor: undefined }, YES],
+  ['needs a gateway for it', { atSuccessor: BROKEN }, { kind: 'yes', detours: 7 }],
+  ['has just got no response', { atSuccessor: JUST_SILENT }, { kind: 'comparing', name: 'x' }],
+  ['has long had no response, and no verdict', { atSuccessor: SILENT }, YES],
+  ['misses a server that is dead', { atSuccessor: JUST_SILENT, atOwner: SILENT }, YES],
+  [
+    'misses a server that ignores OPTIONS',
+    { atSuccessor: JUST_SILENT, atOwner: { ...WORKS, status: 0 } },
+    YES,
+  ],
   [
     'would need the owner as its gateway',
-    { atHeir: BROKEN, isOnlyAtOwner: true },
+    { atSuccessor: BROKEN, isOnlyAtOwner: true },
     { kind: 'needsOwner', name: 'x' },
   ],
-  ['misses the relay', { atHeir: BROKEN, hasDetour: false }, { kind: 'cannotReach', name: 'x' }],
+  ['misses the relay', { atSuccessor: BROKEN, hasDetour: false }, { kind: 'cannotReach', name: 'x' }],
 ])('the verdict on an heir that %s', (_name, need, inheritance) => {
   const needs = [{ name: 'x', calls: 7, hasDetour: true, atOwner: WORKS, ...need }];
-  expect(mayInherit({ standing: 'serving', needs }, NOW_MS)).toEqual(inheritance);
-  expect(mayInherit({ standing: 'out', needs }, NOW_MS)).toEqual({ kind: 'steppedBack' });
+  expect(mayInherit({ serviceState: 'serving', needs }, NOW_MS)).toEqual(inheritance);
+  expect(mayInherit({ serviceState: 'out', needs }, NOW_MS)).toEqual({ kind: 'steppedBack' });
 });
 
 test.each([

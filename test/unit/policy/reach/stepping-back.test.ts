@@ -8,9 +8,9 @@ const findingOf = (reaches) => (reaches ? REACHED : SILENT);
 /** The pods that are out in each of six rounds. `missed` has one letter for each path that a pod misses. */
 function outs(missed, leaving = []) {
   const pods = Object.keys(missed);
-  let standings = new Map(pods.map((pod) => [pod, 'serving']));
+  let serviceStates = new Map(pods.map((pod) => [pod, 'serving']));
   const stepOf = (pod) => {
-    const others = new Map([...standings].filter(([each]) => each !== pod));
+    const others = new Map([...serviceStates].filter(([each]) => each !== pod));
     const opinionsOn = (path) =>
       [...others.keys()].map((each) => ({
         pod: each,
@@ -19,14 +19,14 @@ function outs(missed, leaving = []) {
       }));
     return nextStep({
       pod,
-      standing: standings.get(pod),
+      serviceState: serviceStates.get(pod),
       others,
       broken: [...missed[pod]].map((path) => ({ streak: 0, opinions: opinionsOn(path) })),
     });
   };
   return Array.from({ length: 6 }, () => {
-    standings = new Map(pods.map((pod) => [pod, stepOf(pod).standing]));
-    return pods.filter((pod) => standings.get(pod) === 'out').join('');
+    serviceStates = new Map(pods.map((pod) => [pod, stepOf(pod).serviceState]));
+    return pods.filter((pod) => serviceStates.get(pod) === 'out').join('');
   });
 }
 
@@ -69,8 +69,8 @@ test('one lost probe of another pod does not bring a pod back', () => {
   });
   const comparison = [true, true, true, false].reduce((sum, each) => compared(sum, surveyOf(each)), DOUBTED);
   expect(
-    nextStep({ pod: 'A', standing: 'out', others: new Map([['B', 'serving']]), broken: [comparison] })
-      .standing,
+    nextStep({ pod: 'A', serviceState: 'out', others: new Map([['B', 'serving']]), broken: [comparison] })
+      .serviceState,
   ).toBe('out');
 });
 

@@ -11,7 +11,7 @@ const NO_MISSING = {
   accountFiles: { missing: [] },
   assignment: { missing: [] },
   sites: { exist: false },
-  standings: {},
+  serviceStates: {},
   tables: { missing: [] },
   dependencies: {},
   transports: { uncertified: [] },

@@ -13,7 +13,7 @@ const PARTS = {
     isLocal: (pod: string) => !isRemote(pod),
     homeOf: (shard: string) => (isRemote(shard) ? 'ams' : 'fra'),
   },
-  standings: {},
+  serviceStates: {},
   tables: { missing: [] },
   dependencies: {},
   transports: { uncertified: [] },

@@ -6,7 +6,7 @@ import type { CallTable } from '../../../../src/proxy/calls/call-table.ts';
 import { CopyWaits } from '../../../../src/proxy/calls/copy-waits.ts';
 import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
 import { CallWriter } from '../../../../src/proxy/calls/call-writer.ts';
-import { Peers } from '../../../../src/proxy/cluster/pod-messenger.ts';
+import { PodMessenger } from '../../../../src/proxy/cluster/pod-messenger.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { sampleRecord, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { EPOCH, FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD, newCallTable } from '../fakes.ts';
@@ -26,9 +26,9 @@ let delivered: string[];
 
 function newCallWriter(durability: 'acknowledged' | 'async'): CallWriter {
   const config = proxyConfig({ replication: { durability, protectTimeout: '200ms' } });
-  const peers = new Peers(mesh.view, runtime.wheel);
+  const messenger = new PodMessenger(mesh.view, runtime.wheel);
   copies = new CopyWaits(runtime.wheel);
-  return new CallWriter(runtime, { config, copies, mesh: mesh.view, peers, formerCalls });
+  return new CallWriter(runtime, { config, copies, mesh: mesh.view, messenger, formerCalls });
 }
 
 function newCall(record = sampleRecord()): Call {

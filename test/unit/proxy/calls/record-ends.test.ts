@@ -15,7 +15,7 @@ function duringOutage(): {
   const ends = new RecordEnds({
     mesh: { [EDIT]: { end: (_shard, _key, longerMs) => void (last = longerMs) } },
     monotonicMs: () => clock.nowMs,
-    reachability: { awaitedFor: (wallMs) => (wallMs <= OUTAGE.beganMs ? OUTAGE.leftMs : 0) },
+    siteReach: { awaitedFor: (wallMs) => (wallMs <= OUTAGE.beganMs ? OUTAGE.leftMs : 0) },
   });
   const end = (createdMs: number, answeredMs: number): number | undefined => {
     ends.end('T', { id: 'call', createdMs, answeredMs });

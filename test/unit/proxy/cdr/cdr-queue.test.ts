@@ -108,7 +108,7 @@ describe('the copy of a CDR', () => {
     [0, 2],
   ])('of another pod’s shard is sent %i times to an owner of level %i', (times, level) => {
     answer = () => DOWN;
-    pod.pod.peers.noteLevel('b', level);
+    pod.pod.messenger.noteLevel('b', level);
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
     add(1);

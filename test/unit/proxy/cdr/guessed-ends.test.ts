@@ -46,7 +46,7 @@ test.each([
 ])(
   'a BYE that gets %i while another site is awaited for %i ms makes a guess: %s',
   (status, awaitedMs, endGuessed) => {
-    jest.spyOn(pod.pod.reachability, 'awaitedFor').mockReturnValue(awaitedMs);
+    jest.spyOn(pod.pod.siteReach, 'awaitedFor').mockReturnValue(awaitedMs);
     pod.receive(callersRequest(call, 'BYE', 200));
     pod.answer(pod.sentTo(BOB, 'BYE')[0], status);
     expect(pod.cdrs).toMatchObject([{ cause: 'bye', endGuessed }]);

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { shardHash } from '../../../../src/dialog/token.ts';
 import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
-import { Reachability } from '../../../../src/proxy/cluster/reach/site-reach.ts';
+import { SiteReach } from '../../../../src/proxy/cluster/reach/site-reach.ts';
 import { FakeMesh } from '../fakes.ts';
 
 const NO_SITES = { exist: false, own: '', homeOf: () => '', siteOf: () => '' };
@@ -26,7 +26,7 @@ beforeEach(() => {
       mesh: mesh.view,
       missingTables: { at: () => false },
       shards,
-      reachability: new Reachability({ sites: NO_SITES }, mesh.view),
+      siteReach: new SiteReach({ sites: NO_SITES }, mesh.view),
     },
     () => nowMs,
   );
@@ -146,7 +146,7 @@ describe('a new call in a cluster with sites', () => {
         mesh: mesh.view,
         missingTables: { at: () => false },
         shards,
-        reachability: new Reachability({ live: { follow: () => undefined }, sites }, mesh.view),
+        siteReach: new SiteReach({ live: { follow: () => undefined }, sites }, mesh.view),
       },
       () => nowMs,
     );

@@ -117,8 +117,8 @@ describe('a message of another pod', () => {
     const { offerId } = offer.message;
     expect(pod.mesh.sent).toEqual([{ pod: 'b', message: { kind: 'accept', offerId } }]);
 
-    first.pod.peers.accepted('b', offerId);
-    first.pod.peers.accepted('c', offerId);
+    first.pod.messenger.accepted('b', offerId);
+    first.pod.messenger.accepted('c', offerId);
     const [, handed, ...more] = first.mesh.sent;
     if (handed?.message.kind !== 'handle') throw new Error('nothing was handed over');
     expect([handed.pod, more]).toEqual(['b', []]);

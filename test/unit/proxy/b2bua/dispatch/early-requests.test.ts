@@ -26,7 +26,7 @@ describe('a request for an unknown call in a shard whose former owner lives', ()
     ['a third pod', { ...CALLER, via: 'c' }],
   ])('goes to the pod where the call rings, if it has reached %s', (_case, flow) => {
     pod.receive(prack, flow);
-    pod.pod.peers.accepted('b', offers()[0] ?? 0);
+    pod.pod.messenger.accepted('b', offers()[0] ?? 0);
     pod.clock.advance(20_000);
     const handled = pod.mesh.sent.filter(({ message }) => message.kind === 'handle');
     expect(handled).toMatchObject([{ pod: 'b', message: { text: prack } }]);
@@ -35,7 +35,7 @@ describe('a request for an unknown call in a shard whose former owner lives', ()
 
   test('is offered once, and waits for the call if no pod has it', () => {
     pod.receive(prack);
-    for (const other of ['b', 'c']) pod.pod.peers.declined(other, offers()[0] ?? 0);
+    for (const other of ['b', 'c']) pod.pod.messenger.declined(other, offers()[0] ?? 0);
     pod.clock.advance(1_000);
     expect(pod.finalStatuses).toEqual([]);
     pod.clock.advance(20_000);

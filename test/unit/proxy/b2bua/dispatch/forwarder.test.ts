@@ -96,7 +96,7 @@ test('a CANCEL that no pod wants waits while its INVITE is on the way', () => {
   const offers = () => pod.mesh.sent.filter((sent) => sent.message.kind === 'offer');
   pod.receive(INVITE);
   pod.receive(requestText('CANCEL', 'sip:c@203.0.113.1', { branch: 'INVITE' }));
-  pod.pod.peers.declined('b', offers()[0].message.offerId);
+  pod.pod.messenger.declined('b', offers()[0].message.offerId);
   pod.clock.advance(150);
   expect([pod.finalStatuses, offers().length]).toEqual([[], 2]);
 });

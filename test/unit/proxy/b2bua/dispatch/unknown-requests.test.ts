@@ -19,7 +19,7 @@ describe('a request that no pod knows', () => {
     const [offered] = pod.mesh.sent;
     if (offered?.message.kind !== 'offer') throw new Error('nothing was offered');
     expect(pod.finalStatuses).toEqual([]);
-    pod.pod.peers.declined('b', offered.message.offerId);
+    pod.pod.messenger.declined('b', offered.message.offerId);
     expect(pod.finalStatuses).toEqual(['481']);
   });
 

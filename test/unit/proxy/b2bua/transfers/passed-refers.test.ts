@@ -19,7 +19,7 @@ describe.each<[string, (pod: TransferringPod) => void]>([
     (pod) => {
       pod.talk();
       pod.mesh.setAlive('b');
-      pod.pod.peers.noteLevel('b', 2);
+      pod.pod.messenger.noteLevel('b', 2);
     },
   ],
 ])('a REFER that is not carried out because of %s', (_, talk) => {

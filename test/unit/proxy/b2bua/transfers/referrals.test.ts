@@ -208,7 +208,7 @@ test('when a pod of 0.3 joins, a transfer that rings fails, and the next REFER i
   pod.talk();
   refer();
   pod.mesh.setAlive('b');
-  pod.pod.peers.noteLevel('b', 2);
+  pod.pod.messenger.noteLevel('b', 2);
   pod.run(1_500);
   refer();
   expect([told(), pod.sentTo(DESK, 'CANCEL').length, pod.sentTo(CALLER.address, 'REFER').length]).toEqual([

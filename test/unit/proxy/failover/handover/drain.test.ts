@@ -83,13 +83,13 @@ beforeEach(() => {
       },
     },
   };
-  const { peers } = pod.pod;
-  jest.spyOn(peers, 'askIfNeeded').mockImplementation((use) => {
+  const { messenger } = pod.pod;
+  jest.spyOn(messenger, 'askIfNeeded').mockImplementation((use) => {
     use(isRehoming());
   });
   drain = new Drain(
     pod.runtime,
-    { ...parts, mesh: pod.mesh.view, peers },
+    { ...parts, mesh: pod.mesh.view, messenger },
     () => [],
     () => siteRemainder(),
   );

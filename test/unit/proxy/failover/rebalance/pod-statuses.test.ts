@@ -13,7 +13,7 @@ function twoPods() {
     other.learn('edge-0', status);
   };
   const mesh = { pod: 'edge-0', alivePods: () => ['edge-1'] };
-  const own = new PodStatuses({ ...common, mesh, peers: { isOutdated: () => false, send } });
+  const own = new PodStatuses({ ...common, mesh, messenger: { isOutdated: () => false, send } });
   return { own, other, seen };
 }
 

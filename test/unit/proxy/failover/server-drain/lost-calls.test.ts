@@ -135,7 +135,7 @@ describe('a server is not lost', () => {
   ])('while another pod hears it, whose messages have level %d', (level, missed) => {
     const farm = withCalls(1);
     farm.mesh.setAlive('b');
-    farm.pod.peers.noteLevel('b', level);
+    farm.pod.messenger.noteLevel('b', level);
     farm.behaviours.set(ONE, DEAD);
     farm.run(2 * DETECTION_MS);
     expect(farm.byes).toEqual([]);

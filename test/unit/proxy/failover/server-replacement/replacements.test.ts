@@ -244,7 +244,7 @@ describe('a call whose server is lost', () => {
   test('is ended while a pod of an earlier release could take it over, and the status says why', () => {
     pod.talk();
     pod.mesh.setAlive('b');
-    pod.pod.peers.noteLevel('b', undefined);
+    pod.pod.messenger.noteLevel('b', undefined);
     pod.kill(ONE);
     expect([counts(), pod.reasons]).toEqual([[1, 0, 0], ['SIP;cause=503;text="Server lost"']]);
     const why = 'no server is replaced while b runs an earlier release';

@@ -82,7 +82,7 @@ describe('a pod that asks whether it is needed', () => {
   ] as const)('%s', (_name, kinds, isNeeded) => {
     const results: boolean[] = [];
     pod.mesh.setAlive('c');
-    pod.pod.peers.askIfNeeded((result) => results.push(result));
+    pod.pod.messenger.askIfNeeded((result) => results.push(result));
     for (const [index, kind] of kinds.entries()) receive(index === 0 ? 'b' : 'c', { kind, offerId: 1 });
     pod.clock.advance(600);
     expect(results).toEqual([isNeeded]);

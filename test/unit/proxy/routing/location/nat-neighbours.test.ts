@@ -64,7 +64,7 @@ describe('Trace 149: a device behind a shared NAT has lost its connection', () =
   test('and is called beside a pod of release 0.6, which cannot tell', () => {
     register('alice');
     pod.mesh.setAlive('b');
-    pod.pod.peers.noteLevel('b', 5);
+    pod.pod.messenger.noteLevel('b', 5);
     let reached;
     pod.pod.phones.reachAll(pod.bindings(), (found) => (reached = found.map(({ flow }) => flow.port)));
     expect(reached).toEqual([5062]);

@@ -53,7 +53,7 @@ function newHops(live = false, reach: Reach = 'Auto', has = () => true): NextHop
     mesh: MESH,
     named: { has: () => false },
     names: NAMES,
-    neighbours: { ask: (_question, _isDevice, use) => use(false) },
+    natNeighbours: { ask: (_question, _isDevice, use) => use(false) },
     peerFlows: { of: () => [] },
     reconnections,
     runtime: fakeRuntime(new ManualClock()),
