@@ -64,11 +64,10 @@ export function buildDialling(given: Given): DiallingServices {
   };
 }
 
-export function buildRequests(given: Given & DiallingServices, takers: RequestTakers): RequestServices {
+export function buildRequests(given: Given & DiallingServices & RequestTakers): RequestServices {
   const { runtime } = given;
   const parts = {
     ...given,
-    ...takers,
     newExclusive: (start: ExclusiveStart) => new ExclusiveInvite(runtime, given, start),
     reconnected: new ReconnectedCallers(given),
   };
