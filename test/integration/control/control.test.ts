@@ -32,7 +32,7 @@ describe('the control API of a pod', () => {
       },
     });
     const shards = SHARDS.map((shard) => ({ shard, group: '', placement: [] }));
-    steering = new Steering(fleet.pods, shards, 'callees.example:5060');
+    steering = new Steering(fleet.pods, shards, '127.0.0.1:5999');
   }, TIMEOUT_MS);
 
   afterAll(async () => {
@@ -142,19 +142,20 @@ describe('the control API of a pod', () => {
   });
 
   test('sends a report when something changes, or when the time is over', async () => {
-    const { body: first } = await send({ path: '/v1/report' });
-    const same = await send({ path: `/v1/report?since=${first.version}&wait=0.2` });
-    expect(same.body.version).toBe(first.version);
-    let answered = false;
-    const next = send({ path: `/v1/report?since=${first.version}&wait=30` }).then(({ body }) => {
-      answered = true;
-      return body;
-    });
+    // The report also changes by itself, for example when the pod has settled.
+    let first;
+    const staysTheSame = async () => {
+      ({ body: first } = await send({ path: '/v1/report' }));
+      const { body } = await send({ path: `/v1/report?since=${first.version}&wait=0.2` });
+      return body.version === first.version;
+    };
+    await until(staysTheSame, WITHIN_MS, 'a wait that ends without a change');
+    // A pod that did not wait would answer with the same version.
+    const next = send({ path: `/v1/report?since=${first.version}&wait=30` }).then(({ body }) => body);
     await pause(200);
-    expect(answered).toBe(false);
     await send(put, state({ term: 9, cordoned: true, cordonReason: 'the node is cordoned' }));
     expect((await next).version).not.toBe(first.version);
-    // On a busy machine, another change may have ended the wait just before this one.
+    // Another change may have ended the wait just before this one.
     const { body: last } = await send({ path: '/v1/report' });
     expect(last.status).toMatchObject({ ready: false, reason: 'cordoned: the node is cordoned' });
     await send(put, state({ term: 9, revision: 1 }));
