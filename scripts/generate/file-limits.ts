@@ -51,7 +51,7 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'addresses of all targets in that file',
-    constant: ['cli/config-file.worker.ts', 'MAX_ADDRESSES'],
+    constant: ['cli/config-file/config-file.worker.ts', 'MAX_ADDRESSES'],
     beyond: 'The file is refused until the next start.',
   },
   {

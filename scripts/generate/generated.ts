@@ -10,17 +10,13 @@ import { diagnosesPage } from './diagnoses-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { crdsPage } from './crds-page.ts';
 import { errorsPage } from './errors-page.ts';
-import { folderPicture } from './folder-picture.ts';
 import { promiseLimitsPage } from './harm-tables.ts';
 import { limitsPage } from './limits-page.ts';
 import { MANIFEST_FILES } from './manifest.ts';
 import { metricsPage } from './metrics-page.ts';
 import { reasonsPage } from './reasons-page.ts';
 import { RECIPE_PAGES } from './recipe-pages.ts';
-import { readFile } from '../repository.ts';
 import { settingsPage } from './settings-page.ts';
-
-const PICTURE = /(<!-- picture: made by npm run generate -->\n)[\s\S]*?(\n<!-- end of picture -->)/;
 
 /** Functions that return the current content of each generated file, by path. */
 export const GENERATED: Readonly<Record<string, () => string | Promise<string>>> = {
@@ -43,11 +39,6 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
   ...BALANCER_FILES,
   ...CHART_FILES,
   ...MANIFEST_FILES,
-  'ARCHITECTURE.md': () =>
-    readFile('ARCHITECTURE.md').replace(
-      PICTURE,
-      (_all, begin: string, end: string) => `${begin}\`\`\`mermaid\n${folderPicture()}\`\`\`${end}`,
-    ),
 };
 
 function schemaFile(): string {

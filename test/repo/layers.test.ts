@@ -1,8 +1,9 @@
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { depcruise } from '../../scripts/generate/folder-picture.ts';
+import { CHAIN, CORE, FEATURES } from '../../.dependency-cruiser.mjs';
 import { readFile, ROOT } from '../../scripts/repository.ts';
 
 /** ARCHITECTURE.md: the folders that each may import, apart from itself and `common`. */
@@ -12,10 +13,10 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sip: [],
   dialog: ['sip'],
   'mesh/protocol': [],
-  rehoming: ['sip', 'dialog', 'mesh/protocol'],
-  replacement: ['sip', 'dialog'],
-  sites: ['dialog', 'mesh/protocol'],
-  reach: [],
+  'policy/rehoming': ['sip', 'dialog', 'mesh/protocol'],
+  'policy/replacement': ['sip', 'dialog'],
+  'policy/sites': ['dialog', 'mesh/protocol'],
+  'policy/reach': [],
   schema: [],
   runtime: [],
   'mesh/node': ['mesh/protocol', 'schema', 'runtime'],
@@ -26,16 +27,16 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'sip',
     'dialog',
     'mesh/protocol',
-    'rehoming',
-    'replacement',
-    'sites',
-    'reach',
+    'policy/rehoming',
+    'policy/replacement',
+    'policy/sites',
+    'policy/reach',
     'schema',
     'runtime',
     'mesh/node',
     'compat',
   ],
-  cli: ['sip', 'reach', 'schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
+  cli: ['sip', 'policy/reach', 'schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
 const PURE = [
@@ -43,10 +44,10 @@ const PURE = [
   'sip',
   'dialog',
   'mesh/protocol',
-  'rehoming',
-  'replacement',
-  'sites',
-  'reach',
+  'policy/rehoming',
+  'policy/replacement',
+  'policy/sites',
+  'policy/reach',
   'schema',
   'reconcile',
 ];
@@ -54,13 +55,23 @@ const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
 const TARGETS: Readonly<Record<string, string>> = { schema: 'reports/pod-report' };
 
-/** The folders of the proxy in the two tables of ARCHITECTURE.md, each with its second column. */
-const ROWS = [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|([^|]*)\|(.*)/gm)];
-const CORE = ROWS.filter(([, , , rest]) => rest === '').map(([, name]) => name);
-const FEATURES = new Map(
-  ROWS.filter(([, , , rest]) => rest !== '').map(([, name, others]) => [name, others.match(/[\w-]+/g) ?? []]),
-);
-const PROXY = [...CORE, ...FEATURES.keys()];
+const PROXY = [...CORE, ...Object.keys(FEATURES)];
+const UNLISTED = ['unlisted', 'b2bua/unlisted'];
+
+/** What dependency-cruiser prints with the repository's rules, run in a folder. */
+function depcruise(argv: readonly string[], folder: string): string {
+  const command = [
+    `${ROOT}node_modules/.bin/depcruise`,
+    '--config',
+    `${ROOT}.dependency-cruiser.mjs`,
+    ...argv,
+  ];
+  // Its JSON exceeds the default of 1 MiB, beyond which Node cuts the output off.
+  const options = { cwd: folder, encoding: 'utf8', maxBuffer: Infinity } as const;
+  const { error, stdout, stderr } = spawnSync(process.execPath, command, options);
+  if (error !== undefined) throw error;
+  return `${stdout}${stderr}`;
+}
 
 interface Violation {
   from: string;
@@ -100,18 +111,16 @@ beforeAll(() => {
     mkdirSync(join(dir, 'src/compat', part));
     writeFileSync(join(dir, 'src/compat', part, 'of-node.ts'), "export { readFileSync } from 'node:fs';\n");
   }
-  for (const from of [...PROXY, 'unlisted']) {
-    mkdirSync(join(dir, 'src/proxy', from));
-    writeFileSync(join(dir, 'src/proxy', from, 'target.ts'), 'export const target = 1;\n');
-    for (const to of [...PROXY, 'unlisted'])
-      writeFileSync(
-        join(dir, 'src/proxy', from, `of-${to}.ts`),
-        `export type * from '../${to}/target.ts';\n`,
-      );
+  for (const from of [...PROXY, ...UNLISTED]) {
+    const up = '../'.repeat(from.split('/').length);
+    const write = (file, text) => writeFileSync(join(dir, 'src/proxy', from, file), text);
+    mkdirSync(join(dir, 'src/proxy', from), { recursive: true });
+    write('target.ts', 'export const target = 1;\n');
+    write('editor.ts', `export { EDIT } from '${up}base/edit-key.ts';\n`);
+    for (const to of [...PROXY, ...UNLISTED])
+      write(`${importOf(to)}.ts`, `export type * from '${up}${to}/target.ts';\n`);
   }
   writeFileSync(join(dir, 'src/proxy/base/edit-key.ts'), 'export const EDIT = 1;\n');
-  for (const from of ['calls', 'upkeep', 'unlisted'])
-    writeFileSync(join(dir, 'src/proxy', from, 'editor.ts'), "export { EDIT } from '../base/edit-key.ts';\n");
   const { summary } = JSON.parse(depcruise(['src', '-T', 'json'], dir)) as {
     summary: { violations: Violation[] };
   };
@@ -120,6 +129,11 @@ beforeAll(() => {
 afterAll(() => {
   rmSync(dir, { recursive: true });
 });
+
+/** The name of the file that imports a part of the proxy. */
+function importOf(part: string): string {
+  return `of-${part.replace('/', '-')}`;
+}
 
 function isRefused(file: string): boolean {
   return [...broken].some((violation) => violation.startsWith(`src/${file}.ts `));
@@ -142,41 +156,74 @@ test.each(PURE_COMPAT)('src/compat/%s may not import Node’s own modules', (par
   expect(isRefused(`compat/${part}/of-node`)).toBe(true);
 });
 
-test('every folder of src/proxy is in ARCHITECTURE.md', () => {
-  const folders = readdirSync(`${ROOT}src/proxy`).filter((name) => !name.endsWith('.ts'));
-  expect(PROXY.toSorted()).toEqual(folders.sort());
+function foldersIn(folder: string): string[] {
+  const entries = readdirSync(ROOT + folder, { withFileTypes: true });
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+}
+
+function rowsOf(page: string, folder: string): string[] {
+  const rows = readFile(page).matchAll(new RegExp(`^\\| \\[?\`${folder}/([\\w-]+)\``, 'gm'));
+  return [...rows].map(([, name]) => name);
+}
+
+test('ARCHITECTURE.md lists the folders of src/proxy in the order of their chain', () => {
+  expect(rowsOf('ARCHITECTURE.md', 'src/proxy')).toEqual(CHAIN);
+  expect(foldersIn('src/proxy').sort()).toEqual(CHAIN.toSorted());
 });
 
-test.each([...PROXY, 'unlisted'])(
-  'src/proxy/%s imports only what ARCHITECTURE.md says, even for types',
+test.each([
+  'policy',
+  'proxy/routing',
+  'proxy/cdr',
+  'proxy/calls',
+  'proxy/b2bua',
+  'proxy/failover',
+  'proxy/admin',
+])('the README of src/%s lists its subfolders', (folder) => {
+  expect(rowsOf(`src/${folder}/README.md`, `src/${folder}`).sort()).toEqual(
+    foldersIn(`src/${folder}`).sort(),
+  );
+});
+
+test.each([...PROXY, ...UNLISTED])(
+  'src/proxy/%s imports only what its rule lists, even for types',
   (from) => {
-    const allowed = [...PROXY, 'unlisted'].filter((to) => !isRefused(`proxy/${from}/of-${to}`));
-    const others = CORE.includes(from)
+    const allowed = [...PROXY, ...UNLISTED].filter((to) => !isRefused(`proxy/${from}/${importOf(to)}`));
+    const listed = CORE.includes(from)
       ? CORE.slice(0, CORE.indexOf(from))
-      : [...CORE, ...(FEATURES.get(from) ?? [])];
+      : [...CORE, ...(FEATURES[from] ?? [])];
+    const placeOf = (part) => CHAIN.indexOf(part.split('/')[0]);
+    const others = listed.filter((to) => placeOf(from) < 0 || placeOf(to) <= placeOf(from));
     expect(new Set(allowed)).toEqual(new Set([from, ...others]));
   },
 );
 
 test('only the core gets the key to the editable record of a call', () => {
-  expect(['calls', 'upkeep', 'unlisted'].filter((from) => !isRefused(`proxy/${from}/editor`))).toEqual([
-    'calls',
-  ]);
+  const parts = ['calls', 'calls/keep-alive', 'calls/leg-swap', 'unlisted'];
+  expect(parts.filter((from) => !isRefused(`proxy/${from}/editor`))).toEqual(['calls']);
 });
 
 test('no operation imports another one', () => {
-  const operations = ['upkeep', 'relay-moves', 'replacement', 'transfers'];
-  expect(
-    operations.flatMap((name) => FEATURES.get(name)).filter((name) => operations.includes(name)),
-  ).toEqual([]);
+  const operations = [
+    'calls/keep-alive',
+    'failover/relays',
+    'failover/server-replacement',
+    'b2bua/transfers',
+  ];
+  expect(operations.flatMap((name) => FEATURES[name]).filter((name) => operations.includes(name))).toEqual(
+    [],
+  );
 });
 
-test.each(['rehoming', 'servers', 'upkeep', 'relay-moves', 'replacement'])(
-  'the way of a plain call does not import %s',
-  (feature) => {
-    expect(isRefused(`proxy/inbound/of-${feature}`)).toBe(true);
-  },
-);
+test.each([
+  'calls/rehoming',
+  'calls/keep-alive',
+  'failover/server-drain',
+  'failover/relays',
+  'failover/server-replacement',
+])('the way of a plain call does not import %s', (feature) => {
+  expect(isRefused(`proxy/b2bua/dispatch/${importOf(feature)}`)).toBe(true);
+});
 
 test('the proxy sees no custom resources', () => {
   expect(isRefused('proxy/of-crd')).toBe(true);

@@ -6,7 +6,9 @@ import { ROOT, readFile } from '../../scripts/repository.ts';
 
 const PAGES = [
   ...readdirSync(ROOT),
-  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((file) => join('docs', file)),
+  ...['docs', 'src'].flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
+  ),
 ].filter((file) => file.endsWith('.md'));
 
 /** A quoted text that starts with a top-level folder of the repository. */
@@ -64,7 +66,7 @@ test('the indexes list every page of the manual', () => {
 });
 
 test('ARCHITECTURE.md maps every folder of src', () => {
-  const mapped = found(/^\| `src\/([\w-]+)/gm, readFile('ARCHITECTURE.md'));
+  const mapped = found(/^\| \[?`src\/([\w-]+)/gm, readFile('ARCHITECTURE.md'));
   const folders = readdirSync(join(ROOT, 'src'), { withFileTypes: true }).filter((entry) =>
     entry.isDirectory(),
   );
