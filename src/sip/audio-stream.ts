@@ -25,7 +25,7 @@ export interface AudioStream {
   readonly codecs: readonly string[];
 }
 
-/** The first audio stream that is not refused, or else the first other one, such as that of a fax. */
+/** The first audio stream that is not refused. Without one, the first other such stream, for example a fax stream. */
 export function audioStreamOf(sdp: string): AudioStream {
   const streams = parseStreams(sdp).streams.filter(({ port }) => port !== 0);
   const stream = streams.find(({ text }) => text.startsWith('m=audio ')) ?? streams[0];

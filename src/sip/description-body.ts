@@ -6,9 +6,12 @@ import { CHECKSUM_HEADERS, partsOf, type BodyPart } from './multipart.ts';
 import { headerParam } from './parameters.ts';
 
 const SDP = 'application/sdp';
-/** Any other disposition, such as early-session (RFC 3959) or render, is no part of the offer and answer (RFC 3261 §20.11). */
+/**
+ * Matches the Content-Disposition `session`. A body with another disposition, such as early-session (RFC 3959) or
+ * render, is not part of the offer and answer (RFC 3261 §20.11).
+ */
 const SESSION = /^session\s*(?:;|$)/i;
-/** RFC 8866 §5. */
+/** How every SDP begins (RFC 8866 §5). */
 const FIRST_LINES = /^v=0\r?\no=/;
 const MAX_NESTING = 4;
 
@@ -26,7 +29,7 @@ export function sdpOf(message: SipMessage): string {
   return part ? withLastLineBreak(part.body) : '';
 }
 
-/** The message with another session description instead of its own. Each Content-Length follows, and checksums are removed. */
+/** The message with its SDP replaced by `sdp`. Each Content-Length is updated, and checksum headers are removed. */
 export function withDescription(message: SipMessage, sdp: string): SipMessage {
   if (sdpOf(message) === sdp) return message;
   const parts = partsAround(message, MAX_NESTING);
@@ -38,7 +41,10 @@ export function withDescription(message: SipMessage, sdp: string): SipMessage {
   return changed instanceof SipMessage ? changed : message;
 }
 
-/** RFC 3261 §20.15 requires a Content-Type, but some platforms leave it out of their answers. */
+/**
+ * The Content-Type of a message, or SDP if it has none and its body looks like SDP. RFC 3261 §20.15 requires the
+ * header, but some platforms leave it out of their answers.
+ */
 function typeOf({ body, contentType }: SipMessage): string {
   return contentType === '' && FIRST_LINES.test(body) ? SDP : contentType;
 }
@@ -62,7 +68,7 @@ function isDescription(entity: Entity, type: string): boolean {
   return !disposition || SESSION.test(disposition);
 }
 
-/** The line break before a boundary belongs to the boundary (RFC 2046 §5.1.1), but each line of a description needs one. */
+/** Restores the last line break of an SDP from a multipart body, where it belongs to the boundary (RFC 2046 §5.1.1). */
 function withLastLineBreak(sdp: string): string {
   return sdp === '' || sdp.endsWith('\n') ? sdp : `${sdp}\r\n`;
 }

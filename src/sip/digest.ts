@@ -19,7 +19,7 @@ export interface DigestChallenge {
   readonly algorithm: keyof DigestHashes;
   /** Whether the name of the algorithm ends with `-sess`. */
   readonly isSession: boolean;
-  /** The preferred one of those that the server offers; RFC 2069 servers offer none. */
+  /** The qop that we prefer among those that the server offers. RFC 2069 servers offer no qop. */
   readonly qop: (typeof QOPS)[number] | undefined;
   /** Whether only the nonce had expired: the credentials were correct. */
   readonly stale: boolean;
@@ -69,7 +69,7 @@ export function parseDigestChallenge(value: string): DigestChallenge | undefined
   const variant = inLowerCase('algorithm') ?? 'md5';
   const isSession = variant.endsWith(SESSION);
   const algorithm = ALGORITHMS.find((each) => each.toLowerCase() + (isSession ? SESSION : '') === variant);
-  // A session needs a cnonce, which is sent only with a qop.
+  // A `-sess` algorithm needs a cnonce, which is sent only with a qop. So `auth` is assumed if no qop is offered.
   const offered = inLowerCase('qop')?.split(/[\s,]+/) ?? (isSession ? ['auth'] : undefined);
   const qop = QOPS.find((each) => offered?.includes(each));
   if (algorithm === undefined || realm === undefined || nonce === undefined) return undefined;
@@ -96,7 +96,7 @@ function parametersOf(value: string): Map<string, string> {
   return named;
 }
 
-/** The credentials in Authorization or Proxy-Authorization (RFC 7616 §3.4). What they lack is ''. */
+/** The credentials in Authorization or Proxy-Authorization (RFC 7616 §3.4). A missing parameter is ''. */
 export type DigestAnswer = Readonly<
   Record<'algorithm' | 'cnonce' | 'nc' | 'nonce' | 'qop' | 'realm' | 'response' | 'uri' | 'username', string>
 >;
@@ -174,8 +174,8 @@ export function answerDigest(
 }
 
 /**
- * A server that names its charset knows RFC 7616, and gets a name beyond ASCII in the notation of RFC 8187. Any other gets
- * it in quotes, where SIP allows UTF-8 (RFC 3261 §25.1).
+ * Writes the username parameter. A server that names its charset knows RFC 7616, and gets a non-ASCII name in the
+ * notation of RFC 8187. Other servers get the name in quotes, where SIP allows UTF-8 (RFC 3261 §25.1).
  */
 function userParameter(username: string, { isUtf8 }: DigestChallenge): string {
   if (!isUtf8 || /^[ -~]*$/.test(username)) return `username=${quote(username)}`;

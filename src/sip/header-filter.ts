@@ -21,7 +21,7 @@ const NEEDED: ReadonlySet<HeaderId> = new Set([
 /** Removes header fields by their names. A name with an asterisk at its end stands for all that begin like it. */
 export class HeaderFilter {
   readonly #ids: ReadonlySet<HeaderId>;
-  /** Names and beginnings of those without an id, in lower case. */
+  /** The names and name prefixes to remove, in lower case. They are used for headers that have no id. */
   readonly #names: ReadonlySet<string>;
   readonly #starts: readonly string[];
 
@@ -34,19 +34,19 @@ export class HeaderFilter {
     this.#ids = new Set(known.filter((id) => named.has(id) || this.#matches(headerName(id))));
   }
 
-  /** The message without these header fields; the same message if it has none. */
+  /** The message without the header fields that the filter matches; the same object if it matches none. */
   apply(message: SipMessage): SipMessage {
     const { headers } = message;
     const isKept = headers.ids.map((id, line) => !this.#removes(id, message, line));
     return isKept.includes(false) ? withLines(message, isKept) : message;
   }
 
-  /** Whether a known header is among them. */
+  /** Whether the filter removes the header with this id. */
   has(header: HeaderId): boolean {
     return this.#ids.has(header);
   }
 
-  /** Names and values of these header fields in a message. */
+  /** The names and values of the header fields in a message that the filter matches. */
   select(message: SipMessage): [name: string, value: string][] {
     const { headers, text } = message;
     return headers.ids.flatMap((id, line): [string, string][] =>

@@ -9,7 +9,7 @@ export function splitList(value: string): string[] {
   const elements: string[] = [];
   let start = 0;
   let at = 0;
-  // Each position is looked for only when it has been passed, so that long lists take no more time for each element.
+  // The next quote and the next bracket are searched again only once the scan has passed them, to keep the time linear.
   let quote = -1;
   let open = -1;
   for (;;) {

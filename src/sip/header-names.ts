@@ -81,7 +81,7 @@ export type HeaderId = (typeof H)[keyof typeof H];
 /** A header field to write: its id or, for any other header, its name; and its value. */
 export type HeaderLine = readonly [header: HeaderId | string, value: string];
 
-/** Names that differ from their key in `H` with a hyphen before each capital letter. */
+/** Header names that do not follow the usual rule: the key in `H`, with a hyphen before each inner capital letter. */
 const IRREGULAR: Readonly<Partial<Record<keyof typeof H, string>>> = {
   CallId: 'Call-ID',
   CSeq: 'CSeq',
@@ -161,7 +161,7 @@ export function headerId(name: string): HeaderId {
   return headerIdIn(name, 0, name.length);
 }
 
-/** The same for a name within a text. */
+/** Like `headerId`, for the name between `start` and `end` of a text. */
 export function headerIdIn(text: string, start: number, end: number): HeaderId {
   let node = 0;
   for (let at = start; at < end; at++) {

@@ -10,12 +10,12 @@ const OF_LINES: ReadonlySet<ParseFailureCode> = new Set<ParseFailureCode>([
 /** The header fields that a response copies from its request (RFC 3261 §8.2.6.2). */
 const COPIED = /^(?:via|v|from|f|to|t|call-id|i|cseq)[ \t]*:/i;
 
-/** Has no colon, so that the rest is rejected as malformed. */
+/** A line without a colon. It is appended so that validation rejects the shortened message as malformed. */
 const MALFORMED_LINE = 'unreadable';
 
 /**
  * What identifies a message that cannot be parsed: its start line and the header fields that a response copies, followed by
- * a malformed line. So a request gets 400 instead of silence. Undefined after other failures than those of single lines.
+ * a malformed line. So a request gets 400 instead of silence. Undefined unless a line is too long or there are too many.
  */
 export function identifyingPart(text: string, failure: ParseFailureCode): string | undefined {
   if (!OF_LINES.has(failure)) return undefined;

@@ -1,7 +1,7 @@
 import { H } from './header-names.ts';
 import type { SipMessage } from './message.ts';
 
-/** In the order of their event codes (RFC 4733 §3.2). */
+/** The DTMF keys, in the order of their event codes (RFC 4733 §3.2). */
 const KEYS = '0123456789*#ABCD';
 const DEFAULT_MS = 250;
 
@@ -25,7 +25,7 @@ export function keyPressIn(info: SipMessage): KeyPress | undefined {
   };
 }
 
-/** The four bytes of RFC 4733 §2.3, whose duration counts at 8 kHz. */
+/** Parses the four bytes of a telephone event (RFC 4733 §2.3), whose duration is in ticks of 8 kHz. */
 function eventIn(body: string): KeyPress | undefined {
   const event = body.charCodeAt(0);
   if (body.length !== 4 || event >= KEYS.length) return undefined;

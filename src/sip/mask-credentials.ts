@@ -1,4 +1,4 @@
-/** Valid in a token, in a URI and in Base64, so that other programs can still parse a masked message. */
+/** Overwrites secrets. It is valid in a token, a URI and Base64, so other programs can still parse the message. */
 const MASK = 'x';
 /** Parts of the names of headers and parameters that hold credentials. */
 const SECRET_NAME = 'authorization|password|passwd|secret|token|api[-_]?key|cookie';
@@ -25,7 +25,7 @@ const SECRETS: readonly RegExp[] = [
   /^(k=(?:clear:|base64:|uri:)?)(.+)/,
 ].map(({ source }) => new RegExp(source, 'gim'));
 
-/** Announces content in which no pattern can find a key. */
+/** Matches a header that announces a compressed or Base64 body, in which the patterns above cannot find secrets. */
 const ENCODED =
   /^(?:(?:content-encoding|e)[ \t]*:\s*(?:gzip|deflate)|content-transfer-encoding[ \t]*:\s*base64)/im;
 const EMPTY_LINE = /\n\r?\n/g;
@@ -37,7 +37,7 @@ export function maskCredentials(text: string): string {
   return result;
 }
 
-/** What stands for a secret: as many characters, with its spaces and line breaks. */
+/** Overwrites each character of a secret, except for spaces and line breaks. */
 export function masked(secret: string): string {
   return secret.replace(/[^ \t\r\n]/g, MASK);
 }

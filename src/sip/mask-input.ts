@@ -6,7 +6,10 @@ const INFO_BODY = /^(\s*INFO .*?\n\r?\n)(.+)/s;
 const KPML_DIGITS = /(\sdigits\s*=\s*["'])([^"']+)/g;
 const STATE_KEY = /^(x-rehome-state[ \t]*:)(.*(?:\r?\n[ \t].*)*)/gim;
 
-/** Overwrites the keys that a caller has pressed, and the key under which a server has the conversation. The length stays. */
+/**
+ * Overwrites the DTMF digits that a caller has pressed, and the value of X-Rehome-State, which is the key under which
+ * a server stores the conversation. The length stays.
+ */
 export function maskInput(message: string): string {
   return [INFO_BODY, KPML_DIGITS, STATE_KEY].reduce(
     (text, pattern) => text.replace(pattern, (_, before: string, secret: string) => before + masked(secret)),

@@ -14,12 +14,12 @@ export interface Connection {
 
 /** A media description (RFC 8866 §5.14). */
 export interface MediaStream {
-  /** Its lines. */
+  /** The `m=` line and the lines that belong to it. */
   readonly text: string;
   /** 0 if the stream is refused, or its port cannot be read. */
   readonly port: number;
   readonly protocol: string;
-  /** Its own, or else that of the session. */
+  /** From the stream's own `c=` line, or else from the session-level `c=` line. */
   readonly connection: Connection | undefined;
 }
 
@@ -55,7 +55,7 @@ export function mediaFamilyOf(sdp: string): 4 | 6 | undefined {
   return parseStreams(sdp).streams.find(({ port }) => port !== 0)?.connection?.family;
 }
 
-/** Some endpoints name the wrong type of address, so the address decides. */
+/** Parses the first `c=` line. Some endpoints mix up IP4 and IP6, so the family is taken from the address itself. */
 function connectionIn(lines: string): Connection | undefined {
   const [, type, address] = CONNECTION_LINE.exec(lines) ?? [];
   if (address === undefined) return undefined;

@@ -7,7 +7,7 @@ export class MessageEdit {
   readonly #message: SipMessage;
   /** For each header field of the message, the lines that replace it; undefined if it stays. */
   readonly #replaced: (string | undefined)[];
-  /** Lines of the headers that the message lacks, by id or by name in lower case; undefined without any. */
+  /** The lines of headers that are new to the message, by id or by lower-case name; undefined until one is added. */
   #added: Map<HeaderId | string, string> | undefined;
   #startLine: string | undefined;
   #body: string | undefined;

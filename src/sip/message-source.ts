@@ -10,7 +10,7 @@ export interface MessageSource {
   readonly port: number;
 }
 
-/** A request with its source. */
+/** A request whose top Via has been marked with its source address. */
 interface Marked {
   readonly text: string;
   /** The top Via, if it has been parsed. */

@@ -18,8 +18,9 @@ export const MAGIC_COOKIE = 'z9hG4bK';
 const NO_CSEQ: CSeq = { number: NaN, method: '' };
 
 /**
- * A SIP message as received: one latin1 string, so that lengths count bytes and unchanged headers leave byte for byte. What identifies it is
- * parsed at once, any other header on first use. A substring keeps the whole message in memory, so what lasts must be a copy.
+ * A SIP message as received: one latin1 string, so that lengths count bytes and unchanged headers leave byte for byte.
+ * The headers that identify the message are parsed at once, all others on first use. A substring keeps the whole
+ * message in memory, so a value that is stored for long must be copied.
  */
 export class SipMessage {
   /** The message in latin1, without leading line breaks and without bytes beyond Content-Length. */
@@ -156,7 +157,7 @@ export class SipMessage {
     return cutTrimmed(this.text, this.headers.starts[line] ?? 0, this.headers.colons[line] ?? 0);
   }
 
-  /** Its value, trimmed and unfolded. */
+  /** Value of the header field `line` of `headers`, trimmed and unfolded. */
   lineValue(line: number): string {
     return headerValue(this.text, this.headers, line);
   }

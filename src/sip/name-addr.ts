@@ -48,7 +48,7 @@ export function uriBracket(value: string): number {
   return bracketOf(value, value.charCodeAt(0) === QUOTE ? afterQuoted(value, 0) : 0);
 }
 
-/** Position after the URI. One whose bracket is not closed is empty. */
+/** Position after the URI. If the angle bracket is not closed, the URI counts as empty. */
 function uriEnd(value: string, open: number): number {
   const end = value.indexOf(open < 0 ? ';' : '>', open);
   if (end >= 0) return end;
@@ -63,7 +63,7 @@ export function withTag(value: string, tag: string): string {
 
 const NO_TAG = ';tag=';
 
-/** Position of the bracket before the URI, -1 for none. One after a semicolon belongs to a header parameter. */
+/** Position of the bracket before the URI, -1 for none. A bracket after a semicolon belongs to a header parameter. */
 function bracketOf(value: string, nameEnd: number): number {
   const open = value.indexOf('<', nameEnd);
   if (open <= nameEnd) return open;
@@ -81,10 +81,10 @@ function parseBracketed(value: string, nameEnd: number, open: number): NameAddr 
   return parseAddress(value.slice(open + 1, close));
 }
 
-/** RFC 3261 §25.1, and characters beyond ASCII, which belong in quotes but which real phones send without. */
+/** An unquoted display name: tokens (RFC 3261 §25.1), and non-ASCII characters, which real phones fail to quote. */
 const TOKENS = /^[-\w.!%*+`'~\s\x80-\xff]*$/;
 
-/** Some phones put the quotes of a name into quotes. */
+/** A display name in doubled quotes, `""Alice""`, as some phones send it. */
 const QUOTED_TWICE = /^""[^"<>,;]*""\s*$/;
 
 /** RFC 3261 §20: without brackets, semicolons start header parameters; commas and question marks are not allowed. */

@@ -43,14 +43,17 @@ export function parseParameters(value: string, at: number): Parameters | undefin
   return PLAIN_PARAMETERS.test(text) || areParameters(text) ? new Parameters(text) : undefined;
 }
 
-/** More than RFC 3261's token and host: any characters but white space and delimiters, or none, because real phones send such tags. */
+/**
+ * An unquoted parameter value: any characters but white space and delimiters, or nothing. This allows more than the
+ * token and host of RFC 3261, because real phones send such tags.
+ */
 const PLAIN = '[^\\s",;<>]*';
 const PLAIN_NAME = '[^\\s",;<>=]+';
 const PLAIN_PARAMETERS = new RegExp(`^(?:;${PLAIN_NAME}(?:=${PLAIN})?)+$`);
 const PLAIN_NAME_ONLY = new RegExp(`^${PLAIN_NAME}$`);
 const PLAIN_VALUE = new RegExp(`^${PLAIN}$`);
 
-/** Also accepts quoted values, and white space around the delimiters. */
+/** The slow check of a parameter list. Unlike `PLAIN_PARAMETERS`, it accepts quoted values and white space. */
 function areParameters(text: string): boolean {
   if (text.charCodeAt(0) !== SEMICOLON) return false;
   for (let at = 0; at < text.length;) {

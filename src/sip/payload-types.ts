@@ -1,6 +1,6 @@
 import { parseStreams } from './media-streams.ts';
 
-/** Numbers from this one on have no fixed meaning (RFC 3551 §6); browsers use those below 96, too. */
+/** Payload types from 35 on have no fixed meaning (RFC 3551 §6). Browsers use 35 to 95 as dynamic types, too. */
 const FIRST_UNASSIGNED = 35;
 const RTPMAP = /^a=rtpmap:(\d{1,3}) +([\w.+-]{1,40}\/\d{1,6})/gm;
 const MEDIA_LINE = /^(m=\S+ +\S+ +\S+) +(.*)/;
@@ -34,7 +34,10 @@ export function audioFormatsOf(sdp: string): string {
   return [`m=audio 9 RTP/AVP ${formatsOf(stream).join(' ')}\r\n`, ...attributesIn(stream)].join('');
 }
 
-/** A description whose audio also has these {@link audioFormatsOf}, after its own. A number that is in use keeps its meaning. */
+/**
+ * Appends `formats`, a result of {@link audioFormatsOf}, to the audio stream of a description. A payload type that the
+ * stream already uses keeps its meaning.
+ */
 export function withAudioFormats(sdp: string, formats: string): string {
   const stream = audioIn(sdp);
   if (stream === undefined) return sdp;

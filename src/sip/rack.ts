@@ -6,7 +6,7 @@ import { indexOfWhitespace } from './whitespace.ts';
 export interface RAck {
   /** RSeq of the provisional response that is acknowledged. */
   rseq: number;
-  /** CSeq number and method of the request that it answers. */
+  /** CSeq number and method of the request that the provisional response answers. */
   cseq: number;
   method: string;
 }

@@ -1,11 +1,13 @@
-/** An answer as a new offer: it leaves the roles in DTLS to the other side (RFC 5763 §5). */
+// The rules of offer and answer (RFC 3264) on the text of an SDP: origins and versions, and whether a session changes.
+
+/** Turns an SDP answer into an offer, which must leave the choice of the DTLS roles to the other side (RFC 5763 §5). */
 export function asOffer(sdp: string): string {
   return sdp.replace(/^a=setup:\w+/gm, 'a=setup:actpass');
 }
 
 /**
- * The description that follows `last` in the same session: with its origin and, if anything changes, a higher version (RFC 3264 §8).
- * Endpoints may ignore a change without one.
+ * Makes `sdp` the successor of `last` in the same session: it gets the origin of `last` and, if anything has changed, a
+ * higher version (RFC 3264 §8). Endpoints may ignore a change that does not raise the version.
  */
 export function nextDescription(sdp: string, last: string): string {
   const [, , ownVersion] = ORIGIN_PARTS.exec(sdp) ?? [];
@@ -18,8 +20,9 @@ export function nextDescription(sdp: string, last: string): string {
 }
 
 /**
- * A description of any origin as the one that follows `last`. If anything changes, its version is exactly one above that of `last`. If
- * `usedVersion` is higher, a refused offer has come between, and even an unchanged description follows that one (RFC 3264 §8).
+ * Makes `sdp` the successor of `last`, whatever its own origin and version. If anything has changed, its version is
+ * exactly one above the version of `last`. If `usedVersion` is higher than the version of `last`, a refused offer has
+ * used it, and even an unchanged description gets `usedVersion` + 1 (RFC 3264 §8).
  */
 export function followingDescription(sdp: string, last: string, usedVersion: string): string {
   const [, start = '', version, rest = ''] = ORIGIN_PARTS.exec(last) ?? [];
@@ -55,8 +58,9 @@ export function isEarlierVersion(sdp: string, last: string): boolean {
 }
 
 /**
- * The description of one side as its answer to a new offer of the other. It refuses the streams that it lacks (RFC 3264 §6).
- * Where it left the roles in DTLS open, the other side had become the active one (RFC 5763 §5).
+ * Turns the last description of one side into its answer to a new offer of the other side. Offered streams that the
+ * description lacks are refused (RFC 3264 §6). `actpass` becomes `passive`, since the other side has taken the active
+ * DTLS role (RFC 5763 §5).
  */
 export function asAnswer(sdp: string, offer: string): string {
   const refused = streamsOf(offer)
@@ -99,14 +103,14 @@ export function isSentAlike(sdp: string, last: string): boolean {
 
 /** A stream of a session description, or the lines before the first one. */
 interface Section {
-  /** What concerns the way of the media, one line each. */
+  /** Media type, port, protocol, direction, addresses, keys and ICE attributes, one on each line. */
   transport: string;
   /** Payload types, with their encodings if they are dynamic (RFC 3551 §6). */
   codecs: readonly string[];
 }
 
 const ORIGIN = /\no=.*/;
-/** User name and id of the session, its version, and the address (RFC 8866 §5.2). */
+/** Splits the `o=` line into user name with session id, version, and address (RFC 8866 §5.2). */
 const ORIGIN_PARTS = /^(o=\S+ \S+ )(\d{1,20})( .*)$/m;
 const FIRST_DYNAMIC = 96;
 const DIRECTION = /^a=(?:sendrecv|sendonly|recvonly|inactive)$/;

@@ -21,7 +21,7 @@ function directionIn(session: string, stream: string): string {
   return (DIRECTION.exec(stream) ?? DIRECTION.exec(session))?.[1] ?? 'sendrecv';
 }
 
-/** The description with each stream in both directions. */
+/** The description with every sendonly, recvonly or inactive changed to sendrecv. */
 export function withoutHold(sdp: string): string {
   return sdp.replace(RESTRICTIONS, 'a=sendrecv');
 }
@@ -48,8 +48,9 @@ function receives(direction: string): boolean {
 }
 
 /**
- * A description without the restrictions that only mirror the description `holding` of its receiver (RFC 3264 §6.1). If its author holds
- * the call too, the author still receives nothing.
+ * Removes from `sdp` the restrictions of direction that only mirror `holding`, the description with which the other
+ * side has put the call on hold (RFC 3264 §6.1). If the author of `sdp` holds the call too (`holdsToo`), it still
+ * receives nothing.
  */
 export function withoutMirroredHold(sdp: string, holding: string, holdsToo: boolean): string {
   const [given, ofHolder] = [directionsOf(sdp), directionsOf(holding)];

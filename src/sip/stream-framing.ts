@@ -24,7 +24,7 @@ export const MAX_HEAD_BYTES: number = 32 * 1024;
 const MAX_PIECES = 16;
 
 const CRLF = '\r\n';
-/** Some phones send the NUL at the end of their keep-alive too. */
+/** Skipped between messages, because some phones end their keep-alive with a NUL byte. */
 const NUL = '\0';
 const END_OF_HEAD = '\r\n\r\n';
 const CONTENT_LENGTH_VALUE = /^[ \t\r\n]*(\d{1,10})[ \t\r\n]*$/;
@@ -61,7 +61,8 @@ export class StreamFraming {
     while (position < chunk.length) {
       position = this.#advance(chunk, position, events);
     }
-    // A piece keeps its whole chunk in memory, and a tiny one takes many times its length.
+    // The pieces are copied into one string: a slice keeps its whole chunk in memory, and a tiny piece takes many times
+    // its length.
     const keepsMore = this.#held < chunk.length || this.#pieces.length > MAX_PIECES;
     if (this.#held > 0 && keepsMore) this.#pieces = [flat(this.#pieces.join(''))];
     return events;
@@ -132,7 +133,7 @@ export class StreamFraming {
     this.#keep(chunk, start, stop);
     if (this.#held === this.#length) {
       const text = this.#pieces.join('');
-      // Whoever keeps the message must not keep a much longer chunk with it.
+      // A message from a much longer chunk is copied, since a slice would keep that whole chunk in memory.
       events.push({ type: 'message', text: 2 * text.length < chunk.length ? flat(text) : text });
       this.#release();
       this.#state = 'idle';

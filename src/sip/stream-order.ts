@@ -1,8 +1,9 @@
 import { parseStreams, type MediaStream } from './media-streams.ts';
 
 /**
- * A description with its streams in the places that they have in an earlier one, and with a refused stream for each that it lacks
- * (RFC 3264 §8). Streams keep their order if one of them has no place of its kind, as when a fax takes that of the audio.
+ * Sorts the streams of `sdp` into the order of the `m=` lines of `earlier`, and adds a refused stream for each line that
+ * `sdp` lacks (RFC 3264 §8). The streams keep their own order if one of them has no line of its media type in `earlier`,
+ * as when a fax stream replaces the audio.
  */
 export function inOrderOf(sdp: string, earlier: string): string {
   const { session, streams } = parseStreams(sdp.endsWith('\n') ? sdp : `${sdp}\r\n`);
@@ -21,7 +22,10 @@ function kindOf({ text }: MediaStream): string {
   return text.slice(0, text.indexOf(' '));
 }
 
-/** Even a refused stream needs a connection (RFC 8866 §5.7), and a browser its identification (RFC 9429 §5.2.2). */
+/**
+ * Writes a stream as refused. It still needs a `c=` line (RFC 8866 §5.7), and for browsers its `a=mid` (RFC 9429
+ * §5.2.2).
+ */
 function refused({ text }: MediaStream, session: string): string {
   const [mediaLine = ''] = text.split(/\r?\n/, 1);
   const lines = [

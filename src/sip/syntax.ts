@@ -27,7 +27,7 @@ const ADDRESS_LISTS: readonly HeaderId[] = [H.Contact, H.Route, H.RecordRoute];
 const RFC1123_DATE =
   /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun), \d\d (?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d{4} \d\d:\d\d:\d\d GMT$/i;
 
-/** What every message needs to be matched and forwarded; in this order, so that the most basic fault is reported. */
+/** The checks that any message must pass to be matched and forwarded. The most basic fault is reported first. */
 const BASIC: readonly Check[] = [
   malformedLine,
   missingOrRepeatedHeader,
@@ -80,7 +80,7 @@ function malformedLine(message: SipMessage): Fault {
   return hasBareCarriageReturn(message) ? 'Bare Carriage Return' : undefined;
 }
 
-/** The parser has completed each bare LF. A bare CR would end a line for some peers and not for others. */
+/** A bare CR in the head would end a line for some peers and not for others. The parser has made each bare LF a CRLF. */
 function hasBareCarriageReturn({ text, headers }: SipMessage): boolean {
   const end = headers.starts[headers.ids.length] ?? text.length;
   for (let at = text.indexOf('\r'); at >= 0 && at < end; at = text.indexOf('\r', at + 2)) {
@@ -135,7 +135,7 @@ function malformedCallId(message: SipMessage): Fault {
   return /^\S+$/.test(message.callId) ? undefined : 'Malformed Call-ID';
 }
 
-/** The Contact of a request that sets the remote target (RFC 3261 §12.2, RFC 3311 §5.1). */
+/** Checks the Contact of a request that sets the remote target (RFC 3261 §12.2, RFC 3311 §5.1). */
 function malformedTarget(request: SipMessage): Fault {
   if (request.method !== 'INVITE' && request.method !== 'UPDATE') return undefined;
   const isMalformed = request.has(H.Contact) && request.contact === undefined;
@@ -157,7 +157,7 @@ function isAddressList(message: SipMessage, id: HeaderId): boolean {
   return addresses.length > 0 && addresses.every(isAddress);
 }
 
-/** Some phones count a line break after the body that they do not send. */
+/** A body may be this many bytes too short: some phones count a final line break that they do not send. */
 const UNSENT_LINE_BREAK = 2;
 
 /** RFC 3261 §18.3: a datagram shorter than its Content-Length is an error. */

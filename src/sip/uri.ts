@@ -1,3 +1,5 @@
+// Parses SIP, SIPS and tel URIs, and edits their text in place, so that the unchanged parts stay as they were written.
+
 import { decimal } from '../common/decimal.ts';
 import { bracketed, MAX_PORT, type HostPort } from '../common/host-port.ts';
 import { defaultPort } from '../common/transport.ts';
@@ -110,7 +112,7 @@ export function uriHeader(uri: string, name: string): string | undefined {
   return uriHeaders(uri, name)[0];
 }
 
-/** The same for all header fields with this name. */
+/** Like `uriHeader`, but returns the values of all header fields with this name. */
 export function uriHeaders(uri: string, name: string): string[] {
   const fields = headersIn(uri).filter((text) => uriParamName(text) === name);
   return fields.map((field) => unescape(field.slice(indexOrEnd(field, '=', 0) + 1)));
@@ -124,7 +126,7 @@ export function uriFields(uri: string): [name: string, value: string][] {
   });
 }
 
-/** The URI with another value of a header field that it has. */
+/** The URI with a new value for its header field `name`. A missing field is not added. */
 export function withUriHeader(uri: string, name: string, value: string): string {
   const fields = headersIn(uri).map((text) =>
     uriParamName(text) === name ? `${text.slice(0, indexOrEnd(text, '=', 0))}=${escape(value)}` : text,
@@ -159,7 +161,7 @@ export function withUriParams(uri: string, parameters: readonly string[]): strin
   return [uri.slice(0, start), ...parameters].join(';') + uri.slice(end);
 }
 
-/** The URI with a parameter, written `name` or `name=value`, instead of those with its name. */
+/** The URI with a parameter, written `name` or `name=value`, which replaces all parameters of that name. */
 export function withUriParam(uri: string, parameter: string): string {
   const others = uriParams(withoutUriParam(uri, uriParamName(parameter)));
   return withUriParams(uri, [...others, parameter]);
@@ -178,7 +180,7 @@ export function withHostPort(uri: string, hostPort: string): string {
   return uri.slice(0, start) + hostPort + uri.slice(end);
 }
 
-/** A SIP, SIPS or tel URI with another user part or number; a password goes with the old one. */
+/** A SIP, SIPS or tel URI with another user part or number; a password is removed. */
 export function withUser(uri: string, user: string): string {
   const start = uri.indexOf(':') + 1;
   const at = uri.indexOf('@');
@@ -219,7 +221,10 @@ export function headersIn(uri: string): string[] {
   return uri.slice(parametersIn(uri)[1] + 1).split('&');
 }
 
-/** More than RFC 3261 §25.1 allows: any character but these and delimiters, or no user before the `@`, because real phones send that. */
+/**
+ * The characters that no part of a URI may contain. The patterns below accept all others except delimiters, and an empty
+ * user before the `@`. That is more than RFC 3261 §25.1 allows, but real phones send it.
+ */
 const FORBIDDEN = '\\0-\\x20"<>\\x7f';
 const USERINFO = `(?:[^${FORBIDDEN}@]*@)?`;
 const HOST_PORT = `[^${FORBIDDEN}@;?]+`;
@@ -260,7 +265,10 @@ function escapedCharacter(_escape: string, hex: string): string {
   return String.fromCharCode(parseInt(hex, 16));
 }
 
-/** RFC 3261 §19.1.4: these characters are the same with and without an escape. Phones also write `+` both ways. */
+/**
+ * Resolves the escape of a character that means the same unescaped (RFC 3261 §19.1.4), or of `+`, which phones write
+ * both ways.
+ */
 function plainCharacter(escape: string, hex: string): string {
   const character = escapedCharacter(escape, hex);
   return /[\w.!~*'()+-]/.test(character) ? character : escape;

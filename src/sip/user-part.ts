@@ -18,7 +18,7 @@ export function phoneContexts(uri: string): string[] {
   return Array.from(uri.matchAll(/;phone-context=([^;@?:]*)/g), ([, context = '']) => context);
 }
 
-/** An address in brackets without its user, and with only those parameters of the URI and the header that pass the test. */
+/** Removes the user from an address in angle brackets, and each URI or header parameter that `keeps` rejects. */
 export function withoutUser(address: string, keeps: (parameter: string) => boolean): string {
   return address
     .replace(/(<sips?:)[^@<>]*@/, '$1')

@@ -1,8 +1,8 @@
 import { uriBracket, uriOf, withUri } from './name-addr.ts';
 import { isTelephoneNumber, uriParamName, withUriParam } from './uri.ts';
 
-// `verstat` says whether a calling number was verified (3GPP TS 24.229 §7.2A.20). It is a parameter of the number, but some servers
-// write it as one of the SIP URI or of the header.
+// `verstat` says whether a calling number was verified (3GPP TS 24.229 §7.2A.20). It is a parameter of the number,
+// but some servers write it as a parameter of the SIP URI or of the header.
 
 const PARAMETER = /;\s*([\w%]+)(?:\s*=\s*([^;@>?\s]*))?/g;
 const VALUE = /^[\w-]{1,64}$/;

@@ -24,11 +24,14 @@ export interface InviteServer {
   response: string;
   /** Current interval of Timer G in milliseconds. */
   intervalMs: number;
-  /** How often Timer G has fired; undefined if it repeats the response each time. */
+  /** How often Timer G has fired, if retransmissions are limited to `FEW_REPEATS`; otherwise undefined. */
   firings?: number | undefined;
 }
 
-/** The firings of Timer G that repeat a rejection to a source that may be forged: after T1, and after 7 T1, when a burst of loss is over. */
+/**
+ * If the source of the INVITE may be forged, its rejection is retransmitted only at these firings of Timer G: after T1,
+ * and after 7 T1, when a burst of loss is over.
+ */
 const FEW_REPEATS: readonly number[] = [1, 3];
 
 /** A server transaction for an INVITE that its user already has. */
@@ -80,7 +83,7 @@ function repeatOnTimer(tx: InviteServer, effects: Effect[]): void {
   if (tx.firings === undefined || FEW_REPEATS.includes(++tx.firings)) repeatResponse(tx, effects);
 }
 
-/** A callee that rings has accepted the caller, who must learn how the call ends. */
+/** Lifts the limit on retransmissions once the callee rings: it has accepted the caller, who must learn the outcome. */
 function noteRinging(tx: InviteServer, _effects: Effect[], input: Input): void {
   if (input.type === 'respond' && input.status > 100) tx.firings = undefined;
 }
