@@ -1,3 +1,6 @@
+// Applies the rewrite rules of a route or target to one URI or address: its user or number, domain, parameters and
+// display name.
+
 import { bracketed } from '../common/host-port.ts';
 import type { NumberFormat } from '../common/phone-number.ts';
 import { PrefixIndex } from '../common/prefix-index.ts';
@@ -23,29 +26,32 @@ import { globalNumberIn, numberIn, withClearNumber, withNumber, type UserOfUri }
 
 /** How one address is changed. */
 export interface AddressRewrite {
-  /** The URI of another field of the first request, whose user replaces the given one. */
+  /** A URI from another field of the initial request. Its user replaces the user of this address. */
   readonly copied?: string | undefined;
   readonly format?: NumberFormat | undefined;
-  /** The number of a URI in that format; undefined unless it is a public one. A copy of a record lacks it. */
+  /** Writes the number of a URI in `format`; undefined unless the number is public. Replicas lack this function. */
   readonly formatted?: ((uri: UserOfUri) => string | undefined) | undefined;
-  /** The first entry whose `strip` is the beginning of a telephone number, and whose `length` is that of its digits, applies. */
+  /**
+   * Prefix rules. The first entry applies whose `strip` begins the number, and whose `length`, if set, is its digit
+   * count.
+   */
   readonly prefixes: readonly {
     readonly strip: string;
     readonly add: string;
     readonly length?: number | undefined;
   }[];
-  /** Set in the copy of a record that has left out a long list. */
+  /** Set in a replica of a record if `prefixes` was too long to be replicated. */
   readonly lacksPrefixes?: boolean | undefined;
   readonly user?: string | undefined;
   /** Host name or address, an IPv6 address without brackets. */
   readonly domain?: string | undefined;
-  /** Names of URI parameters, or beginnings and an asterisk. */
+  /** Names of URI parameters. A name that ends with an asterisk matches as a prefix. */
   readonly removeParameters?: readonly string[] | undefined;
   /** URI parameters, as `name` or `name=value`. */
   readonly setParameters?: readonly string[] | undefined;
-  /** The `verstat` of a header's address after all rules, instead of the given one; '' for none. */
+  /** Replaces the `verstat` of a header's address, after all other rules; '' removes it. */
   readonly verstat?: string | undefined;
-  /** Its display name, as it is written. */
+  /** The new display name of a header's address, as it is to be written. */
   readonly name?: string | undefined;
   /** Parameters that a service has given to the number in the Request-URI. */
   readonly numberParameters?: readonly string[] | undefined;
@@ -136,7 +142,9 @@ function sipUriAfter(uri: UriParts, rule: AddressRewrite, which: Rewritten): str
   return withParametersOf(moved, rule);
 }
 
-/** What the parameters have said about the former number does not hold for another one. */
+/**
+ * Replaces the user by the user of `copied`. `verstat` and `phone-context` describe the former number, and are removed.
+ */
 function withCopiedUser(uri: UriParts, { copied }: AddressRewrite): UriParts {
   const source = copied === undefined ? undefined : partsOf(copied);
   if (!source || (userOf(source) === userOf(uri) && globalNumberIn(uri) === undefined)) return uri;
@@ -148,7 +156,7 @@ function userOf(uri: UriParts): string {
   return globalNumberIn(uri) ?? withoutHash(splitUser(uri.user)[0] ?? '');
 }
 
-/** RFC 3261 §25.1 */
+/** Escapes `#`, which a user part may not contain (RFC 3261 §25.1). */
 function withoutHash(user: string): string {
   return user.replaceAll('#', '%23');
 }
@@ -161,7 +169,10 @@ function withFormat(uri: UriParts, { formatted }: AddressRewrite): UriParts {
   );
 }
 
-/** A number has its parameters in the user part of a SIP URI (RFC 3261 §19.1.6). One that is there is replaced there. */
+/**
+ * Removes and sets the parameters that a rule names. In a SIP URI, the parameters of a number stand in the user part
+ * (RFC 3261 §19.1.6), so a parameter that is found there is replaced there.
+ */
 function withParametersOf(uri: string, rule: Partial<AddressRewrite>): string {
   const { numberParameters = [], removeParameters = [], setParameters = [] } = rule;
   if (numberParameters.length + removeParameters.length + setParameters.length === 0) return uri;
@@ -214,7 +225,10 @@ function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefi
   return prefixes[index.firstOf(number, digits)];
 }
 
-/** A URI of another scheme has neither user nor domain: it can only be replaced as a whole. */
+/**
+ * Applies a rule to a URI that is not SIP, SIPS or tel. It has neither user nor domain, so it is only replaced as a
+ * whole.
+ */
 function otherUriAfter(uri: string, rule: AddressRewrite, which: Rewritten): string | undefined {
   const { domain, user } = rule;
   if (user !== undefined && domain !== undefined)

@@ -4,7 +4,10 @@ import { H, MessageEdit, parseMessage, SipMessage, type HeaderId } from '../sip/
 export const ALLOW =
   'INVITE, ACK, CANCEL, BYE, OPTIONS, PRACK, UPDATE, INFO, REFER, SUBSCRIBE, NOTIFY, MESSAGE';
 
-/** A message that shows its receiver that it may transfer the call, whatever the other endpoint supports (RFC 3891 §6.2). */
+/**
+ * Adds REFER to Allow, and `replaces` and `norefersub` to Supported. The receiver then knows that it may transfer the
+ * call, whatever the other endpoint supports (RFC 3891 §6.2).
+ */
 export function withTransfersAllowed(text: string): string {
   const message = parseMessage(text);
   if (!(message instanceof SipMessage)) return text;

@@ -1,3 +1,5 @@
+// Removes a withheld identity from the messages that the pod sends to a party that must not see it (RFC 3323).
+
 import { dialledNumber, MIN_PUBLIC_DIGITS } from '../common/phone-number.ts';
 import {
   H,
@@ -16,15 +18,15 @@ import { numberIn, unescaped } from './uri-number.ts';
 
 /** An identity that the receiver of a message must not see. */
 export interface Withheld {
-  /** URIs or header values with the users of that party. */
+  /** URIs or header values whose users identify the anonymous party. */
   readonly addresses: readonly string[];
-  /** Whether it has asked for `user` privacy. */
+  /** Whether the anonymous party has asked for `user` privacy. */
   readonly hidesDetails: boolean;
   /** The rules for the receiver. */
   readonly rewrites: readonly Rewrite[];
 }
 
-/** Each header of a message is searched for each of these users. */
+/** Limits the work for one message, in which each header is searched for each withheld user. */
 const MAX_USERS = 16;
 const IDENTITIES: readonly HeaderId[] = [
   H.PAssertedIdentity,
@@ -32,9 +34,9 @@ const IDENTITIES: readonly HeaderId[] = [
   H.RemotePartyId,
   H.Identity,
 ];
-/** RFC 3323 §5.3 */
+/** The headers that `user` privacy removes (RFC 3323 §5.3). */
 const DETAILS = /^(?:subject|s|call-info|organization|user-agent|server|(?:in-)?reply-to)$/i;
-/** Without these, the message would not do its job. */
+/** Headers that are kept even if they show the identity, because the message does not work without them. */
 const NEEDED: ReadonlySet<HeaderId> = new Set([
   H.Via,
   H.From,
@@ -60,7 +62,10 @@ const FREE_TEXT: readonly HeaderId[] = [H.Other, H.Subject];
 /** The parameters of the pod's Contact that do not come from the endpoint. */
 const OWN_PARAMETERS = ['rh', 'transport'];
 
-/** From without its tag, for a caller who withholds it (RFC 3323 §4.1.1.3). An account that a rule has put there stays: trunks need it. */
+/**
+ * The From value, without tag, for a caller who withholds its identity (RFC 3323 §4.1.1.3). An account name that a rule
+ * has put into From stays, because trunks need it.
+ */
 export function anonymousFrom(from: string, { addresses, rewrites }: Withheld): string {
   const uri = uriOf(from);
   const isAccount =
@@ -68,7 +73,10 @@ export function anonymousFrom(from: string, { addresses, rewrites }: Withheld): 
   return `"Anonymous" <${isAccount && !showsAny(uri, usersOf(addresses), true) ? uri : ANONYMOUS_URI}>`;
 }
 
-/** A message that the pod has written, without the headers that show the identity. It comes last, so that no rule or service adds one. */
+/**
+ * Removes the headers that show a withheld identity from a message that the pod has written. This must be the last
+ * edit, so that no rule or service adds such a header afterwards.
+ */
 export function anonymousMessage(text: string, withheld: Withheld | undefined): string {
   if (!withheld) return text;
   const end = text.indexOf('\r\n\r\n');
@@ -115,7 +123,7 @@ function ownContact(line: string, users: readonly string[]): string {
   );
 }
 
-/** A public number is known by its last digits, which are the same in all formats. */
+/** The users to search for. A public number is cut to its last digits, which are the same in all formats. */
 function usersOf(addresses: readonly string[]): string[] {
   const users = addresses.map(userOf).filter((user) => user !== '' && user !== 'anonymous');
   const ends = users.map((user) => (/^\+?\d+$/.test(user) ? user.slice(-MIN_PUBLIC_DIGITS) : user));
@@ -136,7 +144,10 @@ export function showsParty(text: string, addresses: readonly string[]): boolean 
   return showsAny(text, usersOf(addresses), true);
 }
 
-/** A name or an extension counts as the user of a URI, and in free text as a word. */
+/**
+ * Whether a header value shows one of the users. A public number is found anywhere by its digits. A name or an extension
+ * must be the user of a URI or, in free text, a whole word.
+ */
 function showsAny(value: string, users: readonly string[], isFreeText: boolean): boolean {
   const text = unescaped(value);
   const digits = dialledNumber(text);

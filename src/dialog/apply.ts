@@ -1,3 +1,6 @@
+// Updates a call's record for each request and response that the pod passes on between the endpoints: the state of
+// offer and answer, remote targets, flows, and the end of the call. The result says what has to be replicated.
+
 import type { Transport } from '../common/transport.ts';
 import { flat, H, sdpOf, type SipMessage } from '../sip/index.ts';
 import { contactUri } from './contact-uri.ts';
@@ -38,7 +41,7 @@ export interface Applied {
 export interface RequestContext extends ForwardingDetails {
   /** Transport of the request, if it came to the listener of its leg. */
   transport?: Transport | undefined;
-  /** The pod with the connection that it came over, '' for none; left out if that is known already. */
+  /** The pod that has the connection on which the request arrived; '' without a connection, left out if already known. */
   connectedTo?: string | undefined;
   /** The pod whose socket has received the request. */
   receiver?: string | undefined;
@@ -66,7 +69,7 @@ export function applyRequest(
   if (method === 'ACK') return applyAck(record, from, request);
   noteRemoteCSeq(record.legs[from], request.cseq);
   if (method === 'INVITE' || method === 'UPDATE') {
-    // The record of a new call has been made from this request.
+    // An initial INVITE is skipped: `startCall` has already noted its capabilities.
     if (request.toTag !== '') noteCapabilities(record.legs[from], request);
     openRequest(record, from, request, context);
   }
@@ -94,7 +97,7 @@ export function applyResponse(
   sent: { text: string; nowMs: number },
 ): Applied {
   const { response, request } = exchange;
-  // Another phone has answered since the request was sent to this one.
+  // The request's dialog is no longer in the record: another phone has answered meanwhile. The response is ignored.
   if (request.toTag !== '' && legOfRequest(record, request) === undefined) return NOTHING;
   if (request.toTag !== '' && provesAlive(response.status)) {
     noteInCall(record.legs[from], sent.nowMs);
@@ -132,7 +135,10 @@ export function endCall(record: EditableRecord): Applied {
   return changed({ ends: true });
 }
 
-/** RFC 3261 §15.1.1: any final response will do, except a challenge, after which the BYE is sent again. */
+/**
+ * Whether a response to a BYE ends the call: any final one but a challenge, after which the BYE is resent (RFC 3261
+ * §15.1.1).
+ */
 function isLastToBye(status: number): boolean {
   return status >= 200 && status !== 401 && status !== 407;
 }
@@ -156,7 +162,7 @@ function applyInviteResponse(
   if (record.state === 'early') {
     record.state = 'confirmed';
     record.answeredMs = sent.nowMs;
-    // A CANCEL that came too late.
+    // If the caller has sent a CANCEL, it came too late, and does not count as the hang-up.
     record.hangUp = undefined;
   }
   takeDescription(record, open, sdpOf(response));
@@ -282,7 +288,7 @@ function commit(record: EditableRecord, offerer: LegIndex, offer: string, answer
   const near = record.legs[offerer];
   const far = record.legs[otherLeg(offerer)];
   noteHoldInOffer(record, offerer, offer);
-  // The first answer of a callee may be that of its early media.
+  // A callee's first answer is not checked for a hold, since its direction may only describe early media.
   if (offerer === 1 || far.sdpReceived !== '') noteHoldInAnswer(record, otherLeg(offerer), offer, answer);
   near.sdpReceived = offer;
   near.sdpSent = answer;

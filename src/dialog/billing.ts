@@ -2,10 +2,13 @@ import { formatHostPort } from '../common/host-port.ts';
 import type { FailedAttempt } from './billing-record.ts';
 import type { DialogRecord, EditableRecord } from './record.ts';
 
-/** A CDR lists so many attempts: the first ones, and the last. */
+/** A CDR lists at most this many attempts: the first ones, and the last. */
 const MAX_ATTEMPTS = 16;
 
-/** Notes that the last INVITE for the callee has failed, unless that is known. A call that its first address takes stores nothing. */
+/**
+ * Adds the failure of the last INVITE to the callee to `attempts`, once. A call whose first INVITE succeeds has no
+ * entry.
+ */
 export function noteFailedAttempt(
   record: EditableRecord,
   failure: Pick<FailedAttempt, 'outcome' | 'status'>,
@@ -24,7 +27,7 @@ export function hasOpenAttempt({ isBetweenAttempts, legs }: DialogRecord): boole
   return legs[1].localCSeq > 0 && !isBetweenAttempts;
 }
 
-/** The shortest of some limits on a duration, of which 0 and undefined are none; 0 if there is none. */
+/** The shorter of two limits on a duration. 0 and undefined mean no limit, and the result is 0 if neither is set. */
 export function shortestLimit(one = 0, other = 0): number {
   return one === 0 || other === 0 ? one + other : Math.min(one, other);
 }
@@ -34,7 +37,10 @@ export function maxDurationOf({ terms }: DialogRecord, ofAllCallsMs: number | un
   return shortestLimit(terms?.maxDurationMs, ofAllCallsMs);
 }
 
-/** A call ends at the latest when the time of a party that its transfer has dialled is up. */
+/**
+ * After a transfer, applies the maximum duration of the newly dialled party to the call, counted from that party's
+ * answer.
+ */
 export function adoptDuration(record: EditableRecord, { answeredMs, terms }: DialogRecord): void {
   if (!terms?.maxDurationMs) return;
   const untilMs = Math.max(1, Math.round(answeredMs - record.answeredMs + terms.maxDurationMs));

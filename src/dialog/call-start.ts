@@ -8,7 +8,7 @@ import type { CallNumbers, EditableLeg, EditableRecord, PeerAddress } from './re
 import { rewriteAddress, type Rewrite } from './rewrite.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 
-/** What the target of a route gets. */
+/** What routing has decided for the callee's side of a new call. */
 export interface TargetStart {
   /** Name of the target that the route leads to, '' for an endpoint of another call. */
   target: string;
@@ -18,7 +18,7 @@ export interface TargetStart {
   chosenBy?: string;
   numbers?: CallNumbers | undefined;
   terms?: CallTerms | undefined;
-  /** Set if the server is chosen by the calls that the servers have. */
+  /** Set if the server is chosen by the number of calls that each server has. */
   balancing?: { readonly key: string } | undefined;
   /** The pod may have to send the request again, with credentials or after a redirect. */
   mayRepeat?: boolean;
@@ -35,15 +35,15 @@ export interface LegStart {
   peer: PeerAddress;
   /** Name of the target that the endpoint belongs to. */
   target?: string;
-  /** The address from which it has called, if that target has `sources`. */
+  /** The address from which the endpoint has called, if its target has `sources`. */
   sharedSource?: string | undefined;
-  /** Its address in that target, if that is known. */
+  /** The endpoint's address among the servers of its target, if known. */
   server?: PeerAddress | undefined;
-  /** The name that led to the address. */
+  /** The host name that was resolved to the address. */
   serverName?: string | undefined;
   /** The site that the address belongs to, if any (protocol §11). */
   site?: string | undefined;
-  /** The endpoint itself has sent from there. */
+  /** Whether the endpoint itself has sent from `peer`, with no proxy in between. */
   isDirect?: boolean;
   /** The pod with the connection that the endpoint has opened. */
   connectedTo?: string;
@@ -55,7 +55,7 @@ export interface LegStart {
 
 /** One address at which the callee is tried. */
 export interface CalleeStart extends LegStart {
-  /** The Request-URI there. */
+  /** The Request-URI of the INVITE to this address. */
   requestUri: string;
   /** The host of the URI in To, if not the one that the caller has written. */
   toHost?: string | undefined;
@@ -116,7 +116,7 @@ export function startCall(start: CallStart): EditableRecord {
   return record;
 }
 
-/** Directs an unanswered call to a target. What an earlier one said about its early dialogs does not count there. */
+/** Directs an unanswered call to a target, and clears the tag and route set of an earlier target's early dialogs. */
 export function retargetCall(record: EditableRecord, start: TargetStart, calleeLeg: CalleeStart): void {
   const [caller, callee] = record.legs;
   const { rewrites, target } = start;

@@ -1,3 +1,7 @@
+// While sites are partitioned, a former owner keeps serving ("carries") calls that a new owner has taken over. When the
+// partition heals, this file merges the two records of such a call (protocol §11). `own` is the record of the present
+// owner, and `carried` the record of the partitioned pod.
+
 import { isEarlierVersion } from '../sip/index.ts';
 import { countVersions, descriptionFor, noteUsedVersion } from './continued-session.ts';
 import { changesOf, replacementAt } from './either-leg.ts';
@@ -34,8 +38,8 @@ export function hasOwnExchange({ open }: DialogRecord, { legs }: DialogRecord): 
 }
 
 /**
- * The record of a call after a cut between sites has healed (protocol §11). The session is that of the pod which has relayed the last offer
- * and answer, whatever its epoch. The CSeq numbers that the owner sends stay its own, which are far higher.
+ * The record of a call after a partition between sites has healed (protocol §11). The session is taken from the pod that
+ * has relayed the last offer and answer, whatever its epoch. The owner keeps its own CSeq numbers, which are far higher.
  */
 export function mergeCarried(own: EditableRecord, carried: EditableRecord): EditableRecord {
   const isNewer =
@@ -63,7 +67,9 @@ export function mergeCarried(own: EditableRecord, carried: EditableRecord): Edit
   return merged;
 }
 
-/** The owner has made offers of its own, whose versions are in none of its descriptions. */
+/**
+ * Keeps the SDP versions that the owner has used up in offers of its own. They are in none of its stored descriptions.
+ */
 function keepCounting(merged: EditableRecord, own: DialogRecord): void {
   if (own.continuedSession?.hasFirstEndpoints !== true) return;
   countVersions(merged);
@@ -71,7 +77,10 @@ function keepCounting(merged: EditableRecord, own: DialogRecord): void {
     noteUsedVersion(merged, leg, descriptionFor(own, leg, own.legs[leg].sdpSent));
 }
 
-/** The owner may have inherited the transfer that the partitioned pod could not finish without a lease. */
+/**
+ * The state of a transfer for the merged record. The partitioned pod cannot finish a transfer without a lease, so the
+ * owner's state wins if the owner has inherited the same transfer.
+ */
 function laterTransfer(own: EditableRecord, carried: EditableRecord): EditableRecord['transfer'] {
   const { transfer } = carried;
   if (transfer?.status !== 0 || hasDiverged(own, carried)) return transfer;
@@ -84,7 +93,7 @@ function mergeLeg(own: EditableLeg, carried: EditableLeg, isNewer: boolean): Edi
   if (own.callId !== carried.callId) return isNewer ? carried : own;
   const { remoteCSeq, skippedCSeqs } = carried.remoteCSeq > own.remoteCSeq ? carried : own;
   const { gateway, localCSeq, localCSeqEpoch } = own;
-  // The endpoint may have taken the Contact of either pod last.
+  // The endpoint may have taken the Contact of either pod last. With epoch 0, the leg does not count as home.
   const home = { pod: carried.home.pod, epoch: 0 };
   return { ...(isNewer ? carried : own), gateway, home, localCSeq, localCSeqEpoch, remoteCSeq, skippedCSeqs };
 }

@@ -26,7 +26,7 @@ import {
  * versions once it has offered a description that no endpoint has written.
  */
 
-/** Far more than the streams of a call have. */
+/** Limits the payload types that are remembered. Real calls have far fewer. */
 const MAX_PAYLOAD_TYPES = 256;
 
 const TYPES = ['payloadTypes', 'calleePayloadTypes'] as const;
@@ -65,8 +65,9 @@ export function countVersions(record: EditableRecord): void {
 }
 
 /**
- * A description of the server with the streams that the endpoint of leg `to` knows, and without payload types to which an earlier server has given another
- * meaning (RFC 3264 §8.3.2). A relay cannot be asked to renumber them.
+ * Fits a description of the new server to the session of leg `to`. It gets the streams that this endpoint knows, and
+ * loses the payload types to which an earlier server has given another meaning (RFC 3264 §8.3.2). They are removed
+ * because a media relay cannot be asked to renumber them.
  */
 export function fittedTo({ continuedSession, legs }: DialogRecord, to: LegIndex, sdp: string): string {
   if (!continuedSession || continuedSession.hasFirstEndpoints === true) return sdp;
@@ -79,7 +80,7 @@ export function fittedTo({ continuedSession, legs }: DialogRecord, to: LegIndex,
   const texts = streams.map(({ text }, index) => {
     const types = new Set(changed.filter(({ stream }) => stream === index).map(({ number }) => number));
     const rest = withoutTypes(text, types);
-    // It is for the endpoint to refuse a stream that has nothing else.
+    // A stream that would have no codec left stays unchanged. The endpoint may then refuse it.
     return types.size > 0 && audioStreamOf(session + rest).codecs.length > 0 ? rest : text;
   });
   return session + texts.join('');
@@ -99,7 +100,10 @@ export function repeatedDescription(record: EditableRecord, index: LegIndex): st
   return leg.sdpSent;
 }
 
-/** Another offer is to go in place of a changed description that the endpoint has not got. It takes that version, so that none is skipped. */
+/**
+ * Takes back the version of a changed description that was never sent to the endpoint. The offer that is sent instead
+ * then gets this version, so that no version is skipped.
+ */
 export function freeUnsentVersion({ continuedSession, legs }: EditableRecord, index: LegIndex): void {
   const leg = legs[index];
   const version = BigInt(versionOf(leg.sdpSent));

@@ -35,7 +35,10 @@ export function descriptionRole(
   return wasOffered ? 'answer' : undefined;
 }
 
-/** RFC 6337 §3.1.1 has a description ignored that follows a reliable answer, but some callees do move their media with the 2xx. */
+/**
+ * The role of a description in a response that follows a reliable answer. RFC 6337 §3.1.1 says to ignore it, but some
+ * callees do move their media with the 2xx. So it counts as an answer, unless it is outdated or another offer is open.
+ */
 function roleAfterAnswer(
   response: SipMessage,
   leg: Leg,

@@ -27,7 +27,7 @@ export interface EarlyDialog {
 /** The early dialogs of one call. Its record describes one of them at a time. They are not replicated. */
 export type EarlyDialogs = EarlyDialog[];
 
-/** More phones than ring for one call. */
+/** A bound on memory, far above the number of phones that ring for a real call. */
 const MAX_EARLY_DIALOGS = 50;
 
 /**
@@ -45,7 +45,7 @@ export function noteEarlyDialog(
   if (!known && dialogs.length >= MAX_EARLY_DIALOGS && !isSuccess(response)) return false;
   saveDescriptions(dialogs, record);
   const dialog = known ?? newEarlyDialog(dialogs, record, flat(toTag));
-  // The next callee may have chosen the same tag.
+  // A dialog that was over is opened again, since the next callee may have chosen the same tag.
   dialog.isOver = false;
   dialog.remoteTarget = contactUri(response, dialog.remoteTarget);
   // RFC 3261 §12.1.2: for a UAC, the route set is Record-Route reversed.

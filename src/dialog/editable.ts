@@ -3,8 +3,8 @@ declare const IS_READ_ONLY: unique symbol;
 /** A part of a call's record that is edited in place. The other parts are values, which are replaced as a whole. */
 export declare class RecordPart {
   /**
-   * Exists only for the compiler, which would otherwise let a read-only part pass for an editable one. It is the method of a class because a
-   * spread leaves those out: whoever makes a copy may edit it.
+   * Exists only for the compiler, which would otherwise let a read-only part pass for an editable one. It is declared as
+   * a method of a class because a spread drops such methods, so a copy of a part is editable.
    */
   [IS_READ_ONLY]?(): boolean;
 }

@@ -26,7 +26,10 @@ export function changesOf(record: DialogRecord, leg: LegIndex): number {
   return replacementAt(record, leg)?.formerServers.length ?? 0;
 }
 
-/** The record with the present dialog of a leg, or a former one. The rules for that of another target are gone, so it is shown no identity. */
+/**
+ * A copy of the record with `leg`, the present or a former dialog, at `index`. If that dialog belongs to another target,
+ * its rewrite rules are no longer known, so the copy has no identity headers to show to it.
+ */
 export function withLeg(record: EditableRecord, index: LegIndex, leg: EditableLeg): EditableRecord {
   const other = record.legs[index === 0 ? 1 : 0];
   const beside = (shown: EditableLeg): EditableRecord['legs'] => (index === 0 ? [leg, shown] : [shown, leg]);

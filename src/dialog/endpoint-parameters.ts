@@ -8,7 +8,7 @@ const REACH: ReadonlySet<string> = new Set(['transport', 'maddr', 'ttl', 'lr', '
 
 /**
  * Parameters of a Contact that are not for the other end of a call: a GRUU holds only at its own domain (RFC 5627), push
- * parameters are secret (RFC 8599 §13), and servers would send requests to the address that they have noted in the others.
+ * parameters are secret (RFC 8599 §13), and the rest hold NAT addresses to which a server would send its requests.
  */
 const PRIVATE = /^(?:gr|pn-.*|alias|received|fs_nat|fs_path|x-ast-orig-host)$/;
 const WITH_ADDRESS = /\d\.\d{1,3}\.\d{1,3}\.\d|\[/;
@@ -21,8 +21,8 @@ export function withoutReach(uri: string): string {
 }
 
 /**
- * The parameters in the URI of a Contact that the pod's Contact has in its place, each after a semicolon. Those with an IP
- * address stay hidden.
+ * The URI parameters of an endpoint's Contact that the pod copies into its own Contact, each after a semicolon.
+ * Parameters with an IP address stay hidden.
  */
 export function endpointParameters(uri: string): string {
   if (!uri.includes(';') || !/^sips?:/i.test(uri)) return '';

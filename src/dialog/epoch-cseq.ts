@@ -1,3 +1,6 @@
+// The CSeq numbers that the pod sends grow with the epoch of the call's shard. An endpoint that has got a request from
+// the new owner therefore rejects the requests of a former owner (protocol §8).
+
 import { EPOCHS_PER_RESET, resetsOf } from '../common/epoch.ts';
 import type { EditableLeg, EditableRecord, Leg } from './record.ts';
 
@@ -14,8 +17,8 @@ const CSEQ_OUT_OF_SYNC = 1_000_000;
 const CSEQ_PER_RESET = 10_000_000;
 
 /**
- * Distance between the ranges of a call's former shard and its new one. An owner of the former one that has not heard of the move stays
- * below, even if it was not in sync.
+ * Distance between the ranges of a call's former shard and its new shard. An owner of the former shard that has not
+ * heard of the move stays below the new range, even if it was not in sync.
  */
 const CSEQ_PER_SHARD = 2_000_000;
 
@@ -59,7 +62,7 @@ export function takeCSeq(leg: EditableLeg, epoch: number): number {
   return leg.localCSeq;
 }
 
-/** Makes the next request that begins the callee's dialog another one than the last. */
+/** Raises the CSeq number of the callee's leg, so that the next initial request is not taken for a retransmission. */
 export function skipCalleeCSeq({ epoch, legs }: EditableRecord): void {
   takeCSeq(legs[1], epoch);
 }
@@ -80,8 +83,8 @@ export function takeOverRecord(record: EditableRecord, epoch: number, inSync: bo
 }
 
 /**
- * The next version of a record, in another shard, whose owner is in `epoch`. It looks as if the owner before that one had written it, so
- * that the current one takes it over like any other.
+ * The next version of a record for its move to another shard, whose owner is in `epoch`. The record gets the epoch
+ * before that, so that this owner takes it over like the record of a former owner.
  */
 export function changeShard(record: EditableRecord, shard: string, epoch: number): EditableRecord {
   const former = epoch - 1;
@@ -95,7 +98,9 @@ export function changeShard(record: EditableRecord, shard: string, epoch: number
   };
 }
 
-/** A leg as if it had last been used in this epoch of another shard. Its endpoint then rejects what the former one sends. */
+/**
+ * A leg as if it had last been used in this epoch of another shard. Its endpoint then rejects the former owner's CSeqs.
+ */
 export function legInOtherShard(leg: Leg, epoch: number): EditableLeg {
   return {
     ...leg,
@@ -106,7 +111,10 @@ export function legInOtherShard(leg: Leg, epoch: number): EditableLeg {
   };
 }
 
-/** Skips the numbers that a pod may have used after a move of which no copy has survived. That stays below the distance of a reset. */
+/**
+ * Skips the CSeq numbers that a pod may have used after a move of which no copy has survived. The jump is smaller than
+ * `CSEQ_PER_RESET`.
+ */
 export function skipLostMove(leg: EditableLeg): void {
   if (leg.localCSeq < 1.5 * CSEQ_INITIAL_LIMIT) leg.localCSeq += CSEQ_PER_SHARD + 2 * CSEQ_OUT_OF_SYNC;
 }
@@ -117,7 +125,7 @@ const CSEQ_PER_LOG_IN = 4;
 /**
  * CSeq number of a request to a new dialog: the sender's, unless that leaves too little room for later epochs. With
  * `mayRepeat`, the pod may send it again with credentials and the numbers after this one. The sender's next request with the
- * same Call-ID must not have these, or it counts as a loop (RFC 3261 §8.2.2.2).
+ * same Call-ID must not reuse those numbers, or it counts as a loop (RFC 3261 §8.2.2.2).
  */
 export function initialCSeq(senders: number, mayRepeat = false): number {
   const cseq = Math.max(senders, 1) * (mayRepeat ? CSEQ_PER_LOG_IN : 1);

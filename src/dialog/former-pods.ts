@@ -2,7 +2,7 @@ import type { EditableRecord } from './record.ts';
 
 /**
  * Adds the pods that acted for a call before `pod` to its record. `previous`, the former owner of the shard, may have changed
- * nothing in the record; the other ones are those that the endpoints last sent to.
+ * nothing in the record, so the caller names it. The pods to which the endpoints last sent are read from the legs.
  */
 export function noteFormerPods(
   record: EditableRecord,

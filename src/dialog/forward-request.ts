@@ -1,3 +1,6 @@
+// Rewrites a request from one endpoint for the other leg of its call: the dialog's identifiers, CSeq, Via, Contact and
+// routes are replaced, and rewrite rules and privacy are applied.
+
 import {
   flat,
   formatRAck,
@@ -149,7 +152,7 @@ function forward(record: EditableRecord, numbered: Numbered, hop: Hop): Forwarde
   return { text: anonymousMessage(edit.toString(), withheld), cseqOut, branch, credentials };
 }
 
-/** They replace those of the sender, which the receiver would not accept. */
+/** Sets the pod's credentials in a request. They replace the sender's, which the receiver would not accept. */
 export function addCredentials(
   edit: MessageEdit,
   { authorization, proxyAuthorization }: AddedCredentials,
@@ -178,8 +181,8 @@ function mapRAck(record: DialogRecord, { from, request }: Numbered, edit: Messag
 }
 
 /**
- * RFC 3515 §2.4.6: the `id` in the Event of a NOTIFY is the CSeq number of its REFER, which differs between the legs. A NOTIFY about the
- * first REFER needs none.
+ * Translates the `id` in `Event: refer`, and notes the last NOTIFY of a REFER. The `id` is the CSeq number of the REFER
+ * (RFC 3515 §2.4.6), which differs between the legs. A NOTIFY about the first REFER may have no `id`.
  */
 function noteReport({ refers }: EditableRecord, { from, request }: Numbered, edit: MessageEdit): void {
   const event = request.get(H.Event) ?? '';

@@ -1,12 +1,13 @@
 import { H, MessageEdit, parseMessage, SipMessage, uriOf, withHostPort, withUri } from '../sip/index.ts';
 import type { LegHop } from './hop.ts';
 
-/** Stands for the address of a gateway in the writer's site, which replaces it. */
+/** A placeholder in the Contact of a message. The gateway that sends the message replaces it by its own address. */
 export const GATEWAY_HOST = 'gateway.invalid:5060';
 
 /**
- * A message that another pod has written, with the addresses of the pod that sends it in place of the writer's `host:port`: in the Via of a
- * request, in the Contact, and in the Path of a REGISTER (protocol §11). The Contact of a target stays, and so does the Via of a dead pod in a CANCEL.
+ * Runs at a gateway, on a message that another pod has written. Replaces the `host:port` in `written` by the gateway's
+ * own addresses: in the Via of a request, in the Contact, and in the Path of a REGISTER (protocol §11). Other addresses
+ * stay, such as the Contact configured for a target, or the Via of a dead pod in a CANCEL.
  */
 export function withGatewayAddress(message: SipMessage, written: string, own: LegHop): string {
   const edit = editWithContact(message, written, own.contact);
@@ -18,8 +19,9 @@ export function withGatewayAddress(message: SipMessage, written: string, own: Le
 }
 
 /**
- * A message for a gateway in the writer's site, and the `host:port` that the gateway has to replace. That leaves the Via alone, except in a
- * REGISTER, whose Path names the writer too. The `contact` of a listener stays.
+ * Prepares a message for a gateway in this pod's own site, and returns the `host:port` that the gateway has to replace.
+ * Only the Contact gets that placeholder, so the Via still names this pod. A REGISTER is the exception: there the
+ * gateway replaces this pod's address everywhere, since Path has it too. The `contact` of a listener stays.
  */
 export function withGatewayContact(
   text: string,
@@ -31,7 +33,10 @@ export function withGatewayContact(
   return { text: editWithContact(message, hop.sentBy, GATEWAY_HOST).toString(), hostPort: GATEWAY_HOST };
 }
 
-/** A message for a gateway. It names the writer in place of its listener's `contact`, which may mean nothing in that site. */
+/**
+ * Prepares a message for a gateway in another site. The Contact gets this pod's address, for the gateway to replace,
+ * instead of the listener's `contact`, which may mean nothing in that site.
+ */
 export function withWriterAddress(message: SipMessage, { contact, sentBy }: LegHop): string {
   return editWithContact(message, contact, sentBy).toString();
 }

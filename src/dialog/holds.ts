@@ -8,19 +8,28 @@ export function isHeldBy(record: DialogRecord, leg: LegIndex): boolean {
   return record[HOLDS[leg]];
 }
 
-/** A description of an endpoint without the hold that it has only agreed to: that was the old server's. */
+/**
+ * An endpoint's description with the directions that it wants. A hold that it has only accepted from the old server is
+ * removed.
+ */
 export function asWantedBy(record: DialogRecord, leg: LegIndex, sdp: string): string {
   return record[HOLDS[leg]] || directionOf(sdp) === 'sendrecv' ? sdp : withoutHold(sdp);
 }
 
-/** Notes whether an accepted offer of an endpoint holds the call. One that repeats its last direction only refreshes the session. */
+/**
+ * Notes whether an endpoint's accepted offer holds the call. An offer that repeats the last direction is only a
+ * refresh.
+ */
 export function noteHoldInOffer(record: EditableRecord, leg: LegIndex, offer: string): void {
   const direction = directionOf(offer);
   if (direction === 'sendrecv') record[HOLDS[leg]] = false;
   else record[HOLDS[leg]] ||= direction !== directionOf(record.legs[leg].sdpReceived);
 }
 
-/** An endpoint may also hold and resume in its answer, after an INVITE without an offer. Only an unrestricted offer leaves it the choice. */
+/**
+ * Notes whether an endpoint's answer holds or resumes the call, as it may after an INVITE without an offer. Only the
+ * answer to a sendrecv offer counts, because any other offer restricts the direction itself.
+ */
 export function noteHoldInAnswer(record: EditableRecord, leg: LegIndex, offer: string, answer: string): void {
   if (directionOf(offer) === 'sendrecv') record[HOLDS[leg]] = directionOf(answer) !== 'sendrecv';
 }

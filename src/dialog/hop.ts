@@ -39,7 +39,7 @@ const TRANSPORT_PARAMETERS: Readonly<Record<Transport, string>> = {
   UDP: '',
   TCP: ';transport=tcp',
   TLS: ';transport=tls',
-  // RFC 7118 §5.2: the same for both.
+  // RFC 7118 §5.2: WS and WSS have the same parameter.
   WS: ';transport=ws',
   WSS: ';transport=ws',
 };
@@ -76,7 +76,7 @@ export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, 
   const { contactUser, stableContact } = record.legs[shownTo];
   const user = contactUser === '' || contactUser === WITHHELD_USER ? '' : `${contactUser}@`;
   const token = tokenFor(record.id, shownTo, record.legs[otherLeg(shownTo)].secret);
-  // RFC 5630 §5.1.1: an endpoint with a SIPS URI expects another one, which implies TLS.
+  // RFC 5630 §5.1.1: an endpoint with a SIPS Contact expects a SIPS Contact in return, which implies TLS.
   const isSecured = isSecure(hop.transport) && isSips(record.legs[shownTo].remoteTarget);
   const scheme = isSecured ? 'sips' : 'sip';
   const transport = isSecured && hop.transport === 'TLS' ? '' : transportParameter(hop.transport);
@@ -84,12 +84,18 @@ export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, 
   return `<${scheme}:${user}${stableContact || hop.contact}${transport}${parameters};rh=${token}>${far.contactParams}`;
 }
 
-/** Whether the endpoint of a leg has a Contact that leads to the owner of the call, whichever pod that is. A gateway shows its own. */
+/**
+ * Whether the endpoint of a leg has a Contact that leads to the owner of the call, whichever pod that is. A gateway's
+ * Contact does not.
+ */
 export function hasStableContact({ gateway, listenerContact, stableContact }: Leg): boolean {
   return stableContact !== '' || (listenerContact !== '' && gateway === '');
 }
 
-/** A request to the callee of `draft`, with the token that it needs once it has this leg of the call `id`. */
+/**
+ * Swaps the token in a request that was written for the callee of the temporary record `draft`. The new token is the
+ * one that this endpoint needs once it has become leg `leg` of the call `id`.
+ */
 export function withTokenOf(request: string, draft: DialogRecord, id: string, leg: LegIndex): string {
   const [{ secret }] = draft.legs;
   return request.replace(tokenFor(draft.id, 1, secret), tokenFor(id, leg, secret));

@@ -23,8 +23,8 @@ export function legOfRequest(record: DialogRecord, request: SipMessage): LegInde
 }
 
 /**
- * Whether the call is over once this BYE has its final response. One for an early dialog ends only that: the INVITE still gets
- * a final response, or another branch answers (RFC 3261 §15.1).
+ * Whether the call is over once this BYE has its final response. A BYE for an early dialog ends only that dialog:
+ * the INVITE still gets a final response, or another branch answers (RFC 3261 §15.1).
  */
 export function endsCall(record: DialogRecord, bye: SipMessage): boolean {
   return record.state !== 'early' && legOfRequest(record, bye) !== undefined;
@@ -60,7 +60,10 @@ function isFrom(leg: Leg, request: SipMessage): boolean {
   return request.callId === leg.callId && request.fromTag === leg.remoteTag;
 }
 
-/** Whether a request keeps to the order of offers (RFC 3264 §4). It is never carried out late; its sender tries again after a 491. */
+/**
+ * Whether a request may carry an offer. Offers must stay in order (RFC 3264 §4), so such a request is never carried out
+ * late: it gets 491, and its sender tries again.
+ */
 export function makesOffer({ method }: SipMessage): boolean {
   return method === 'INVITE' || method === 'UPDATE';
 }

@@ -9,24 +9,32 @@ export function noteInCall(leg: EditableLeg, atMs: number): void {
   leg.isUnconfirmed = false;
 }
 
-/** A request of this endpoint has been answered. It may be an old one, with a BYE behind it. */
+/**
+ * Notes that a request of this endpoint has been answered. The request may be a retransmission that a BYE has followed,
+ * so it only proves that the endpoint was in the call `REPEATS_MS` earlier.
+ */
 export function noteSender(leg: EditableLeg, answeredMs: number): void {
   leg.aliveMs = Math.max(leg.aliveMs, answeredMs - REPEATS_MS);
 }
 
-/** Whether a response shows that its sender is in the call. One that has hung up says 481, and some say 5xx. */
+/**
+ * Whether a response shows that its sender is in the call. An endpoint that has hung up answers 481, or sometimes 5xx.
+ */
 export function provesAlive(status: number): boolean {
   return status >= 200 && status < 500 && status !== 481 && status !== 408;
 }
 
-/** Until `sinceMs`, a pod would have seen a BYE of this endpoint. A later one may have reached none. */
+/** Notes that a BYE of this endpoint may have reached no pod since `sinceMs`. An earlier BYE would have been seen. */
 export function noteUnattended(leg: EditableLeg, sinceMs: number): void {
   if (leg.isUnconfirmed) return;
   leg.aliveMs = Math.max(leg.aliveMs, sinceMs);
   leg.isUnconfirmed = true;
 }
 
-/** When both endpoints were last known to be in a call that ends at `endMs`. `isFound`: no message has ended it. */
+/**
+ * When both endpoints were last known to be in a call that ends at `endMs`. `isFound` is true if the pod has found the
+ * call to be over without seeing a hang-up.
+ */
 export function lastAliveOf(
   { answeredMs, hangUp, legs }: DialogRecord,
   endMs: number,

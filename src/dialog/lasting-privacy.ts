@@ -2,7 +2,8 @@ import { H, headerId, HeaderFilter, type HeaderId } from '../sip/index.ts';
 import type { Rewrite } from './rewrite.ts';
 import { isWithholding } from './withheld-identity.ts';
 
-// What the rules of one leg have kept from an endpoint is also kept from whoever gets that leg later.
+// Keeps privacy across transfers: what the rewrite rules of a leg have hidden from its endpoint is also hidden from
+// each endpoint that gets this leg later.
 
 type SetHeader = Rewrite['setHeaders'][number];
 
@@ -12,12 +13,18 @@ export const IDENTITY_HEADERS: readonly HeaderId[] = [
   H.PPreferredIdentity,
   H.RemotePartyId,
 ];
-/** Other headers that a rule sets are for one target. These may also have covered what the party has said. */
+/**
+ * P- and X- headers. A rule that sets one may have hidden the party's own value, so the header is removed for the next
+ * endpoint. Other headers that a rule sets concern only one target.
+ */
 const PRIVATE_HEADER = /^[px]-/i;
-/** Each transfer of a call may add to them. */
+/** Limits the inherited address rules, since each transfer of a call may add some. */
 const MAX_ADDRESS_RULES = 8;
 
-/** The rules of a service, in which Privacy and these further headers hold for the whole call, and so are in each copy of it. */
+/**
+ * Copies Privacy and the `further` headers from a service's `firstHeaders` into its `setHeaders`. They then apply to the
+ * whole call, and are replicated with it.
+ */
 export function withLastingPrivacy(rewrite: Rewrite, further: readonly HeaderId[] = []): Rewrite {
   const { firstHeaders = [], setHeaders } = rewrite;
   const headers = [H.Privacy, ...further];
@@ -47,7 +54,10 @@ export function inheritedRewrites(former: readonly Rewrite[], own: readonly Rewr
   return [...addressRules, ...own, ...headerRulesOf(former, own)];
 }
 
-/** One rule, however often the call is transferred. A rule that has lifted Privacy was for the former endpoint only. */
+/**
+ * Folds the inherited header rules into a single rule, so that they do not grow with each transfer. A rule that has
+ * lifted Privacy is not inherited: it was meant for the former endpoint only.
+ */
 function headerRulesOf(former: readonly Rewrite[], own: readonly Rewrite[]): Rewrite[] {
   const set = setBy(former);
   const covered = set

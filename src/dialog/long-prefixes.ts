@@ -22,13 +22,13 @@ export function withLongPrefixes(
   rewrites: readonly Rewrite[],
   [ofRoute, ofTarget]: readonly [Rewrite | undefined, Rewrite | undefined],
 ): readonly Rewrite[] {
-  // Those of services stand between the two, and have no long lists.
+  // The route's rule comes first and the target's last. The rules of services stand between, and have no long lists.
   return rewrites.map((rewrite, position) =>
     withAddresses(rewrite, (rule, which) => {
       if (rule.lacksPrefixes !== true) return rule;
       const isFirst = position === 0 && rewrites.length > 1;
       const [likely, other] = isFirst ? [ofRoute, ofTarget] : [ofTarget, ofRoute];
-      // After a transfer, inherited rules stand before and after them.
+      // After a transfer, inherited rules shift these positions, so the other source is tried, too.
       return withListOf([likely?.[which], other?.[which]].find(isLong) ?? likely?.[which], rule);
     }),
   );

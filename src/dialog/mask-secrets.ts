@@ -1,7 +1,7 @@
 import { MAGIC_COOKIE, maskCredentials, masked } from '../sip/index.ts';
 import { MAC_DIGITS, SECRET_DIGITS, SIGNED_DIGITS } from './token.ts';
 
-/** V8 finds a class that is written out several times faster than one with a count. */
+/** A pattern for that many hex digits. V8 matches a repeated character class several times faster than `{n}`. */
 const hex = (digits: number): string => '[0-9a-f]'.repeat(digits);
 
 /** A whole token anywhere, also after an escaped character such as `%3D`. */
@@ -30,7 +30,7 @@ export function maskSecrets(text: string): string {
   return maskCredentials(maskTokens(text));
 }
 
-/** The same for the tokens alone. */
+/** Like `maskSecrets`, but overwrites only the secret parts of tokens. */
 export function maskTokens(text: string): string {
   return text.replace(TOKEN, maskToken).replace(DAMAGED_TOKEN, maskRest);
 }

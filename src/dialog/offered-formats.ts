@@ -2,12 +2,12 @@ import { audioFormatsOf, flat, withAudioFormats } from '../sip/index.ts';
 import { replacementAt } from './either-leg.ts';
 import { otherLeg, type EditableRecord, type LegIndex } from './record.ts';
 
-/** Several times what a browser offers. */
+/** Limits the text of the remembered formats. It is several times what a browser offers. */
 const MAX_BYTES = 2_048;
 
 /**
  * Remembers the codecs in the present description of an endpoint, if the other one may be replaced. After a hold or a re-home, that
- * description is an answer, which has only those of one server.
+ * description is an answer, which lists only the codecs that the present server supports.
  */
 export function noteFormats(record: EditableRecord, index: LegIndex): void {
   const replacement = replacementAt(record, otherLeg(index));

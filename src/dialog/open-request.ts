@@ -47,8 +47,8 @@ export function isBusy(record: DialogRecord): boolean {
 }
 
 /**
- * An acknowledged INVITE stays among the open requests, so the first of the caller has a 2xx only before the first ACK. A replacement or
- * transfer empties that list, but comes after the first ACK.
+ * Whether the caller has yet to acknowledge the 2xx to its initial INVITE. That INVITE stays first among the open
+ * requests, and keeps its 2xx only until the ACK. A replacement or transfer empties the list, but follows the first ACK.
  */
 export function lacksFirstAck({ callerReplacement, open: [first], replacement }: DialogRecord): boolean {
   return first?.from === 0 && first.answer !== '' && !hasBegun(replacement) && !hasBegun(callerReplacement);
@@ -70,8 +70,9 @@ export function hasRoomFor({ open }: DialogRecord, { method }: SipMessage): bool
 }
 
 /**
- * Adds an INVITE or UPDATE to the open requests. The last acknowledged INVITE of the same endpoint stays: its ACK may be
- * lost, and the next one must have the same CSeq. If there are many, those whose ACK has never come are removed, too.
+ * Adds an INVITE or UPDATE to the open requests. The last acknowledged INVITE of the same endpoint stays: its ACK may
+ * be lost, and the retransmitted ACK must have the same CSeq. If the list is full, INVITEs whose ACK never came are
+ * removed, too.
  */
 export function openRequest(
   record: EditableRecord,

@@ -18,14 +18,17 @@ export function isOwnHeader(name: string): boolean {
   return name.toLowerCase().startsWith(PREFIX);
 }
 
-/** A message without its `X-Rehome-*` headers. They are between a pod and a server, so no endpoint gets those of another one. */
+/** A message without its `X-Rehome-*` headers. They are private to a pod and a server, and are never passed on. */
 export function withoutOwnHeaders(message: SipMessage): SipMessage {
   const rest = hasOwnHeader(message) ? FILTER.apply(message) : message;
   if (rest.isRequest) return rest.method === 'REFER' ? withCleanUris(rest, H.ReferTo) : rest;
   return rest.status >= 300 ? withCleanUris(rest, H.Contact) : rest;
 }
 
-/** Whoever follows a transfer or a redirection copies the header fields of its URI into the request (RFC 3261 §19.1.5). */
+/**
+ * Removes `X-Rehome-*` fields from the URIs in a header. An endpoint that follows a transfer or a redirection would copy
+ * them into its request (RFC 3261 §19.1.5).
+ */
 function withCleanUris(message: SipMessage, header: HeaderId): SipMessage {
   const given = message.list(header);
   const values = given.map((value) => {

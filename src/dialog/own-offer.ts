@@ -3,7 +3,7 @@ import { countVersions, descriptionFor, freeUnsentVersion, noteUsedVersion } fro
 import { isHeldBy } from './holds.ts';
 import { otherLeg, type EditableRecord, type LegIndex } from './record.ts';
 
-/** More descriptions than a pod passes on in one call while it is partitioned. */
+/** The SDP versions to skip: more than a partitioned pod passes on in one call. */
 const MISSED_VERSIONS = 1_000n;
 
 /**

@@ -1,7 +1,7 @@
 import { buildResponse, flat, H, type SipMessage } from '../sip/index.ts';
 import type { EditableRecord, LegIndex } from './record.ts';
 
-/** A record keeps so many of the latest requests, and none whose response is longer. Every copy has them all. */
+/** Limits on the number of requests that a record keeps, and on the size of their responses, since all are replicated. */
 const MAX_PASSED = 8;
 const MAX_RESPONSE_BYTES = 4_000;
 
@@ -20,7 +20,7 @@ export function notePassed(record: EditableRecord, from: LegIndex, request: SipM
   record.passed = [...(record.passed ?? []), { from, cseqIn: request.cseq, response }].slice(-MAX_PASSED);
 }
 
-/** The request has its final response. Returns whether the record has changed. */
+/** Removes a request from the record once it has its final response. Returns whether the record has changed. */
 export function forgetPassed(record: EditableRecord, from: LegIndex, { cseq }: SipMessage): boolean {
   const before = record.passed ?? [];
   const others = before.filter((passed) => passed.from !== from || passed.cseqIn !== cseq);
@@ -29,8 +29,9 @@ export function forgetPassed(record: EditableRecord, from: LegIndex, { cseq }: S
 }
 
 /**
- * A 500 ends only its transaction (RFC 5057 §5.1). A NOTIFY needs a Retry-After to keep its subscription (RFC 3265 §3.2.2). Other requests
- * get none, since they have probably arrived.
+ * The response that the next owner sends if the true one is lost. It is usually 500, which ends only the transaction
+ * (RFC 5057 §5.1). A NOTIFY needs a Retry-After to keep its subscription (RFC 3265 §3.2.2). Other requests get no
+ * Retry-After, since they have probably arrived.
  */
 function substituteFor(request: SipMessage): string {
   const { method } = request;

@@ -12,7 +12,7 @@ export function noteCapabilities(leg: EditableLeg, message: SipMessage): void {
   if (agent !== undefined && agent !== leg.userAgent) leg.userAgent = flat(agent);
 }
 
-/** Stores what else an endpoint has called itself. Only a call that may get another endpoint needs that. */
+/** Stores the P-Preferred-Identity of an endpoint. It is needed only in a call that may get another endpoint. */
 export function noteAliases(leg: EditableLeg, message: SipMessage): void {
   leg.aliases = valueOf(message, H.PPreferredIdentity) ?? leg.aliases;
 }
@@ -34,7 +34,7 @@ function noteIdentity(leg: EditableLeg, message: SipMessage): void {
   const privacy = valueOf(message, H.Privacy);
   if (assertedIdentity === undefined && remotePartyId === undefined && privacy === undefined) return;
   leg.privacy = privacy ?? '';
-  // The number that stays withheld is needed to find it in other headers.
+  // A message with only `Privacy: id` keeps the stored number, which is needed to find and remove it in other headers.
   if ((assertedIdentity ?? remotePartyId) === undefined && isWithheld('', leg.privacy)) return;
   leg.assertedIdentity = assertedIdentity ?? '';
   leg.remotePartyId = remotePartyId ?? '';

@@ -26,7 +26,7 @@ export function unknownPlaceholders(value: string): string[] {
   return [...new Set(value.match(LOOKALIKE))].filter((each) => !hasPlaceholder(each));
 }
 
-/** The value of a header with its placeholders filled in; undefined if one of them has nothing to say. */
+/** The value of a header with its placeholders filled in; undefined if the request has no value for one of them. */
 export function withPlaceholders(template: string, values: PlaceholderValues): string | undefined {
   const lacking: string[] = [];
   const filled = template.replace(
@@ -40,12 +40,17 @@ export function withPlaceholders(template: string, values: PlaceholderValues): s
   return lacking.length === 0 ? filled : undefined;
 }
 
-/** A value has one character for each byte. */
+/**
+ * Cuts a value to `MAX_INSERTED` bytes without splitting a UTF-8 character. The string has one character for each byte.
+ */
 function shortened(value: string): string {
   return value.length > MAX_INSERTED ? value.slice(0, MAX_INSERTED).replace(SPLIT_CHARACTER, '') : value;
 }
 
-/** A value stays within its quotation marks, its URI or its parameter. Only a header that stands by itself keeps its structure. */
+/**
+ * Escapes a value so that it cannot break out of the quoted string, URI or parameter that `before` has begun. Only a
+ * `{header:Name}` at the start of a list element is inserted unescaped.
+ */
 function escaped(value: string, before: string, isHeader: boolean): string {
   const outside = before.replace(/\\./g, '').replace(/"[^"]*"/g, '');
   const text = value.replace(PLACEHOLDER, '($1)');

@@ -45,7 +45,10 @@ export function earlyDialogBytes({ remoteTarget, routeSet, sdpOriginal, sdpRecei
   return VALUE_BYTES + remoteTarget.length + listBytes(routeSet) + received + original;
 }
 
-/** The rules of a service belong to one call. Those of the config are shared, and have no `firstHeaders`. */
+/**
+ * The memory of rules that a service has returned for this call. Rules of the config, which lack `firstHeaders`, are
+ * shared.
+ */
 function answeredBytes({ firstHeaders, setHeaders }: Rewrite): number {
   if (!firstHeaders) return 0;
   return listBytes([...firstHeaders.map(([, value]) => value), ...setHeaders.map(({ value }) => value)]);

@@ -1,3 +1,6 @@
+// The record of a call: all the state that is replicated to standbys, and from which a new owner goes on with the call.
+// It is plain data. `empty-record.ts` has the initial values, and `snapshot.ts` the encoding.
+
 import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
 import type { CallTerms, FailedAttempt } from './billing-record.ts';
@@ -73,13 +76,13 @@ export interface Leg extends RecordPart {
   readonly target: string;
   /** The address from which the endpoint has called if its target has `sources`, which other customers share; '' for all others. */
   readonly sharedSource: string;
-  /** The address of that target at which the endpoint is, wherever it sends from and whatever its Contact says. */
+  /** The server of `target` that this endpoint is, wherever it sends from and whatever its Contact says. */
   readonly server: PeerAddress | undefined;
-  /** The name that led to `peer`, '' for none. */
+  /** The host name that was resolved to `peer`, '' for none. */
   readonly serverName: string;
   /** The site in whose network the endpoint is, or to which its server belongs; '' for none (protocol §11). */
   readonly site: string;
-  /** The pod of that site which the endpoint sends to, because the owner cannot reach it; '' for none. */
+  /** The pod that the endpoint sends to because the owner cannot reach the endpoint itself; '' for none. */
   readonly gateway: string;
   /** The pod with the connection of the endpoint's last request, or with the flow of a registered phone over UDP; '' for none. */
   readonly connectedTo: string;
@@ -91,7 +94,7 @@ export interface Leg extends RecordPart {
   readonly login: string;
   /** Whether the endpoint itself has sent from `peer`: no proxy added a Via to its last request. */
   readonly isDirect: boolean;
-  /** Ends the token that stands for this endpoint, which only the other endpoint gets. */
+  /** The random suffix of the token that stands for this endpoint. Only the other endpoint gets that token. */
   readonly secret: string;
   /** User part of the pod's Contact towards this endpoint. */
   readonly contactUser: string;
@@ -107,7 +110,7 @@ export interface Leg extends RecordPart {
   readonly localCSeqEpoch: number;
   /** Last CSeq number that this endpoint sent, 0 for none. */
   readonly remoteCSeq: number;
-  /** The numbers below that which have not come yet, as bits; the lowest stands for `remoteCSeq - 1`. */
+  /** A bit set of the CSeq numbers below `remoteCSeq` that have not come yet; the lowest bit is `remoteCSeq - 1`. */
   readonly skippedCSeqs: number;
   /** Whether this endpoint chose the Call-ID, which decides the wait after a 491 (RFC 3261 §14.1). */
   readonly endpointChoseCallId: boolean;
@@ -141,7 +144,7 @@ export interface Leg extends RecordPart {
   readonly lastInvite: AcceptedInvite | undefined;
   /** When the endpoint was last known to be in the call; 0 for not since the answer. */
   readonly aliveMs: number;
-  /** Since then, its BYE may have reached no pod. */
+  /** Whether a BYE of the endpoint may have reached no pod since `aliveMs`. */
   readonly isUnconfirmed: boolean;
   /** What `peer` was at the start of the call, if it has changed since. */
   readonly firstPeer: PeerAddress | undefined;
@@ -180,7 +183,9 @@ export interface OpenRequest extends RecordPart {
   readonly answer: string;
   /** The 2xx was acknowledged. The entry stays for retransmissions of the 2xx and the ACK. */
   readonly acked: boolean;
-  /** The ACK repeats them, also to a repeated 2xx. */
+  /**
+   * The credentials that the pod has added to the request. Each ACK repeats them, also the ACK of a retransmitted 2xx.
+   */
   readonly credentials: AddedCredentials | undefined;
 }
 
@@ -223,9 +228,9 @@ export interface PayloadType {
 
 /** What keeps the session of a call consistent after its server has been replaced (RFC 3264 §8). */
 export interface ContinuedSession {
-  /** Those that the former servers have shown to the caller. */
+  /** The dynamic payload types that former servers have shown to the caller. */
   readonly payloadTypes: readonly PayloadType[];
-  /** The same for the callee. */
+  /** The dynamic payload types that former endpoints of the caller's leg have shown to the callee. */
   readonly calleePayloadTypes: readonly PayloadType[];
   /** Versions of the last offers that caller and callee have got and perhaps refused; '' for none. */
   readonly callerVersion: string;
@@ -262,7 +267,7 @@ export type ReplacementCause = 'lost' | 'drain' | 'move';
 export interface Consent {
   /** The key under which it has the state of the call; '' if it has withdrawn its consent. */
   readonly key: string;
-  /** CSeq number of the INFO that has said it; 0 for a 2xx. */
+  /** CSeq number of the INFO that carried the header; 0 if a 2xx carried it. */
   readonly cseq: number;
 }
 
@@ -283,16 +288,19 @@ export interface FormerServer extends RecordPart {
   readonly media?: MediaSession | undefined;
 }
 
-/** A new endpoint has the leg, and the other endpoint may not have accepted it yet. `caller` stands for that one, on either leg. */
+/**
+ * The state in which a new endpoint has the leg, but the other endpoint may not have accepted it yet. In the names of
+ * the fields, `caller` means the endpoint that stays, whichever leg it has.
+ */
 export interface Switched extends RecordPart {
   readonly cause: ReplacementCause;
-  /** The ACK of its 2xx, for a new owner. */
+  /** The ACK of the new endpoint's 2xx, which a new owner repeats. */
   readonly ack: string;
   /** The session description that the other endpoint had before. */
   readonly callerSdp: string;
   /** The CSeq number of the re-INVITE to the other endpoint, whose 2xx a new owner may have to acknowledge. */
   readonly callerCSeq: number;
-  /** Undefined if the call cannot return to it. */
+  /** The server that had the leg before; undefined if the call cannot return to it. */
   readonly former: FormerServer | undefined;
 }
 
@@ -322,13 +330,13 @@ export interface Replacement extends RecordPart {
   readonly lastRefer?: string | undefined;
   /** The other endpoint has withheld its identity at the start, which its later messages need not repeat. */
   readonly isOtherWithheld?: boolean | undefined;
-  /** Those of the other endpoint. */
+  /** The audio formats that the other endpoint has named so far. They are offered to a new server. */
   readonly otherFormats?: Formats | undefined;
-  /** Those of the caller's INVITE, for the party of a transfer. */
+  /** The User-to-User headers of the caller's INVITE, for the new party of a transfer. */
   readonly userToUser?: readonly KeptHeader[] | undefined;
 }
 
-/** What a transfer exchanges besides the leg. */
+/** The parts of a record that a transfer replaces along with the leg. */
 export interface Attachments extends Pick<DialogRecord, 'media' | 'mediaName'> {
   readonly dialled: DialledLeg | undefined;
   /** `sdpOriginal` and `sdpReceived` of the remaining party. */
@@ -359,9 +367,9 @@ export interface DialogRecord extends RecordPart {
   readonly sentRequestUri: string;
   /** Undefined unless the caller has `dialing`. */
   readonly numbers: CallNumbers | undefined;
-  /** Reason phrase of the callee's final response to that INVITE; '' if it is the usual one. */
+  /** Reason phrase of the callee's final response to the initial INVITE; '' if it is the standard phrase. */
   readonly reasonPhrase: string;
-  /** That INVITE was too large for a datagram, and has gone over TCP although its leg uses UDP. */
+  /** The initial INVITE to the callee was too large for a datagram, and has gone over TCP although its leg uses UDP. */
   readonly wasSentOverTcp: boolean;
   /** Name of the target that the route led to, '' for an endpoint of another call. */
   readonly target: string;
@@ -370,7 +378,7 @@ export interface DialogRecord extends RecordPart {
   /** What chose the target: the route, and the row or answer that decided; '' for none. */
   readonly chosenBy: string;
   readonly terms: CallTerms | undefined;
-  /** Those of the caller's INVITE that `cdr.headers` names. */
+  /** The headers of the caller's INVITE that the setting `cdr.headers` names. */
   readonly cdrHeaders: readonly KeptHeader[] | undefined;
   /** The addresses that have not taken the call, and whether the last INVITE is among them. */
   readonly attempts: readonly FailedAttempt[] | undefined;
@@ -399,12 +407,12 @@ export interface DialogRecord extends RecordPart {
   readonly subscription: Subscription | undefined;
   /** Set if a server has said whether it may be replaced, or its target replaces servers. */
   readonly replacement: Replacement | undefined;
-  /** The same for the caller's leg. Pods of 0.3 skip it, and so never take it for the callee's. */
+  /** Like `replacement`, for the caller's leg. Pods of 0.3 skip this field, and so never take it for the callee's. */
   readonly callerReplacement: Replacement | undefined;
   readonly transfer: Transfer | undefined;
   /** What the call had with the referrer, from the commit of its transfer until the remaining party has responded. */
   readonly beforeTransfer: Attachments | undefined;
-  /** Those that have no final response yet. */
+  /** The requests other than INVITE and UPDATE that have been passed on, and have no final response yet. */
   readonly passed: readonly PassedRequest[] | undefined;
   /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
   readonly clock: ClockReading | undefined;

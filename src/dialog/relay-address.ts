@@ -1,6 +1,6 @@
 import type { MediaSession, PeerAddress } from './record.ts';
 
-/** The control port of a media relay. A private address may be that of one relay in each site. */
+/** The control port of a media relay. The same private address may belong to another relay in each site. */
 export interface RelayAddress extends PeerAddress {
   readonly site?: string | undefined;
   /** The host name under which the config lists it. */

@@ -29,7 +29,7 @@ function isNamedToRecipient({ callId, toTag, fromTag }: Replaces, leg: Leg): boo
   return callId === leg.callId && toTag === leg.remoteTag && fromTag === leg.localTag;
 }
 
-/** The to-tag belongs to the recipient, for which the other endpoint knows the pod's tag. */
+/** Whether Replaces names the dialog as the referring endpoint knows it. Its to-tag is then the pod's tag on that leg. */
 function isNamedByOther({ callId, toTag, fromTag }: Replaces, leg: Leg): boolean {
   return callId === leg.callId && toTag === leg.localTag && fromTag === leg.remoteTag;
 }

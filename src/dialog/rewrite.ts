@@ -1,3 +1,6 @@
+// Applies the rewrite rules of routes, targets and services to whole messages: removes and sets headers, and picks the
+// rules for each address. `address-rewrite.ts` changes the single addresses.
+
 import type { Dialing } from '../common/phone-number.ts';
 import {
   H,
@@ -28,15 +31,15 @@ export interface Rewrite {
   readonly assertedIdentity?: AddressRewrite | undefined;
   readonly preferredIdentity?: AddressRewrite | undefined;
   readonly diversion?: AddressRewrite | undefined;
-  /** What holds for the headers that name the caller, as far as their own rules set nothing else. */
+  /** Default rules for all headers that name the caller. The rule for a single header overrides them field by field. */
   readonly identities?: AddressRewrite | undefined;
   /** With a `format`, how the sender and the target write numbers. */
   readonly sender?: Dialing | undefined;
   readonly receiver?: Dialing | undefined;
-  /** Names, or beginnings and an asterisk. */
+  /** Header names. A name that ends with an asterisk matches as a prefix. */
   readonly removeHeaders: readonly string[];
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
-  /** Set only in the request that has no dialog yet, so that copies of the record leave them out. A name may come several times. */
+  /** Headers that are set only in the initial request, and so are not replicated. A name may occur several times. */
   readonly firstHeaders?: readonly HeaderLine[] | undefined;
 }
 
@@ -74,7 +77,7 @@ export function withAddresses(
   return changed;
 }
 
-/** The filters of the rules in use. */
+/** Caches the `HeaderFilter` for each list of `removeHeaders` in use. */
 const filters = new WeakMap<readonly string[], HeaderFilter>();
 
 /** A URI after all rules for `which`, in order; undefined if one of them cannot be applied to it. */
@@ -82,7 +85,7 @@ export function rewriteUri(uri: string, rewrites: readonly Rewrite[], which: Rew
   return uriAfter(uri, rulesFor(which, rewrites), which);
 }
 
-/** The value of From or To after all rules for `which`. One that they cannot be applied to becomes anonymous. */
+/** The value of From or To after all rules for `which`. If a rule cannot be applied, the value becomes anonymous. */
 export function rewriteAddress(value: string, rewrites: readonly Rewrite[], which: Rewritten): string {
   if (rewrites.length === 0) return value;
   return addressAfter(value, rulesFor(which, rewrites), which) ?? `<${ANONYMOUS_URI}>`;
@@ -129,7 +132,7 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
   for (const [header, which] of IN_HEADERS) {
     const values = message.has(header) ? message.list(header) : createdIn(message, which, rewrites);
     const rules = values.length === 0 ? [] : rulesFor(which, rewrites);
-    // The history hides nothing that a rule would have replaced.
+    // History-Info and Referred-By keep a value that the rules cannot be applied to: no rule is meant to hide it.
     if (rules.length > 0)
       edit.setAll(
         header,
@@ -141,14 +144,14 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
 
 function setHeadersOf(edit: MessageEdit, message: SipMessage, rewrites: readonly Rewrite[]): void {
   for (const { firstHeaders, setHeaders } of rewrites) {
-    // A probe belongs to no call that could fill in a placeholder.
+    // A value that still has a placeholder is skipped. That happens in a probe, which has no call to fill it in.
     for (const { name, value } of setHeaders)
       if (!isOwnHeader(name) && (firstHeaders || !hasPlaceholder(value))) edit.setNamed(name, value);
     if (firstHeaders && message.toTag === '') setLines(edit, firstHeaders);
   }
 }
 
-/** These have no rules of their own. */
+/** Whether this is History-Info or Referred-By, which name other parties and have no rules of their own. */
 function isOfOthers(which: Rewritten): which is 'history' | 'referrer' {
   return which === 'history' || which === 'referrer';
 }
@@ -204,7 +207,7 @@ function ruleFor(which: Rewritten, rewrite: Rewrite): AddressRewrite | undefined
   const own = isOfOthers(which) || which === 'remoteParty' ? undefined : rewrite[which];
   const { identities } = rewrite;
   if (!identities || which === 'requestUri' || which === 'to') return own;
-  // These name other parties, whose numbers get only the same form.
+  // Referred-By, Diversion and History-Info name other parties, so their numbers are only reformatted, never replaced.
   const { domain, formatted, prefixes } = identities;
   if (which === 'referrer') return { domain, formatted, prefixes };
   const shared = which === 'diversion' || which === 'history' ? { formatted, prefixes } : identities;

@@ -3,7 +3,9 @@ import { replacementAt } from './either-leg.ts';
 import { asWantedBy } from './holds.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from './record.ts';
 
-/** SRTP, DTLS and ICE: a new server has neither the packet counters nor the handshakes of the old one. */
+/**
+ * Matches SDP with SRTP, DTLS or ICE. Such media cannot move: a new server lacks the old one's counters and handshakes.
+ */
 const BOUND_TO_SERVER = /^a=(?:crypto|fingerprint|ice-ufrag):/m;
 
 /** The offer for the next endpoint of a leg: what the present one has got last, with all codecs. Undefined if the media cannot move. */
@@ -14,7 +16,7 @@ export function offerForNewServer(record: DialogRecord, leg: LegIndex): string |
   return asOffer(withAudioFormats(asWantedBy(record, otherLeg(leg), sdpSent), formats));
 }
 
-/** Whether there is such an offer. */
+/** Whether the media of a leg can move to another endpoint. */
 export function canMediaMove(record: DialogRecord, leg: LegIndex): boolean {
   const { sdpReceived, sdpSent } = record.legs[leg];
   return sdpSent !== '' && isUsableAnswer(record, sdpReceived);

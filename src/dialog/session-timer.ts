@@ -119,7 +119,9 @@ function halfTimeMs({ intervalSeconds, refreshedAtMs }: SessionTimer): number {
   return refreshedAtMs + intervalSeconds * 500;
 }
 
-/** `requester` sent the request that this 2xx answers; it is the refresher unless the 2xx names the other party. */
+/**
+ * The session timer in a 2xx. `requester` sent the request, and is the refresher unless the 2xx names the other party.
+ */
 function sessionTimer(
   success: SipMessage,
   requester: SessionTimer['refresher'],

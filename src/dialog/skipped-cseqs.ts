@@ -1,6 +1,9 @@
 import type { EditableLeg, Leg } from './record.ts';
 
-/** More requests than an endpoint has pending at a time. The bits fit into a small integer of V8. */
+/**
+ * How far back skipped numbers are remembered. No endpoint has more requests pending, and the bits fit a V8 small
+ * integer.
+ */
 const WINDOW = 30;
 const ALL = 2 ** WINDOW - 1;
 

@@ -1,3 +1,6 @@
+// The binary encoding of a call's record, for standbys and the call file. Pods of other releases read it too, so the id
+// of a field never changes and is never reused.
+
 import { clockReading } from '../common/clock-reading.ts';
 import {
   bytes as binary,

@@ -13,7 +13,7 @@ import {
 } from '../sip/index.ts';
 import type { Leg } from './record.ts';
 
-/** The response to an INVITE or UPDATE for an endpoint that has left, as it would answer itself if it did not hold. */
+/** Answers an INVITE or UPDATE in place of an endpoint that has left, with that endpoint's last SDP minus any hold. */
 export function standInResponse(text: string, { sdpOriginal, sdpReceived }: Leg): SipMessage | undefined {
   const request = parseMessage(text);
   if (!(request instanceof SipMessage)) return undefined;

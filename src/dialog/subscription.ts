@@ -27,8 +27,8 @@ export function newSubscription(subscribe: SipMessage, nowMs: number): Subscript
 }
 
 /**
- * The first NOTIFY, or the 2xx to the SUBSCRIBE if that is sooner, creates the dialog (RFC 6665 §4.4.1). Later ones of other
- * notifiers belong to none. False for any other request.
+ * Creates the dialog of a subscription from the first NOTIFY, or from the 2xx to the SUBSCRIBE if that comes sooner
+ * (RFC 6665 §4.4.1). Later NOTIFYs of other notifiers belong to no dialog. Returns false for a request other than NOTIFY.
  */
 export function confirmSubscription(record: EditableRecord, message: SipMessage): boolean {
   const { isRequest } = message;

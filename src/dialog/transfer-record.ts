@@ -60,7 +60,7 @@ export interface Transfer extends RecordPart {
   readonly cseq: number;
   readonly referTo: string;
   readonly referredBy: string;
-  /** Those of the REFER that are for the new party. */
+  /** The headers of the REFER that are passed on to the new party. */
   readonly headers?: readonly KeptHeader[] | undefined;
   /** The response to the REFER, which a successor repeats. */
   readonly acceptance: string;

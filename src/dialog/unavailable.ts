@@ -4,8 +4,8 @@ const UNAVAILABLE = 503;
 const SERVER_ERROR = 500;
 
 /**
- * The status that the sender of a request gets for this one. A 503 is about the server that sends it: passed on, it would
- * keep the sender from using this pod for any request (RFC 3261 §16.7 step 6, §21.5.4).
+ * The status that is passed on in place of `status`: 503 becomes 500. A 503 is about the server that sends it: passed
+ * on, it would keep the sender from using this pod for any request (RFC 3261 §16.7 step 6, §21.5.4).
  */
 export function relayedStatus(status: number): number {
   return status === UNAVAILABLE ? SERVER_ERROR : status;

@@ -6,7 +6,7 @@ import { parseUri, phoneContexts, uriParam, userParams, withUser, type SipUri } 
 /** What a number is read from. */
 export type UserOfUri = Pick<SipUri, 'scheme' | 'text' | 'user'>;
 
-/** Receivers disagree on whether this is a digit (RFC 3966 §5.1.1) or a trunk prefix that is not dialled. */
+/** Matches `(0)`. Receivers disagree on whether it is a digit (RFC 3966 §5.1.1) or a trunk prefix that is not dialled. */
 const BRACKETED_ZERO = /(?:\(|%28)(?:0|%30)(?:\)|%29)/;
 
 /**

@@ -1,3 +1,5 @@
+// Decides whether a party withholds its identity from an endpoint outside the trust domain (RFC 3323, RFC 3325).
+
 import {
   H,
   headerParam,
@@ -18,7 +20,7 @@ import type { Rewrite } from './rewrite.ts';
 /** Headers with the identity of a caller, or of someone who diverted the call. */
 const IDENTITIES: readonly HeaderId[] = [H.PAssertedIdentity, H.RemotePartyId, H.Diversion];
 
-/** The history of a request is withheld by this in Privacy, or in the URI of an entry (RFC 7044 §10.1). */
+/** The privacy values that withhold History-Info, in the Privacy header or in the URI of an entry (RFC 7044 §10.1). */
 const HISTORY = ['history', 'header'];
 
 /** Each of these in Privacy withholds the sender's number (RFC 3323 §4.2, RFC 3325 §9.3). */
@@ -54,7 +56,7 @@ export function noteWithheld(
   return withheld;
 }
 
-/** The same for a message outside dialogs. A registrar has to know who registers. */
+/** Like `noteWithheld`, for a message outside dialogs. A REGISTER is exempt: the registrar has to know who registers. */
 export function withheldIn(
   message: SipMessage,
   hop: LegHop | undefined,
@@ -91,13 +93,13 @@ function withheldOf(
   return { addresses, hidesDetails: names(privacy, ['user']), rewrites };
 }
 
-/** All by which an endpoint is known. */
+/** All addresses that identify an endpoint. */
 export function addressesOf(party: Party): string[] {
   const lists = [party.assertedIdentity, party.remotePartyId, party.aliases];
   return [party.remote, party.remoteTarget, ...lists.flatMap((list) => splitList(list))];
 }
 
-/** All by which the sender of a message is known. */
+/** All addresses that identify the sender of a message. */
 export function addressesOfSender(message: SipMessage): string[] {
   return addressesOf(senderOf(message));
 }
@@ -118,7 +120,7 @@ function privacySetBy({ firstHeaders = [], setHeaders }: Rewrite): string[] {
   return lines.filter(([name]) => headerId(String(name)) === H.Privacy).map(([, value]) => value);
 }
 
-/** Endpoints that do not know Privacy say it in From or Remote-Party-ID. */
+/** Whether a party asks for anonymity in From or Remote-Party-ID, as endpoints do that do not know the Privacy header. */
 function isAnonymous({ remote, remotePartyId }: Party, privacy: string): boolean {
   return (
     splitList(remotePartyId).some((value) => /full|uri|^on/i.test(headerParam(value, 'privacy') ?? '')) ||
