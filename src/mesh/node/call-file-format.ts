@@ -23,9 +23,9 @@ const MAX_BLOCK_LENGTH = 4_194_304;
 /** The first bytes of a file. */
 export const HEADER: Buffer = Buffer.from([...Buffer.from(MAGIC), VERSION]);
 
-/** What was written at once. */
+/** The changes that were written to the file in one step. */
 export interface Block {
-  /** When, in ms since 1970. */
+  /** When the block was written, in ms since 1970. */
   wallMs: number;
   parts: SavedPart[];
 }
@@ -70,7 +70,10 @@ export class BlockReader {
     if (this.#hasHeader || this.#readHeader()) this.#readBlocks();
   }
 
-  /** The file has ended. A block whose length is damaged may look cut off, although others follow it. */
+  /**
+   * To be called at the end of the file. Looks for further blocks after one that only seems cut off, as its length is
+   * damaged.
+   */
   end(): void {
     while (this.#hasHeader && this.#pending.includes(this.#marker, 1)) {
       this.#skip();

@@ -47,7 +47,7 @@ export class CallFileStatus {
     this.#log.info('records restored from disk', { records, ageSeconds: Math.round(ageMs / 1000) });
   }
 
-  /** A problem that does not keep changes from being saved. Returns whether it was logged. */
+  /** Counts and logs a problem, without marking the file as failing. Returns whether it was logged. */
   problem(reason: CallFileProblem, details: object, event: string = EVENTS[reason]): boolean {
     this.#metrics.callFileErrors.inc({ reason });
     if (this.#logged.has(event)) return false;
@@ -56,7 +56,7 @@ export class CallFileStatus {
     return true;
   }
 
-  /** Changes are not saved until `saved` is called. */
+  /** Reports a problem that keeps changes from being saved. The file counts as failing until `saved` is called. */
   failing(reason: CallFileProblem, details: object, event?: string): void {
     if (this.problem(reason, details, event)) this.#isLogged = true;
     this.#trouble = event ?? EVENTS[reason];

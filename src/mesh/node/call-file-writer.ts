@@ -1,3 +1,7 @@
+// The call file is an append-only log of changes. To compact it, a snapshot is written step by step into a second file,
+// the draft, which also gets all new changes and finally replaces the file. If the disk is short of room, records of a
+// lower rank than `needed` are held back (protocol §6).
+
 import { NO_BYTES } from '../../common/codec-reader.ts';
 import type { Journal, SavedPart } from '../protocol/index.ts';
 import type { CallFileName, CallStore } from './call-file.ts';
@@ -38,21 +42,24 @@ export interface CallFileWriterParts {
 interface OpenFile {
   size: number;
   readonly heldBack: HeldBackRecords;
-  /** Whether it has got any since its snapshot began. */
+  /** Whether the file has got any changes since its snapshot began. */
   hasChanges: boolean;
 }
 
 /** Appends changes to the call file, and rewrites it in steps. Each step is one block, and steps do not overlap. */
 export class CallFileWriter {
   readonly #parts: CallFileWriterParts;
-  /** The file of a former process is not among them. */
+  /** The files that this process writes to. A file left by a former process is not among them. */
   readonly #files = new Map<CallFileName, OpenFile>();
   #snapshot: Iterator<SavedPart[], undefined> | undefined;
-  /** The size of its needed records so far. */
+  /** The size of the needed records that the running snapshot has written so far. */
   #snapshotBytes = 0;
-  /** The size of the last snapshot and of its needed records, and what the copies counted then. */
+  /** The size of the last snapshot and of its needed records, and the result of `#weight()` at that time. */
   #rewritten = { bytes: 0, neededBytes: 0, weight: 0 };
-  /** `forFiles`: the free space, with what the files take. */
+  /**
+   * The last measurement of the disk. `bytes` may be written before the next; `forFiles` is the free space plus both
+   * files.
+   */
   #room = { bytes: 0, forFiles: Infinity, atMs: -Infinity };
   #compactAtMs = -Infinity;
 
@@ -88,12 +95,12 @@ export class CallFileWriter {
     return mayTakeMore || file.size > Math.min(2 * liveBytes + SLACK_BYTES, (liveBytes + largest) / 2);
   }
 
-  /** Whether the file has a record whose changes were taken. */
+  /** Whether the file has a record, given that its changes were passed to `append`: true unless it is held back. */
   has(key: string): boolean {
     return this.#files.get('file')?.heldBack.has(key) === false;
   }
 
-  /** Lets the next rewrite for lacking records begin at once. */
+  /** Lifts the delay before the next rewrite that makes room for held-back records. */
   hurry(): void {
     this.#compactAtMs = -Infinity;
   }
@@ -104,12 +111,12 @@ export class CallFileWriter {
     if (file === undefined) return;
     file.hasChanges ||= changes.some(({ records, removed }) => records.length + removed.length > 0);
     const needed = file.heldBack.holdBack(changes);
-    // The draft gets the others last, when it is known how much room is left.
+    // The draft gets its held-back records at the end of the rewrite, when it is known how much room is left.
     const others = name === 'file' ? await this.#takeHeldBack(file) : [];
     await this.#write(name, file, this.#encode([...needed, ...others]));
   }
 
-  /** Appends a step of the records that the file lacks. Returns whether there was room for any. */
+  /** Appends one block of held-back records to the file. Returns whether there was room for any. */
   async catchUp(): Promise<boolean> {
     const { heldBack } = this;
     if (heldBack > 0) await this.append('file', []);
@@ -133,14 +140,14 @@ export class CallFileWriter {
     this.#room.atMs = -Infinity;
     if (name === 'file' || this.#snapshot === undefined) return;
     this.#snapshot = undefined;
-    // The next attempt needs at least as much room, and need not write all that to find out.
+    // Remembers the size that the failed draft has reached, so that the next attempt can check for room before writing.
     const share = this.#liveShare();
     const neededBytes = Math.max(this.#snapshotBytes, this.#rewritten.neededBytes * share);
     const bytes = Math.max(neededBytes, this.#rewritten.bytes * share);
     this.#rewritten = { bytes, neededBytes, weight: this.#weight() };
   }
 
-  /** The size with which a file leaves room for its draft. */
+  /** The largest size of a file that still leaves room for its draft. */
   get #largestBytes(): number {
     return Math.min(this.#parts.maxBytes, this.#room.forFiles / 2);
   }
@@ -180,7 +187,7 @@ export class CallFileWriter {
 
   async #commit(draft: OpenFile): Promise<void> {
     const { nowMs, store } = this.#parts;
-    // If this fails, it is not known which of the two is in place.
+    // Both files are forgotten first: if the commit fails, it is not known whether the old file or the draft is in place.
     this.#files.clear();
     this.#snapshot = undefined;
     await store.commit();
@@ -188,7 +195,7 @@ export class CallFileWriter {
     const neededBytes = this.#snapshotBytes;
     this.#rewritten = { bytes: neededBytes + draft.heldBack.takenBytes, neededBytes, weight: this.#weight() };
     this.#compactAtMs = nowMs() + Math.max(COMPACT_AFTER_MS, draft.size / COMPACT_BYTES_PER_MS);
-    // The file of a former process may have gone.
+    // The room is measured again, since the commit may have freed the file of a former process.
     this.#room.atMs = -Infinity;
   }
 
@@ -216,7 +223,7 @@ export class CallFileWriter {
     return this.fileBytes + (this.#files.get('draft')?.size ?? 0);
   }
 
-  /** 1, or less if there are fewer records than at the last snapshot. */
+  /** The estimated size of a new snapshot as a share of the last one, 1 at most. */
   #liveShare(): number {
     return Math.min(1, (this.#weight() + 1) / (this.#rewritten.weight + 1));
   }

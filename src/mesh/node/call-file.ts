@@ -9,7 +9,10 @@ const RESERVE_BYTES = 8_388_608;
 /** The file in use, and the draft that is to replace it. */
 export type CallFileName = 'file' | 'draft';
 
-/** Where a pod saves its copies. Calls do not overlap, so a disk that hangs blocks only one of Node's four threads for files. */
+/**
+ * Where a pod saves its copies. Its methods run one at a time, so a disk that hangs blocks only one of Node's four I/O
+ * threads.
+ */
 export interface CallStore {
   /** Passes on the content of the file, piece by piece; nothing if there is none. */
   read(take: (chunk: Uint8Array) => void): Promise<void>;

@@ -50,7 +50,10 @@ export class ControlKeys {
   }
 }
 
-/** Differs for each connection and pod, so a signature is of no use to the pod that receives it (RFC 5705). */
+/**
+ * The bytes to sign (RFC 5705). They differ for each connection and pod, so a pod cannot reuse a signature that it
+ * gets.
+ */
 function signedText(connection: TLSSocket, pod: string): Buffer {
   return connection.exportKeyingMaterial(BYTES, LABEL, Buffer.from(pod));
 }

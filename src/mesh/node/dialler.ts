@@ -51,7 +51,10 @@ export class Dialler {
     this.#dialAfter(closedByPeer ? 0 : this.#backOff.next(CHEAP_LIMIT_MS));
   }
 
-  /** The peer answers probes again. Attempts that have timed out while it stalled say nothing about the next one. */
+  /**
+   * The peer answers probes again. Resets the back-off, since timeouts during its stall say nothing about the next
+   * attempt.
+   */
   peerIsBack(): void {
     this.#backOff.reset();
     if (this.#hadStream) this.#dialAfter(0);

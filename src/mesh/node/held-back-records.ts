@@ -1,7 +1,9 @@
 import { NO_BYTES } from '../../common/codec-reader.ts';
 import type { SavedPart } from '../protocol/index.ts';
 
-/** A file has all records that are needed. Wanted ones are saved as far as there is room, and then spare ones. */
+/**
+ * The priority of a record on disk. `needed` records are always saved; `wanted` and then `spare` ones if there is room.
+ */
 export type DiskRank = 'needed' | 'wanted' | 'spare';
 
 /** Says how much a record matters on disk. */
@@ -22,7 +24,7 @@ interface HeldRecord {
   readonly record: SavedPart['records'][number];
 }
 
-/** The records that one file is yet to get, if it has room for them. Their bytes are those that the pod has anyway. */
+/** The records that one file is yet to get, if it has room for them. Their bytes are shared, not copied. */
 export class HeldBackRecords {
   /** Approximate size of all that `take` has returned. */
   takenBytes = 0;
@@ -56,7 +58,7 @@ export class HeldBackRecords {
     });
   }
 
-  /** Takes a step of those that fit, by rank. */
+  /** Removes and returns the held-back records that fit into the file, wanted ones first, about `STEP_BYTES` at most. */
   take(room: FileRoom): SavedPart[] {
     const parts = new Map<string, SavedPart>();
     let length = 0;

@@ -2,7 +2,7 @@ import { BoundedMap } from '../../common/bounded-map.ts';
 
 /** The alerts by which TLS rejects a pre-shared key: its secret, or its id (RFC 4279 §2). */
 const WRONG_KEY = /BAD_RECORD_MAC|DECRYPT_ERROR|UNKNOWN_PSK_IDENTITY/;
-/** A peer is dialled again within two seconds, so a failure that is this old has not been repeated, in ms. */
+/** How long a failure stays listed, in ms. A peer is dialled again within two seconds, which renews a lasting failure. */
 const LISTED_MS = 10_000;
 
 /** The peers that have rejected the key of this pod. Only connections that it has dialled count, so no stranger adds one. */

@@ -11,8 +11,8 @@ import { TlsRecords } from './tls-records.ts';
 /** Time limit for the TCP connection. The kernel of a stalled pod accepts it at once. */
 const CONNECT_TIMEOUT_MS = 2000;
 /**
- * Time limit from then to the peer's introduction. It is long, because pods that are short of CPU would otherwise use up their time on
- * handshakes that they give up.
+ * Time limit from the TCP connection to the peer's introduction. It is long, because pods that are short of CPU would
+ * otherwise use up their time on handshakes that they give up.
  */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Unsent bytes after which a peer counts as too slow; it has to resume on a new stream. */

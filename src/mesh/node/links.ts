@@ -157,7 +157,10 @@ export class Links {
     this.#open.get(pod)?.close('given-up');
   }
 
-  /** A pod counts as dead. If it has only stalled, it finds in its stream what was sent meanwhile; later that would be outdated. */
+  /**
+   * A pod counts as dead, so its stream is closed after `STALL_LIMIT_MS`. A pod that has only stalled can read until then
+   * what was sent meanwhile. Later, that would be outdated.
+   */
   peerIsSilent(pod: string): void {
     const link = this.#open.get(pod);
     clearTimeout(this.#givingUp.get(pod));

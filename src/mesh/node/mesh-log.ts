@@ -26,7 +26,10 @@ const REPEAT_AFTER_MS = 10_000;
 const MAX_REMEMBERED = 1000;
 /** For this long after a new roster, a lease may lapse because other voters have not adopted it yet (protocol §4). */
 const ADOPTION_MS = 2000;
-/** Lines about leases in `REPEAT_AFTER_MS`. A line for each of many shards would take the CPU time for lack of which they were lost. */
+/**
+ * Limit of log lines about leases in `REPEAT_AFTER_MS`. Leases are often lost for lack of CPU time, which logging would
+ * worsen.
+ */
 const MAX_LEASE_LINES = 100;
 
 /** Logs what happens in the mesh, and counts drops. */

@@ -39,7 +39,7 @@ export class MeshMetrics {
   sample(report: MeshReport, waitingBytes: number): void {
     const { members, shards } = report;
     const metrics = this.#metrics;
-    // Proxies are not in a roster of fixed voters, and an alert compares these numbers with a majority.
+    // With fixed voters, only the witnesses are counted, because an alert compares these numbers with a majority.
     const others = report.lists ? members.filter(({ role }) => role === 'witness') : members;
     const alive = others.filter((member) => member.alive).length;
     const isMember = !report.lists || others.length < report.roster.members;
@@ -66,7 +66,7 @@ export class MeshMetrics {
     this.#metrics.listedProxies.set({ state: 'dead' }, proxies.length - alive);
   }
 
-  /** A monitor may see only the pods of one site, so it cannot add up their shards. */
+  /** Each pod counts the unowned shards itself, since a monitor that sees only one site cannot add up the owned ones. */
   #sampleSites({ members, pod, shards, site, wantsRemoteCopies }: MeshReport): void {
     const { remoteCopies, shardsUnowned } = this.#metrics;
     const living = new Set(members.filter(({ alive }) => alive).map((member) => member.pod));

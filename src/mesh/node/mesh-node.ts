@@ -1,3 +1,6 @@
+// The I/O shell around the `Mesh` of the protocol. It feeds that state machine with what arrives from sockets, disk and
+// timer, and performs the effects that it returns.
+
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BoundedMap } from '../../common/bounded-map.ts';
@@ -31,7 +34,10 @@ import { SavedCalls } from './saved-calls.ts';
 import { VoterWriter } from './voter-writer.ts';
 
 const BOOT_ID_BYTES = 8;
-/** A node that stops waits for the last batches of changes, its own and those of others, so that no disk keeps a call that has ended. */
+/**
+ * How long a stopping node waits for the last changes, its own and those of other pods, so that no disk keeps an ended
+ * call.
+ */
 const LAST_BATCH_MS = 150;
 
 export type { ProgramEffect };
@@ -112,7 +118,7 @@ export class MeshNode {
     this.#tick();
   }
 
-  /** What the kernel has granted to the socket of the probes; only after `start`. */
+  /** The size of the receive buffer that the kernel has granted to the socket of the probes; only after `start`. */
   get receiveBuffer(): ReceiveBuffer {
     return this.#probes.receiveBuffer;
   }
@@ -212,7 +218,7 @@ export class MeshNode {
     });
   }
 
-  /** Takes the settings on which no lease depends. */
+  /** Applies changed settings to the running mesh. These are only the settings on which no lease depends. */
   tune(config: TunedConfig): void {
     this.#input(() => {
       this.#mesh.tune(tuningOf(config), this.#nowMs);

@@ -20,7 +20,7 @@ export class MeshTimer {
     clearTimeout(this.#timer);
     this.#atMs = atMs;
     if (atMs === Infinity) return;
-    // Node rounds a delay down, and the mesh would have to wake up a second time.
+    // The delay is rounded up. Node would round it down, and the mesh would have to wake up a second time.
     this.#timer = setTimeout(this.#due.bind(this), Math.max(0, Math.ceil(atMs - this.#nowMs())));
   }
 

@@ -7,7 +7,7 @@ import type { MeshAddress } from './links.ts';
 import type { MeshLog } from './mesh-log.ts';
 import type { ProbeSeal } from './probe-seal.ts';
 
-/** Holds the datagrams that arrive while this process is busy or paused. */
+/** Size of the socket's receive buffer, which holds the datagrams that arrive while this process is busy or paused. */
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
 export interface ProbesParts {
@@ -41,7 +41,7 @@ export class Probes {
     });
   }
 
-  /** What the kernel has granted; only for a bound socket. */
+  /** The size of the receive buffer that the kernel has granted; only for a bound socket. */
   get receiveBuffer(): ReceiveBuffer {
     return receiveBufferOf(this.#socket, RECEIVE_BUFFER_BYTES);
   }
@@ -68,7 +68,7 @@ export class Probes {
   send(pod: string, payload: Uint8Array, at?: MeshAddress): void {
     const stranger = this.#stranger?.pod === pod ? this.#stranger.at : undefined;
     const to = this.#parts.returnPaths?.get(pod) ?? this.#parts.peers.get(pod) ?? at ?? stranger;
-    // Node throws for port 0, and the list of a site brings its addresses to every process.
+    // Port 0 is skipped because Node throws for it, and one such address in a site's list would reach every process.
     if (to === undefined || to.port === 0 || this.#closed) return;
     this.#socket.send(
       this.#parts.seal.seal(pod, payload),

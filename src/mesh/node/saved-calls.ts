@@ -10,9 +10,14 @@ import type { RankOf } from './held-back-records.ts';
 
 /** How long changes wait for their write. With the write itself, this is less than the second that a crash may lose. */
 const SAVE_MS = 500;
-/** A step that is still running at this many turns of the timer is slow. Unlike a time, that does not count a pause of the process. */
+/**
+ * A step is slow if it still runs after this many turns of the timer. Turns are counted so that a pause of the process
+ * is not.
+ */
 const SLOW_TURNS = 3;
-/** While the disk is slow, more unsaved changes are forgotten, and a new file is written later. */
+/**
+ * If more unsaved changes than this pile up while the disk is slow, they are dropped, and a new file is written later.
+ */
 const MAX_BACKLOG = 100_000;
 /** The waits after failures double up to this. */
 const MAX_RETRY_MS = 4000;
@@ -22,11 +27,11 @@ const CLOSE_WAIT_MS = 5000;
 /** Where and whether a pod saves its copies. */
 export interface SavedCallsOptions {
   readonly store: CallStore;
-  /** At the start. If false, nothing is saved, and the file of a former process is removed. */
+  /** Whether saving is on at the start. If false, nothing is saved, and the file of a former process is removed. */
   readonly isEnabled: boolean;
   /** Limit of the file, and of its draft. */
   readonly maxBytes: number;
-  /** Without it, all records are needed. */
+  /** Ranks records for a disk that is short of room. By default, all records are `needed`. */
   readonly rankOf?: RankOf;
   readonly metrics: CallFileInstruments;
   readonly wallMs: () => number;
@@ -120,7 +125,7 @@ export class SavedCalls {
     return this.#isComplete && this.#journal.has(shard, key) && this.#writer.has(key);
   }
 
-  /** Returns whether there was a file. */
+  /** Loads the file of a former process into the mesh. Returns whether there was a file. */
   async #restore(): Promise<boolean> {
     const { store, wallMs } = this.#options;
     const restore = this.#mesh.restore();
@@ -265,7 +270,9 @@ export class SavedCalls {
     if (hasFile && heldBack === 0 && !this.#hasGap && this.#turns < SLOW_TURNS) this.#status.saved();
   }
 
-  /** A draft that fails does no harm while the file in use gets the changes. */
+  /**
+   * Awaits a write to the draft. If it fails while the file in use still gets the changes, only the draft is given up.
+   */
   async #forDraft(writing: Promise<void>): Promise<void> {
     try {
       await writing;
@@ -277,7 +284,10 @@ export class SavedCalls {
     }
   }
 
-  /** A file that misses changes would bring ended calls back, and the voter file may need its space. */
+  /**
+   * After a failed write, removes both files and tries again later. A file that misses changes would bring ended calls
+   * back, and the voter file may need its space.
+   */
   async #fail(error: unknown): Promise<void> {
     this.#status.failing(problemOf(error), { error: failureText(error) });
     this.#journal.stop();

@@ -2,7 +2,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { VoterStore } from './voter-store.ts';
 
 const TICK_MS = 1_000;
-/** How often a store that works is written without need, in ticks. One that has failed is tried at each tick. */
+/** Ticks between the test writes to a store that works. A store that has failed is tried at each tick. */
 const CHECK_TICKS = 5;
 /** An access that takes this long hangs. Ticks are counted instead of time, so that a pause of the process does not count. */
 const HUNG_TICKS = 10;
@@ -49,8 +49,8 @@ export class CheckedStore implements VoterStore {
   }
 
   /**
-   * Begins to write without need, and to call `announce` every second while there is trouble. The process must have the mesh's address
-   * by now, which shows that no other one uses the store.
+   * Begins the test writes, and begins to call `announce` every second while there is trouble. The process must have
+   * the mesh's address by now, which shows that no other one uses the store.
    */
   start(announce: () => void): void {
     this.#announce = announce;
@@ -106,7 +106,10 @@ export class CheckedStore implements VoterStore {
     });
   }
 
-  /** The first write decides alone. */
+  /**
+   * Takes the result of a write. The verdict changes after `IN_A_ROW` contrary results, or at once until a write has
+   * succeeded.
+   */
   #judge(trouble: string): void {
     const isContrary = (trouble === '') !== (this.#trouble === '');
     if (!isContrary || ++this.#contrary >= IN_A_ROW || !this.#hasWritten) this.#set(trouble);

@@ -2,7 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { VoterStore } from './voter-store.ts';
 
 const RETRY_MS = 1000;
-/** A disk that hangs must not keep a process from leaving the mesh. Nothing relies on a write that was not confirmed. */
+/**
+ * How long `close` waits, so that a hung disk cannot keep a process in the mesh. Nothing relies on an unconfirmed
+ * write.
+ */
 const CLOSE_MS = 3000;
 
 /** Callbacks of the writer. */

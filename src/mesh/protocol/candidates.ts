@@ -8,7 +8,10 @@ import type { LocalTurn, SiteWaits } from './site-waits.ts';
 export const HEARTBEAT_VALID_MS = 3000;
 /** Delay between two ranks (protocol §3). */
 const RANK_STEP_MS = 20;
-/** The same for a vacant shard in a large cluster. No call waits for it, and many rivals would keep all voters busy. */
+/**
+ * Delay between two ranks for a vacant shard in a large cluster. No call waits, and many rivals would keep all voters
+ * busy.
+ */
 const LARGE_VACANCY_STEP_MS = 1000;
 /** Delay before a pod claims a shard of which its copy is not in sync (protocol §3). */
 const STALE_COPY_MS = 2000;
@@ -25,7 +28,7 @@ const REMOTE_RANK = 1000;
 /** When a wait of protocol §11 ends, how much later than the standbys in sync the other pods claim. */
 const AFTER_WAIT_MS = { staleCopy: 600, noCopy: 1000 };
 
-/** What follows from the shards and the peers; it is asked for often while a shard has no owner. */
+/** A cache of the placement that follows from shards and peers. It is needed often while a shard has no owner. */
 interface Places {
   placementVersion: number;
   /** The proxies of this pod's site. */
@@ -148,7 +151,7 @@ export class Candidates {
   #vacancy(state: ShardState, why: string, notBeforeMs: number): Candidacy {
     const isPreferred = this.#currentPlaces().preferred.get(state.shard) === this.#core.pod;
     const order = this.#ringIndex(state.shard);
-    // Nobody grants anything before that, so the preferred pod's head start begins there.
+    // No voter grants anything for `suspectAfter` after its start, so the preferred pod's head start begins only then.
     const settledAtMs = this.#core.startedAtMs + this.#core.settings.suspectAfterMs;
     const sinceMs = Math.max(state.orphanSinceMs + VACANT_MS, settledAtMs, notBeforeMs);
     const rank = isPreferred ? NO_COPY_RANK : NO_COPY_RANK + 1 + order;

@@ -1,13 +1,13 @@
 import type { ShardState } from './shard-state.ts';
 
-/** Claims that may be in progress at first. Each one that wins makes room for one more, up to the most. */
+/** How many claims may be in progress at first. Each claim that wins makes room for one more, up to `MOST_WINDOW`. */
 const FIRST_WINDOW = 32;
 const MOST_WINDOW = 128;
 
 /** Bounds the claims in progress, so that a pod with many shards asks only as fast as the voters grant (protocol §3). */
 export class ClaimQueue {
   readonly #running = new Set<ShardState>();
-  /** In the order in which they became due. */
+  /** The shards whose claims wait for room, in the order in which they became due. */
   readonly #waiting = new Set<ShardState>();
   /** Claims to shards of other sites come last: while two sites are partitioned from each other, they fail again and again. */
   readonly #waitingRemote = new Set<ShardState>();

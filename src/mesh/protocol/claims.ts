@@ -1,3 +1,6 @@
+// The claimant's side of an election (protocol §3). An attempt begins with a pre-vote, which writes nothing, and goes on
+// to the real vote if a majority agrees. `candidates.ts` decides when this pod claims, and `voter.ts` answers claims.
+
 import { EPOCHS_PER_RESET } from '../../common/epoch.ts';
 import { VACANT_MS } from './candidates.ts';
 import { ClaimQueue } from './claim-queue.ts';
@@ -12,7 +15,10 @@ const ATTEMPT_BASE_MS = 300;
 const ATTEMPT_RTTS = 3;
 /** A request is repeated after one round trip plus this. A voter that lacked the evidence is asked again after this. */
 const REPEAT_MS = 20;
-/** If the claims in progress take more datagrams than this, each further one delays repeats. Those of a failover are urgent. */
+/**
+ * If the claims in progress need more than `above` datagrams, each further datagram delays repeated requests by `eachMs`.
+ * In a failover, a voter that lacked the evidence is asked again with the shorter `urgentEachMs`.
+ */
 const MANY_DATAGRAMS = { above: 4, eachMs: 25, urgentEachMs: 2 };
 /** Delay before the next request to a voter that cannot grant anything at the moment. */
 const SLOW_REPEAT_MS = 200;
@@ -157,7 +163,11 @@ export class Claims {
     return undefined;
   }
 
-  /** Turns for a vacant shard count from when a majority is heard, or all pods would claim it at once then. With sites, all waits do. */
+  /**
+   * The earliest time for a claim in a large cluster without sites; Infinity while no majority is heard. The wait for a
+   * vacant shard counts from when a majority is heard again, or else all pods would claim the shard at that moment. With
+   * sites, `SiteWaits` does this for all waits.
+   */
   #turnAmongMany({ orphanSinceMs }: ShardState, { dueAtMs, reason }: Candidacy): number {
     const { roster } = this.#parts;
     const living = roster.voters().filter((pod) => this.#core.peers.get(pod)?.reportedAlive === true);
@@ -371,7 +381,10 @@ function claimOf(state: ShardState, attempt: Attempt): Claim {
   return { shard: state.shard, epoch, reason, preVote, rank, attempt: number, owner: state.owner, ...terms };
 }
 
-/** The shard has turned out not to be vacant. Such a pre-vote would keep others waiting until it expires. */
+/**
+ * Whether a pre-vote is for a shard that has turned out not to be vacant. It would keep other claims waiting until it
+ * expires.
+ */
 function isPointless({ orphanSinceMs }: ShardState, { preVote, reason }: Attempt): boolean {
   return preVote && reason === 'vacant' && orphanSinceMs === Infinity;
 }

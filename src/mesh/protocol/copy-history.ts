@@ -7,7 +7,10 @@ export interface Point {
 /** Before all changes. */
 export const ORIGIN: Point = { epoch: 0, sequence: 0 };
 
-/** Interval of the samples. The older of two is at most twice as old, and so younger than any end that is forgotten. */
+/**
+ * How often `complete` is sampled. The older of the two samples that are kept is at most twice this old, and so is
+ * younger than any end that this pod forgets.
+ */
 const SAMPLE_MS = 240_000;
 
 /**
@@ -28,7 +31,10 @@ export class CopyHistory {
     return this.#complete;
   }
 
-  /** It never lies beyond `complete`, so a pod that makes another one drop its copy has a better one. */
+  /**
+   * The point up to which ends may have been forgotten. It never lies beyond `complete`, so a pod that makes another pod
+   * drop its copy always has a better copy.
+   */
   get forgotten(): Point {
     return isBefore(this.#complete, this.#forgotten) ? this.#complete : this.#forgotten;
   }

@@ -28,14 +28,14 @@ interface Copy {
 /** Result of a merge; `older` left the store unchanged. */
 export type MergeResult = 'older' | 'newer' | 'ended';
 
-/** Records that do not change still cause a write this often, in ms. */
+/** While a shard has records, the call file gets a write at least this often, in ms, even if none changes. */
 const SIGN_OF_LIFE_MS = 10_000;
 
 /** A pod's copies of one shard's records. An owner's program holds the bytes itself; a standby keeps them here. */
 export class CopyStore {
   readonly ended: EndedKeys = new EndedKeys();
   readonly history: CopyHistory = new CopyHistory();
-  /** Undefined while the copy is not saved to disk. */
+  /** The changes that the call file has yet to get; undefined while saving to disk is off. */
   unsaved: UnsavedChanges | undefined;
   readonly #copies = new Map<string, Copy>();
   readonly #digest = new SetDigest();
@@ -71,7 +71,7 @@ export class CopyStore {
     return copy && { key, epoch: copy.epoch, version: copy.version };
   }
 
-  /** Undefined if this pod's program holds the record, or nobody does. */
+  /** The stored bytes of a record; undefined if this pod's program holds the record, or if it is unknown. */
   bytes(key: string): Uint8Array | undefined {
     return this.#copies.get(key)?.bytes;
   }
@@ -146,7 +146,7 @@ export class CopyStore {
     const held = this.#copies.get(key);
     if (held === undefined) return false;
     this.#toggle(held);
-    // See `TransientMap`.
+    // The bytes are released explicitly, since V8 may keep a deleted entry alive for a while; see `TransientMap`.
     held.bytes = undefined;
     this.unsaved?.remove(key);
     return this.#copies.delete(key);

@@ -1,3 +1,6 @@
+// The state that all parts of the mesh share. A "run" is one pass of all timers over all shards. "Awake time" is a clock
+// that barely advances while this process is paused; the silence of peers is measured by it (protocol §2).
+
 import { encode } from '../../common/codec.ts';
 import { MAX_KNOWN_SHARDS } from '../../common/mesh-limits.ts';
 import type { MeshEffect, NoteCode } from './effects.ts';
@@ -17,7 +20,10 @@ const LATE = { byMs: 50, forMs: 1000, share: 0.5 };
 /** With lists, a guest that has stayed this long makes room for a new one, which may bring the list of a site. */
 const GUEST_TURN_MS = 3000;
 const LARGE_PEERS = 8;
-/** A run visits all shards. With more than a few, the next one waits, so that it serves many events at once (protocol §3). */
+/**
+ * The pause between two runs of the timers, each of which visits all shards. Beyond `freeShards`, it grows with the
+ * number of shards, up to `mostIntervals` probe intervals, so that one run serves many events at once (protocol §3).
+ */
 const RUN_PAUSE = { freeShards: 64, shardsPerMs: 8, mostIntervals: 0.5 };
 
 /** State that all parts of the mesh share: time, effects, peers and shards. */
@@ -41,7 +47,7 @@ export class MeshCore {
   /** Time for which this process was awake. A pause barely counts, so that peers do not seem silent after it. */
   awakeMs = 0;
   #lateAtMs = -Infinity;
-  /** Before the first run, no timer can be late. */
+  /** Whether a run has begun yet. Before the first one, no timer can be late. */
   #hasRun = false;
   /** When `tick` is due next. */
   wakeAtMs: number;
@@ -105,7 +111,7 @@ export class MeshCore {
     if (this.#hasRun && nowMs - this.runAtMs > LATE.byMs) this.#lateAtMs = nowMs;
     this.awakeMs += nowMs - this.#lateAtMs < LATE.forMs ? countedMs * LATE.share : countedMs;
     this.nowMs = nowMs;
-    // A busy process is late, too, but not by that much.
+    // Only a delay of more than a probe interval counts as a pause. A process that is merely busy is less late.
     if (nowMs - this.runAtMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
     return stepMs;
   }
@@ -125,7 +131,7 @@ export class MeshCore {
     return Math.max(this.wakeAtMs, this.restsUntilMs);
   }
 
-  /** Begins a run over all shards, whose parts ask for the next one. */
+  /** Begins a run over all shards. During the run, the parts of the mesh schedule the next one with `wakeAt`. */
   beginRun(): void {
     this.#hasRun = true;
     const { freeShards, mostIntervals, shardsPerMs } = RUN_PAUSE;

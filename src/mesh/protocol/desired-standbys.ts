@@ -12,7 +12,7 @@ export class DesiredStandbys {
   readonly #evidence: Evidence;
   readonly #directory: Directory;
   readonly #chosen = new Map<Tenure, readonly string[]>();
-  /** What these choices were based on. */
+  /** The state of the cluster on which the choices in `#chosen` are based. */
   #inputs: readonly unknown[] = [];
   #successors: Successors;
   /** Number of shards that this pod owns. */
@@ -60,7 +60,7 @@ export class DesiredStandbys {
 
   /**
    * Chooses standbys, preferring those of the placement, then current ones, then pods that have copies. Among equals, the pod that would
-   * take over the fewest shards of this one comes first, so that all survivors share the work of a takeover.
+   * take over the fewest shards from this pod comes first, so that all survivors share the work of a takeover.
    */
   #choose(state: ShardState, tenure: Tenure): string[] {
     const before = tenure.standbys.filter((pod) => this.#evidence.alive(pod));
@@ -95,7 +95,10 @@ export class DesiredStandbys {
     return chooseAcrossSites(own, { local, remote }, this.#core.settings).map(({ pod }) => pod);
   }
 
-  /** Puts the pods of other sites last that have their share already. With one remote copy, no change of the order could even that out. */
+  /**
+   * Sorts remote pods last if they would already take over their share of this pod's shards. With a single remote copy,
+   * reordering the chosen standbys could not even out the load.
+   */
   #spread(remote: readonly StandbyCandidate[], shares: Tally): StandbyCandidate[] {
     const isFull = ({ pod }: StandbyCandidate): number =>
       Number(shares.countOf(pod) >= this.#owned / remote.length);

@@ -67,7 +67,10 @@ export class Dispatch {
     return undefined;
   }
 
-  /** Flow control and expiry belong to the stream, so they also count frames that are ignored. Returns whether the frame is expired. */
+  /**
+   * Counts a frame for the stream's flow control and expiry, even if the frame is then ignored. Returns whether it is
+   * expired.
+   */
   #count(peer: Peer, kind: Message['kind'] | undefined): boolean {
     if (kind === 'inventory' || kind === 'records') {
       this.#core.sendFrame(peer, { kind: 'bulkRead' });

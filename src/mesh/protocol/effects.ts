@@ -23,7 +23,10 @@ export interface TakenOver {
   reason: ClaimReason;
   /** The former owner, which is this process itself for `renew`; undefined at first placement. */
   previous: Owner | undefined;
-  /** Whether this pod's copy was in sync when it claimed the shard; if not, CSeqs skip another 1,000,000 (protocol §8). Never after the death of an owner in another site. */
+  /**
+   * Whether this pod's copy was in sync when it claimed the shard; if not, CSeqs skip another 1,000,000 (protocol §8).
+   * It is always false after the death of an owner in another site.
+   */
   inSync: boolean;
   /** For how long no owner is known to have acted for the shard, in ms; Infinity if this pod had no copy. */
   unattendedMs: number;
@@ -89,7 +92,10 @@ export type MeshEffect =
   /** The number of standbys in sync of an owned shard; with 0, nothing should wait for an acknowledgement. */
   | { kind: 'standbys'; shard: string; inSync: number }
   | RemoteCopies
-  /** Another pod's program sent these bytes. If they are expired, that pod is told so. */
+  /**
+   * Another pod's program sent these bytes. `isExpired`: they were stuck, and the sender is told that they have
+   * expired.
+   */
   | { kind: 'payload'; from: string; bytes: Uint8Array; isExpired?: true }
   /** A peer has declared these frames of the present stream expired, because they are stuck. */
   | { kind: 'expired'; pod: string; frames: FrameRange }

@@ -4,7 +4,7 @@ import { Bits, bucketOf, BUCKETS } from './digest.ts';
 export const REMEMBER_ENDS_MS = 600_000;
 /** How long the calls of a silent site may be alive there, as far as other sites wait for them, in ms (protocol §11). */
 export const LONGEST_OUTAGE_MS = 7_200_000;
-/** The ends of this period are forgotten together. */
+/** Time is cut into periods of this length, and all ends of one period are forgotten together. */
 const PERIOD_MS = 60_000;
 /** Ends that expire within this time of each other are forgotten together, too: delays on the network make their times differ. */
 const TOLERANCE_MS = 5_000;
@@ -125,7 +125,7 @@ export class EndedKeys {
     view.setUint16(at + 8, encodeTicks(this.#ticksLeft(slot, nowMs)));
   }
 
-  /** Rounded down, so that pods do not keep an end alive by exchanging it. */
+  /** The time until an end is forgotten. It is rounded down, so that pods do not keep an end alive by exchanging it. */
   #ticksLeft(slot: number, nowMs: number): number {
     return Math.max(0, (this.#expiries[slot] ?? 0) - Math.ceil(nowMs / TICK_MS));
   }

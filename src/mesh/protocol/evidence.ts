@@ -55,7 +55,10 @@ export class Evidence {
     return this.#deafFor(deafSinceAwakeMs) >= DEAF_SHARE * this.#core.settings.suspectAfterMs;
   }
 
-  /** A former peer may have had its lease renewed until it was removed. */
+  /**
+   * A removed peer counts as dead only `suspectAfter` after its removal, since its lease may have been renewed until
+   * then.
+   */
   #formerPeerDeath(pod: string): string | undefined {
     const sinceMs = this.#core.awakeMs - this.#core.removedAtAwakeMs(pod);
     return sinceMs >= this.#core.settings.suspectAfterMs ? `${pod} is not a member` : undefined;
@@ -114,7 +117,10 @@ export class Evidence {
     return answering < majority && running >= majority;
   }
 
-  /** The silent, deaf or stuck proxies that are members or have been heard once. One that is back counts until the program has been told. */
+  /**
+   * The silent, deaf or stuck proxies that are members or have been heard once. A proxy that is back counts until that
+   * is reported.
+   */
   silentProxies(isMember: (pod: string) => boolean): string[] {
     return [...this.#core.peers.values()]
       .filter(({ boot, pod, role }) => role === 'proxy' && (boot !== '' || isMember(pod)))
@@ -147,7 +153,10 @@ export class Evidence {
   }
 }
 
-/** Whether the peer's current process has replaced that one: it was seen earlier, or was an owner before the current one answered. */
+/**
+ * Whether the process `boot` is older than the peer's current process: it is among the peer's former boots, or it was
+ * known as an owner before the current process answered.
+ */
 function isOlder(boot: string, peer: Peer, knownAtMs: number): boolean {
   return peer.boot !== '' && (peer.oldBoots.has(boot) || peer.confirmedAtMs > knownAtMs);
 }

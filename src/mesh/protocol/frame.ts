@@ -68,7 +68,7 @@ export class FrameDecoder {
       at = end;
     }
     if (at > 0) {
-      // Delivered messages may still refer to the buffer.
+      // The buffer is not reused, since delivered messages may still refer to it.
       this.#pending = NO_BYTES;
       this.#pendingLength = 0;
     }

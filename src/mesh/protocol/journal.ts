@@ -10,7 +10,10 @@ const STEP_BYTES = 262_144;
 /** Approximate size of an entry besides its key and bytes. */
 const ENTRY_BYTES = 12;
 const ENDS_PER_PART = 8192;
-/** Encoded records are views that keep large buffers alive, so they are kept only while the disk keeps up. */
+/**
+ * Encoded records are cached only while no unsaved change is older than this: they are views that keep large buffers
+ * alive.
+ */
 const KEEP_BYTES_MS = 1000;
 
 /** Turns the copies of this pod, and their changes, into parts for its disk (protocol §6). The caller decides when to take them. */
@@ -114,7 +117,7 @@ export class Journal {
         if (step.isFull) yield step.take();
       }
       for (const key of store.keys()) {
-        // The removal of a record that counts as new would not be saved, so it must come with the changes.
+        // A record that counts as new is left to `takeChanges`. If it were saved here, its removal would not be.
         if (store.unsaved?.records.get(key)?.isNew !== true) step.addRecord(state, key, undefined);
         if (step.isFull) yield step.take();
       }

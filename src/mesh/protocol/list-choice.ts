@@ -27,7 +27,9 @@ export class ListChoice {
     this.#parts = parts;
   }
 
-  /** `held` is in force; `own` comes from this pod's operator, if the site is its own. */
+  /**
+   * Finds the lists that are better than `held`, the one in force. `own` is from this pod's operator, for its own site.
+   */
   choose(site: string, held: SiteList | undefined, own: SiteList | undefined): Choice {
     const offers = this.#parts.exchange.offers(site);
     const heard = new Set(offers.filter(({ isHeard }) => isHeard).map(({ list }) => list.origin));
@@ -49,7 +51,10 @@ export class ListChoice {
     return this.#hasFollower(list, ({ pod }) => this.#parts.evidence.alive(pod));
   }
 
-  /** A site stays with its origin until nobody hears any of its pods. */
+  /**
+   * Chooses the origin, that is, the SipCluster, whose lists count. A site keeps its origin until nobody hears any of
+   * its pods.
+   */
   #originAmong(
     offers: readonly ListOffer[],
     held: SiteList | undefined,
@@ -62,7 +67,10 @@ export class ListChoice {
     return living ?? (held ?? offers[0]?.list)?.origin;
   }
 
-  /** A pod that offers another origin has been adopted by a new SipCluster, and no longer counts for this list. */
+  /**
+   * Whether the list names this pod, or a peer that passes `counts`. A peer that offers another origin has been adopted
+   * by a new SipCluster, and is left out.
+   */
   #hasFollower(list: SiteList, counts: (peer: Peer) => boolean): boolean {
     const { core, exchange } = this.#parts;
     if (namesPod(list, core.pod)) return true;

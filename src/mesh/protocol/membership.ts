@@ -10,11 +10,16 @@ import type { Prober } from './prober.ts';
 const REFUSED_AFTER_CLOSE_MS = 1000;
 /** Minimum interval between two owner tables sent to a peer whose digest differs. */
 const TABLE_INTERVAL_MS = 200;
-/** The interval is longer if the tables for all peers would have more owners than this per ms. */
+/**
+ * Limits the rate of owner tables: the interval grows so that all peers together get at most this many entries per ms.
+ */
 const TABLE_OWNERS_PER_MS = 1;
 /** Weight of a new sample in the moving average of round trip times. */
 const RTT_WEIGHT = 0.125;
-/** Refusals in one response that name the owner, so that it stays small. The tables name the others. */
+/**
+ * At most this many refused leases in a response name the owner, so that it stays small. The owner tables name the
+ * rest.
+ */
 const MAX_NAMED_OWNERS = 12;
 const MAX_OLD_BOOTS = 16;
 
@@ -52,7 +57,7 @@ export class Membership {
     if (peer.oldBoots.has(message.boot)) return;
     const { ownership, prober } = this.#parts;
     if (this.isOutOfTouch(peer)) {
-      // After a full cut, each side waits for an answer of the other.
+      // The peer is probed at once, since after a full partition each side waits for an answer from the other.
       prober.probeSoon(peer);
       this.answerStranger(peer.pod, message);
       return;
@@ -93,7 +98,7 @@ export class Membership {
       if (peer.boot !== '' && sentAtMs <= peer.bootSinceMs) return;
       this.#adoptBoot(peer, message.boot);
     }
-    // The first guess of the round trip is that of a LAN.
+    // The initial round trip time assumes a LAN, so the first sample from another site replaces it.
     const weight = peer.confirmedAtMs === -Infinity && this.#core.isRemote(peer.pod) ? 1 : RTT_WEIGHT;
     peer.confirmedAtMs = Math.max(peer.confirmedAtMs, sentAtMs);
     this.#parts.prober.answered(peer, probe);
@@ -102,7 +107,7 @@ export class Membership {
     this.#recordContact(peer, message);
     const { roster, ownership } = this.#parts;
     const isVoter = message.roster === roster.number && roster.isVoter(peer.pod, message.voterId);
-    // Sites are configured apart, so a voter may call this pod dead sooner than its own settings say.
+    // The lease is cut to the voter's limit: sites are configured separately, so it may call this pod dead sooner.
     peer.maxLeaseMs = message.maxLeaseMs ?? Infinity;
     const fromMs = sentAtMs - Math.max(0, this.#core.settings.isolationAfterMs - peer.maxLeaseMs);
     ownership.receiveLeaseAnswers(peer, fromMs, isVoter && !roster.conflictsWith(peer), message.leases);
@@ -116,7 +121,7 @@ export class Membership {
     if (peer.link !== undefined) peer.link.greeted = true;
   }
 
-  /** `how`: whether the peer closed the stream. */
+  /** Notes the end of a stream. `how` is `remote` if the peer closed it. */
   streamClosed(peer: Peer, how: 'remote' | 'error'): void {
     peer.link = undefined;
     peer.closedAtMs = how === 'remote' ? this.#core.nowMs : -Infinity;

@@ -54,7 +54,7 @@ export class Mesh {
   readonly #dispatch: Dispatch;
   /** Shards with changes that have not been sent yet. */
   readonly #dirty = new Set<ShardState>();
-  /** When the first of them are due. */
+  /** When the first unsent changes are due. */
   #flushAtMs = Infinity;
   #rosterNumber: number;
 
@@ -328,7 +328,7 @@ export class Mesh {
 
   /** Returns what the caller must do now, in this order. */
   takeEffects(): MeshEffect[] {
-    // Leases must not outlive their roster, so this cannot wait for the next run.
+    // A new roster clears the leases here, and not in the next run, because leases must not outlive their roster.
     if (this.#parts.roster.number !== this.#rosterNumber) {
       this.#rosterNumber = this.#parts.roster.number;
       this.#parts.ownership.rosterChanged();

@@ -1,3 +1,6 @@
+// The wire format of the mesh: each message and each field has a number. Pods of different releases share a mesh, so
+// these numbers never change.
+
 import { NO_BYTES } from '../../common/codec-reader.ts';
 import {
   bytes,

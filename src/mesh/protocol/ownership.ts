@@ -1,3 +1,6 @@
+// Who owns each shard, as far as this pod knows, and the life of this pod's own ownership: it gathers the other copies,
+// becomes active under a lease, and ends when a higher epoch appears. As a voter, it also renews other owners' leases.
+
 import { MAX_EPOCH, resetsOf } from '../../common/epoch.ts';
 import type { MeshCore } from './core.ts';
 import { hashText } from './digest.ts';
@@ -12,7 +15,10 @@ import type { VoterMemory } from './voter-memory.ts';
 
 /** How long a new owner waits for the copies of a living pod (protocol §3). */
 const GATHER_TIMEOUT_MS = 2000;
-/** How long it waits after a restart for pods that have not started yet, if the newest copies may all be on their disks (protocol §6). */
+/**
+ * How long a new owner waits after a restart for pods that have not started yet, if the newest copies may all be on
+ * their disks (protocol §6).
+ */
 const ABSENT_PODS_MS = 15_000;
 /** Interval of the extra probes with which a new owner obtains its first lease. */
 const FIRST_LEASE_PROBE_MS = 30;
@@ -70,8 +76,8 @@ export class Ownership {
   }
 
   /**
-   * Whether to treat a third site's word of a newer owner as lost. While this site hears no pod of that owner's, its own
-   * former owner is the only pod through which its calls still work (protocol §11).
+   * Whether to ignore it when a third site reports a newer owner. While this site hears no pod of the new owner's site,
+   * the former owner here is the only pod through which the calls of this site still work (protocol §11).
    */
   ignores(state: ShardState, owner: Owner | undefined, from: Peer): boolean {
     const core = this.#core;
@@ -134,7 +140,7 @@ export class Ownership {
   /** Activates the shard once the copies are there and the lease is held; returns whether the lease is held. */
   #advance(state: ShardState, tenure: Tenure): boolean {
     const gathered = tenure.phase !== 'gathering' || this.#gather(state, tenure);
-    // Its end need not be waited for: the probes that could renew it are repeated by then.
+    // No wake-up is set for the end of the lease: the probes that could renew it are repeated before then.
     const held = this.leaseUntil(state, tenure) > this.#core.nowMs;
     if (tenure.phase !== 'gathering') return held;
     if (!held) this.#probeForLease();
@@ -181,7 +187,7 @@ export class Ownership {
   /** Records that the owner has asked for its lease. */
   #recordProbe(state: ShardState, deaf: boolean): void {
     state.leaseAskedAtMs = this.#core.nowMs;
-    // In a site that is partitioned, everyone is deaf.
+    // A voter without a majority ignores the report of deafness, since in a partitioned site every owner is deaf.
     if (!deaf || this.#parts.waits.watchMajority() === Infinity) state.deafSinceAwakeMs = Infinity;
     else if (state.deafSinceAwakeMs === Infinity) state.deafSinceAwakeMs = this.#core.awakeMs;
   }
@@ -203,7 +209,10 @@ export class Ownership {
     }
   }
 
-  /** This site may have to claim the shard of an owner that is dead. */
+  /**
+   * Whether to use a lease answer. One that calls the newer owner dead always counts: this site may have to claim the
+   * shard.
+   */
   #heeds(state: ShardState, { isOwnerDead, owner }: LeaseAnswer, from: Peer): boolean {
     return isOwnerDead === true || !this.ignores(state, owner, from);
   }
@@ -227,7 +236,7 @@ export class Ownership {
     this.#scheduleRenewal(tenure);
   }
 
-  /** During a handover, a higher grant is the receiver's. */
+  /** Schedules the claim of a new epoch, except during a handover, where a higher grant belongs to the receiver. */
   #scheduleRenewal(tenure: Tenure): void {
     if (tenure.renewAtMs < Infinity || tenure.phase === 'paused') return;
     tenure.renewAtMs = this.#core.nowMs + RENEW_MS * (1 + 2 * this.#core.random());
@@ -265,7 +274,7 @@ export class Ownership {
     this.probeNow = true;
   }
 
-  /** Tells the owner of a copy that it does not know of. Otherwise, no end would reach that copy. */
+  /** Tells the shard's owner that this pod has a copy. Otherwise, the ends of records would never reach that copy. */
   announceCopy({ owner }: ShardState): void {
     if (owner) this.#newOwners.add(owner.pod);
     this.#core.wakeAt(this.#core.nowMs);

@@ -49,7 +49,7 @@ export class Peer {
   heardAtAwakeMs: number;
   /** Awake time of the first probe since its last answer; Infinity if there is none. */
   askedAtAwakeMs = Infinity;
-  /** Awake time at which it answered again, after it had been heard without answering. */
+  /** Awake time at which the peer answered again, after it had been heard without answering. */
   deafUntilAwakeMs = -Infinity;
   /** When the peer closed its stream; -Infinity if it did not, or if there is a new stream. */
   closedAtMs = -Infinity;
@@ -68,7 +68,7 @@ export class Peer {
   /** The shards for which the latest probes are not answered yet. */
   unansweredShards = new Set<string>();
   probedAtMs = -Infinity;
-  /** When it was last sent several probes at once. */
+  /** When the peer was last sent several probes at once. */
   batchAtMs = -Infinity;
   /** When to probe again if there is no response; Infinity if there is one, or if the peer is dead. */
   repeatAtMs = Infinity;

@@ -12,7 +12,7 @@ const MAX_SPARED_MS = 8000;
 export class ProbeRing {
   readonly #core: MeshCore;
   readonly #parts: ShardParts;
-  /** Only peers that have answered a later probe may be spared. */
+  /** When something last changed that all peers must learn. Only peers that have answered a later probe may be spared. */
   #changedAtMs = -Infinity;
   #tableDigest = 0;
 
@@ -29,7 +29,7 @@ export class ProbeRing {
   /** The peers that a round can leave out. A pod without shards needs no majority, so it probes the same half whoever answers. */
   spared(needsLease: boolean): Set<Peer> {
     const { ownership } = this.#parts;
-    // Only the answer to a later probe proves that a new owner is a former process of its pod.
+    // After a change of owners, all peers are probed: only a later answer can prove that an owner has since restarted.
     if (ownership.tableDigest !== this.#tableDigest) this.includeAll();
     this.#tableDigest = ownership.tableDigest;
     const sinceMs = Math.max(this.#changedAtMs, this.#core.nowMs - MAX_SPARED_MS);
@@ -47,7 +47,10 @@ export class ProbeRing {
       .slice(roster.majority - 1);
   }
 
-  /** The ring is one of proxies then. Each of them probes all voters, which therefore need not probe them. */
+  /**
+   * The peers that can be spared if the voters are fixed. The ring then consists of the proxies. Each proxy probes all
+   * voters, so a voter need not probe any proxy.
+   */
   #besideFixedVoters(): Peer[] {
     const { peers, pod, role } = this.#core;
     const proxies = [...peers.values()].filter((peer) => peer.role === 'proxy');

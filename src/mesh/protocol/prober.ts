@@ -1,3 +1,7 @@
+// Schedules the probes that show who is alive and that ask for leases (protocol §2). A round probes all peers at once,
+// and unanswered probes are repeated before the next round. To save CPU time, a pod without records ("at rest") probes
+// less often, and in a large cluster a round may leave out ("spare") some peers.
+
 import type { MeshCore } from './core.ts';
 import type { OwnedShard, Probe } from './message.ts';
 import type { ShardParts } from './ownership.ts';
@@ -8,22 +12,29 @@ import { ProbeRing } from './probe-ring.ts';
 const REPEAT_SHARE = 0.2;
 /** Without records to protect, pods probe each other at this many times the usual interval (protocol §2). */
 const REST_FACTOR = 2;
-/** They do not while a probe was left unanswered less than this ago, since a machine may be short of CPU time. */
+/** Probing does not slow down for this long after an unanswered probe, since a machine may be short of CPU time. */
 const REST_AFTER_MS = 30_000;
 /** In a large cluster, a probe is repeated after this share of the interval at the earliest. */
 const LARGE_REPEAT_SHARE = 0.5;
-/** It counts as short of CPU time if no majority has answered a probe of the last so many intervals. A lease lasts 3.3. */
+/** A large cluster counts as short of CPU time if no majority has answered for this many intervals. A lease lasts 3.3. */
 const LATE_MAJORITY_INTERVALS = 2.75;
 /** With many peers or shards, a pod joins the round of a peer only after this share of its own interval. */
 const HEAVY_JOIN_SHARE = 0.75;
 /** A peer that was left out of a round is probed when it has been silent for this many intervals. */
 const WATCH_INTERVALS = 3;
-/** Unanswered probes that are remembered for each peer, besides those of the last rounds. */
+/**
+ * How many unanswered probes are remembered for each peer, in addition to those of the last `REMEMBERED_ROUNDS` rounds.
+ */
 const MAX_OUTSTANDING = 32;
 const REMEMBERED_ROUNDS = 4;
-/** Room for the shards in a response that fits into one packet, and what each takes besides its name. */
+/**
+ * `all`: the bytes for leases in a response that fits into one packet. `each`: the bytes of a lease besides the shard's
+ * name.
+ */
 const LEASE_BYTES = { all: 1000, each: 16 };
-/** An extra round delays the next extra one: by this for each peer and each dozen shards, except for the first few. */
+/**
+ * The pause after an extra round of probes: `eachMs` for each peer and each dozen shards, except for the first `free`.
+ */
 const EXTRA_ROUND_PAUSE = { eachMs: 8, shards: 12, free: 8 };
 /** Lost members are probed this often, for this long after the last change of the roster. */
 const LOST_PROBE_MS = 1000;
@@ -169,13 +180,16 @@ export class Prober {
     this.#noteUnconfirmed(due, owned);
     for (const peer of due) {
       const open = owned.filter(({ shard }) => peer.unansweredShards.has(shard));
-      // If a later probe has been answered, those of the batch are lost.
+      // If a probe after the last batch has been answered, the open probes of that batch are lost, so all are repeated.
       this.#probe(peer, partsOf(open.length > 0 ? open : owned), peer.confirmedAtMs > peer.batchAtMs);
     }
     for (const peer of others) this.#probe(peer, partsOf(owned), true);
   }
 
-  /** Ends the rest if answers are missing. Among many peers, one is often late, so only the majority for a lease counts there. */
+  /**
+   * Ends the slow probing at rest if answers are missing. In a large cluster, some peer is often late, so only a late
+   * majority counts there.
+   */
   #noteUnconfirmed(peers: readonly Peer[], owned: readonly OwnedShard[]): void {
     const { nowMs } = this.#core;
     if (!peers.some((peer) => this.#isUnconfirmed(peer))) return;
@@ -209,7 +223,10 @@ export class Prober {
     for (const part of hasCaughtUp ? parts : parts.slice(0, 1)) this.#send(peer, part);
   }
 
-  /** With many peers or shards, pods that repeat their probes faster than they are answered would never catch up. */
+  /**
+   * When to repeat a probe that stays unanswered. With many peers or shards, the delay grows with the round trip, since
+   * pods that repeat their probes faster than they are answered would never catch up.
+   */
   #repeatAfterMs(peer: Peer): number {
     const { probeIntervalMs } = this.#core.settings;
     const isCalm = !this.#isUnconfirmed(peer) && (this.#core.isLarge ? this.#hasRecords : !this.#isAtRest);

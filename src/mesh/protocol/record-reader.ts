@@ -49,7 +49,7 @@ export function readChunk(core: MeshCore, state: ShardState, keys: string[]): Re
   }
   keys.splice(0, taken);
   if (keys.length === 0 || items.every(({ ended }) => ended)) return items;
-  // No end overtakes a record that takes its place, as a CDR takes that of its call.
+  // Ends move to a later chunk, so that the end of a call never overtakes a record that replaces it, such as its CDR.
   for (const { ended, key } of items) if (ended) keys.push(key);
   return items.filter(({ ended }) => !ended);
 }

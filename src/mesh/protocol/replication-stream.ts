@@ -1,3 +1,7 @@
+// The owner's side of replication (protocol §6): it keeps the list of each shard's standbys, sends them changes in
+// batches, takes their acknowledgements, and sends heartbeats. A standby that is new or has fallen behind is brought up
+// to date by a comparison, in `repair.ts`.
+
 import { HEARTBEAT_VALID_MS } from './candidates.ts';
 import type { MeshCore } from './core.ts';
 import type { DesiredStandbys } from './desired-standbys.ts';
@@ -188,7 +192,8 @@ export class ReplicationStreams {
   #retireCopies(state: ShardState, tenure: Tenure): void {
     const { settings, site } = this.#core;
     const hasSites = site !== '';
-    // With sites, no count says that a remote copy is spare: the list does, if the holder could have been on it.
+    // With sites, the replication factor does not tell whether a remote copy is spare. So all listed standbys must be in
+    // sync, and the holder must be alive, which means that it could have been listed.
     if (tenure.inSyncReported >= (hasSites ? tenure.standbys.length : settings.replicationFactor))
       for (const peer of this.#core.peers.values())
         if (peer.link?.greeted === true && (!hasSites || this.#evidence.alive(peer.pod)))

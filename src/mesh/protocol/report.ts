@@ -36,9 +36,9 @@ export interface ShardReport {
   inSync: boolean;
   /** In the order in which they would succeed the owner. */
   standbys: string[];
-  /** Known to the owner only. A standby whose stream is stuck is not among them. */
+  /** The standbys in sync, which only the owner knows. A standby whose stream is stuck is not among them. */
   standbysInSync: string[];
-  /** How many of these are in other sites than the owner. */
+  /** How many standbys in sync are in other sites than the owner. */
   remoteCopiesInSync: number;
   sequence: number;
   /** As the owner: highest sequence that a standby in sync has acknowledged. */

@@ -6,7 +6,7 @@ import type { ShardState } from './shard-state.ts';
 
 /** What the parts of a shard have said so far, besides its records. */
 interface Replay {
-  /** In the time of the process that saved them. */
+  /** The ended records, with times by the clock of the process that saved them. */
   readonly ends: EndedKeys;
   atMs: number;
   history: NonNullable<SavedPart['history']>;

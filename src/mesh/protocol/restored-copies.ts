@@ -36,7 +36,7 @@ function dropRestored(core: MeshCore, { shard, store, tenure }: ShardState, from
       'deleted replicas from disk, since they are too old',
     );
   if (tenure === undefined) return;
-  // A new owner has not fetched the records of which it had the same version.
+  // A new owner gathers all copies again: it has skipped the records of which it had the same version, now deleted.
   tenure.repairs.clear();
   for (const peer of core.peers.values()) if (peer.role === 'proxy') tenure.gather.add(peer.pod);
   core.wakeAt(core.nowMs);

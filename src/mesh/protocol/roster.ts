@@ -1,3 +1,7 @@
+// The roster is the numbered list of voters (protocol §7). Each member binds the voter id that it meets under a name to
+// that name, and an id has a vote once a majority has bound it. So a process that has lost its voter file, and with it
+// its grants, cannot vote again under the same roster number.
+
 import { flat } from '../../common/flat.ts';
 import { MAX_RESETS } from '../../common/epoch.ts';
 import type { MeshCore } from './core.ts';
@@ -58,7 +62,7 @@ export class Roster {
       this.#stored.members.filter((member) => member.voterId !== '').map((member) => member.pod),
     );
     this.#apply();
-    // A single voter needs nobody's consent.
+    // A voter that is alone in the roster can bind its id at once, without any peer's confirmation.
     this.#bindSelf();
   }
 
@@ -215,8 +219,8 @@ export class Roster {
   }
 
   /**
-   * A peer that no longer knows this process has the newest roster, which does not name this process either: it was given up. A new pod
-   * that its peers do not know yet has never been a member.
+   * Reports that this process was given up: a peer treats it as a guest, and has the newest roster, which does not name
+   * it. That does not apply to a new pod that its peers do not know yet, since it has never been a member.
    */
   #noticeRemoval({ pod, link }: Peer, { number, members }: RosterFrame): void {
     if (this.#isRemoved || !this.#wasMember || link?.isGuestThere !== true) return;

@@ -16,7 +16,7 @@ export const savedPart = shape({
   removed: [4, list(text)],
   /** Encoded ends. */
   ends: [5, bytes],
-  /** See `CopyHistory`. Undefined if further parts must follow before it holds. */
+  /** The points of `CopyHistory`. Undefined if the copy on disk reaches them only with further parts. */
   history: [6, optional(struct({ complete: [1, point], forgotten: [2, point] }))],
 });
 export type SavedPart = Decoded<typeof savedPart>;

@@ -1,3 +1,6 @@
+// The state that the parts of the mesh share for each shard. Every pod has a `ShardState`, a claimant also has an
+// `Attempt`, and the owner a `Tenure`.
+
 import { ChangeLog } from './change-log.ts';
 import { CopyStore } from './copy-store.ts';
 import type { TakenOver } from './effects.ts';
@@ -163,7 +166,7 @@ export class ShardState {
   /** The newest known owner, dead or alive. */
   owner: Owner | undefined;
   ownerSinceMs: number;
-  /** Its site, which is remembered when it stops being a peer; '' if unknown. */
+  /** The owner's site, which is remembered when the owner stops being a peer; '' if unknown. */
   ownerSite = '';
   /** The owner's standbys in order, from its last heartbeat. */
   standbys: string[] = [];

@@ -1,7 +1,7 @@
 import { list, shape, text, uint, type Decoded } from '../../common/codec.ts';
 import { fnv1a } from '../../common/fnv.ts';
 
-/** The number of a list. Only those of one site and origin are compared. */
+/** The version of a site's list. Only lists of the same site and origin can be compared. */
 export interface ListNumber {
   term: number;
   revision: number;
@@ -20,7 +20,7 @@ const MAX_PODS = 200;
 const MAX_SHARDS = 1024;
 /** Leaves room among the shards that a pod can keep for those that no list names any more. */
 const MAX_SHARDS_OF_ALL = 3072;
-/** Of all texts together, so that a list fits into a frame. */
+/** Limit on all texts of a list together, so that the list fits into a frame. */
 const MAX_CHARACTERS = 512 * 1024;
 const MAX_TEXT_LENGTH = 300;
 
@@ -110,7 +110,7 @@ export function collisionOf(
     const site = sites.get(pod);
     if (site !== undefined) return `pod ${pod} is also in the list of ${site}`;
   }
-  // Tokens name a shard by this hash.
+  // Tokens name a shard by the hash of its name, so no two shards may have the same hash.
   const byHash = new Map(others.flatMap(({ shards }) => shards.map(({ shard }) => [fnv1a(shard), shard])));
   for (const { shard } of given.shards) {
     const other = byHash.get(fnv1a(shard));

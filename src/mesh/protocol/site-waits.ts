@@ -3,7 +3,9 @@ import type { Evidence } from './evidence.ts';
 import type { Roster } from './roster.ts';
 import type { ShardState } from './shard-state.ts';
 
-/** An outage seems longer than it was, by the time from the last probe before it and to the first one after it. */
+/**
+ * Added to `takeoverAfter`, because the gaps between probes before and after an outage make it seem longer than it was.
+ */
 const PROBE_MARGIN = { intervals: 3, mostMs: 1000 };
 
 export interface SiteWaitsParts {
@@ -15,7 +17,7 @@ export interface SiteWaitsParts {
 /** The pods that may claim a shard before those of other sites. */
 export interface LocalTurn {
   site: string;
-  /** How long the last of them may take, from when it misses the owner. */
+  /** How long the slowest pod of that site may take to claim, from when it misses the owner. */
   lengthMs: number;
 }
 
@@ -62,7 +64,7 @@ export class SiteWaits {
     return this.#afterTurn(state, sinceMs + this.remoteWaitMs, turn);
   }
 
-  /** The earliest grant to a pod of another site than the owner; Infinity while that is alive. */
+  /** The earliest grant to a pod of another site than the owner; Infinity while the owner is alive. */
   remoteGrantAtMs(state: ShardState, waitMs: number, turn: LocalTurn): number {
     return this.#afterTurn(state, this.#missedSinceMs(state) + waitMs, turn);
   }
@@ -71,7 +73,7 @@ export class SiteWaits {
   #afterTurn({ orphanSinceMs }: ShardState, missedAtMs: number, { lengthMs, site }: LocalTurn): number {
     const arrivals = this.arrivalsIn(site);
     if (arrivals.length === 0) return missedAtMs;
-    // That site may have lacked a majority for as long as this process did.
+    // The turn begins only when a majority is heard again, since the owner's site may have lacked one, too.
     const majorityMs = this.watchMajority();
     const firstTurnMs = majorityMs === Infinity ? orphanSinceMs : Math.max(orphanSinceMs, majorityMs);
     // A pod that keeps restarting must not put the others off for ever.

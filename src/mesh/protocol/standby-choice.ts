@@ -29,8 +29,8 @@ export function chooseStandbys(
 }
 
 /**
- * Chooses the standbys in the owner's site, followed by those in others. These also make up for the pods that the owner's site lacks,
- * unless no copy is to leave it (protocol §11).
+ * Chooses the standbys in the owner's site, followed by those in other sites. If the owner's site has too few pods,
+ * remote standbys make up for them, unless `remoteCopies` is 0 (protocol §11).
  */
 export function chooseAcrossSites(
   owner: Location,

@@ -122,7 +122,10 @@ export class Voter {
     }
   }
 
-  /** The claimant may have been partitioned from the owner for long, so each voter must have waited itself (protocol §11). */
+  /**
+   * Whether a claim from another site comes before this voter has missed the owner for long enough. Each voter waits
+   * itself, because the claimant alone may be partitioned from the owner (protocol §11).
+   */
   #isTooEarly(state: ShardState, { waitMs }: Claim): boolean {
     const { candidates, waits } = this.#parts;
     if (waitMs === undefined) return false;
