@@ -1,3 +1,6 @@
+// Writes the requests that a re-homing job sends to an endpoint: the re-INVITE, UPDATE or SUBSCRIBE with its offer, and
+// the PRACK or CANCEL that may follow.
+
 import { buildCancel } from '../../dialog/cancel.ts';
 import { noteUsedVersion, repeatedDescription } from '../../dialog/continued-session.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
@@ -31,7 +34,7 @@ export function hopOf(job: RehomeJob, leg: LegIndex, random: () => number): Hop 
 /** The session description to offer a leg: an unanswered late offer, or else the last description for it. */
 function offerFor(job: RehomeJob, leg: LegIndex): string {
   const { policy, record } = job;
-  // What a media relay makes of it is the last description sent.
+  // With a media relay, `Inbound` is ignored: the last description sent is the relay's version of the inbound one.
   const inbound = policy.body === 'Inbound' && !record.media ? record.legs[otherLeg(leg)].sdpReceived : '';
   return unansweredOffer(job, leg)?.open.offer ?? (inbound || record.legs[leg].sdpSent);
 }
@@ -45,8 +48,8 @@ export function challengesCaller(job: RehomeJob): boolean {
 }
 
 /**
- * Whether the next INVITE leaves the offer to the endpoint. Keys between the endpoints themselves are not changed: the answer would have to
- * choose one of the new offer (RFC 4568 §5.1.2).
+ * Whether the next INVITE has no SDP, and so leaves the offer to the endpoint. `body: None` is ignored for SRTP without a
+ * relay: the pod's answer would have to choose one of the newly offered keys (RFC 4568 §5.1.2).
  */
 function asksForOffer(job: RehomeJob, { leg, reoffer }: LegProgress): boolean {
   const { policy, record } = job;
@@ -75,7 +78,7 @@ function takeOffer(job: RehomeJob, progress: LegProgress): string {
   if (progress.direction === 'wanted') progress.direction = 'asSent';
   progress.offered = method === 'INVITE' && !asksForOffer(job, progress) ? offerFor(job, leg) : '';
   if (progress.offered === '' || unansweredOffer(job, leg) !== undefined) return progress.offered;
-  // Only an answer may have shown the hold.
+  // Versions are skipped here as well as in `createJob`, since an answer may have revealed a hold only afterwards.
   if (!record.continuedSession && mayLackDescriptions(job.owner)) skipMissedVersions(record);
   const wanted =
     progress.direction === 'mirrored' ? undefined : offerDuringHold(record, leg, progress.offered);

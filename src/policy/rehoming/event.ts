@@ -32,7 +32,10 @@ export type RehomeEvent =
   | { type: 'relay'; reoffers?: readonly LegIndex[] }
   /** The session of a leg needs a refresh: it gets a re-INVITE even if it is home. */
   | { type: 'refresh'; leg: LegIndex }
-  /** The endpoint is gone, or another one has its leg: that leg needs no request, and those that it has got no longer count. */
+  /**
+   * The endpoint is gone, or has been replaced. Its leg needs no request, and the requests already sent no longer
+   * count.
+   */
   | { type: 'gone'; leg: LegIndex }
   /** The call has ended in another way, such as by a BYE, or the pod must not act for it any more. */
   | { type: 'stop' };

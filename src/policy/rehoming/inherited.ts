@@ -14,8 +14,8 @@ import { transactionLifeMs, type RehomePolicy } from './policy.ts';
  * An exchange that a dead owner left unfinished.
  * - `answer`: a 2xx without ACK, retransmitted until the ACK arrives.
  * - `refusal`: an INVITE or UPDATE without a final response, rejected with 491 so that its sender tries again.
- * - `ack`: an INVITE that the other endpoint may have answered; its 2xx is acknowledged blindly. It was rejected in this way, or the copy
- *   of the record does not have it.
+ * - `ack`: an INVITE that the other endpoint may have answered; its 2xx is acknowledged blindly. Either the
+ *   INVITE is also a `refusal`, or the copy of the record does not have it.
  */
 export interface Inherited {
   kind: 'answer' | 'refusal' | 'ack';
@@ -82,7 +82,7 @@ export function uncopiedInvites(
     const former = formerCSeqs[otherLeg(from)] ?? [];
     const known = former.length === 0 ? [] : record.open.filter((open) => open.from === from);
     const cseqs = new Set([...known.map(({ cseqOut }) => cseqOut), ...former]);
-    // These ACKs need an answer, or are still to come.
+    // Leaves out the INVITEs whose ACK must carry an SDP answer, or has yet to come from the endpoint.
     for (const { acked, cseqOut, lateOffer } of known) if (lateOffer || !acked) cseqs.delete(cseqOut);
     return [...cseqs].filter((cseq) => cseq > 0).map((cseq) => ack(from, cseq));
   });

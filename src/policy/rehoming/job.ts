@@ -1,3 +1,6 @@
+// The state of a job, which re-homes one call: it makes both endpoints send to the call's new owner, and finishes the
+// exchanges that the former owner has left open. `next.ts` advances it.
+
 import { nextCSeq, takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import { skipMissedVersions } from '../../dialog/own-offer.ts';
@@ -107,9 +110,9 @@ export interface RehomeJob {
   /** Until when requests wait for another media relay. */
   relayDueMs: number;
   inherited: Inherited[];
-  /** Those that wait until an endpoint is no longer left alone. */
+  /** The inherited exchanges that wait until an endpoint is no longer left alone. */
   postponed: OpenRequest[];
-  /** Whether there were any at the start; the job answers them at once. */
+  /** Whether there were inherited exchanges at the start; the job answers them at once. */
   readonly hasInherited: boolean;
   /** For each leg, the INVITE whose ACK may have been lost with the former owner, or with a connection. */
   readonly lastInvites: (AcceptedInvite | undefined)[];
@@ -170,7 +173,10 @@ export function mayLackDescriptions({ inSync, isStale, mayBeAlive }: NewOwner): 
   return mayBeAlive === true || !inSync || isStale;
 }
 
-/** The re-INVITE of an endpoint is copied before it leaves, but not a re-home or refresh of the pod's own. */
+/**
+ * Whether the copy may lack an INVITE that the former owner has sent on this leg. An endpoint's re-INVITE is replicated
+ * before it is passed on, but the pod's own re-homes and refreshes are not.
+ */
 function mayLackInvite({ legs }: DialogRecord, leg: Leg, { epoch, inSync }: NewOwner): boolean {
   const wasRehoming = legs.some(({ home }) => home.epoch < epoch - 1);
   return !inSync || wasRehoming || leg.session?.refresher === 'pod';

@@ -23,7 +23,7 @@ export function repeatLastAcks(
   const cseqs = new Set([...relayed.filter(({ acked }) => acked).map(({ cseqOut }) => cseqOut), cseq]);
   return [...cseqs].flatMap((each): RehomeEffect[] => {
     const invite = relayed.find(({ cseqOut }) => cseqOut === each);
-    // An exchange that is still open is finished as a whole.
+    // An INVITE that is still open is skipped: it gets its ACK as an inherited exchange.
     if (invite?.acked === false) return [];
     const sdp = invite?.lateOffer === true ? legs[leg].sdpSent : '';
     const request = { method: 'ACK', hop: hopOf(job, leg, random), cseq: each, sdp } as const;

@@ -1,3 +1,6 @@
+// The state machine that re-homes one call after a takeover. It takes one event at a time, moves each leg through the
+// phases of `LegPhase`, and returns the effects for its caller to perform. It does no I/O.
+
 import { noteInCall, provesAlive } from '../../dialog/last-alive.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import type { LegIndex } from '../../dialog/record.ts';
@@ -90,7 +93,7 @@ function react(job: RehomeJob, event: RehomeEvent, context: JobContext): RehomeE
   }
 }
 
-/** The turn of a leg that needs none any more is given back. */
+/** Handles an event after the job has finished. A pacing slot that is granted now is released at once. */
 function onLate(job: RehomeJob, event: RehomeEvent): RehomeEffect[] {
   return event.type === 'go' ? [release(job.legs[event.leg])] : [];
 }
@@ -106,7 +109,7 @@ function onGo(job: RehomeJob, progress: LegProgress, context: JobContext): Rehom
   else if (!progress.triedOtherMethod) progress.method = methodFor(job, progress.leg);
   const request = sendAttempt(job, progress, context.nowMs, context.random);
   if (request === undefined) return [release(progress), ...refuse(job, progress, 0, context)];
-  // The next owner must not give the version of that offer to another description.
+  // An offer during a hold uses up an SDP version. The record is replicated, so that the next owner does not reuse it.
   const saves: RehomeEffect[] = progress.direction === 'asSent' ? [] : [{ type: 'changed' }];
   return [...saves, ...repeatLastAcks(job, progress.leg, context), request];
 }
@@ -252,7 +255,10 @@ function readyMs(job: RehomeJob, progress: LegProgress): number {
     : Math.max(progress.dueMs, relayWaitMs(job, progress), heldUntilMs(job, progress.leg));
 }
 
-/** An endpoint that passes re-INVITEs on gets its UPDATE at once, so that its other calls are home when the offer of another relay comes. */
+/**
+ * Until when a leg waits for the call's new media relay. An endpoint that passes re-INVITEs on gets its UPDATE at once,
+ * so that its other calls are home before the re-INVITE with the new relay comes.
+ */
 function relayWaitMs(job: RehomeJob, { leg }: LegProgress): number {
   if (job.relayDueMs === 0) return 0;
   return prefersUpdate(job.record.legs[leg]) && methodFor(job, leg) === 'UPDATE' ? 0 : job.relayDueMs;

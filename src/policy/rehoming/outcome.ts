@@ -1,3 +1,6 @@
+// Decides what follows when a re-homing request is rejected or gets no response: another attempt, now or after a wait,
+// the other method, or the end of the call.
+
 import { skipLostMove } from '../../dialog/epoch-cseq.ts';
 import { hasStableContact } from '../../dialog/hop.ts';
 import { otherLeg } from '../../dialog/record.ts';
@@ -51,7 +54,10 @@ export function failAttempt(
   return [...raiseCSeq(job, progress, response), ...refuse(job, progress, status, context)];
 }
 
-/** An endpoint that keeps saying 500 may have seen a higher CSeq than any copy has (protocol §8). */
+/**
+ * Skips CSeq numbers after repeated 500s, since the endpoint may have seen a higher CSeq than any copy has (protocol
+ * §8).
+ */
 function raiseCSeq({ record }: RehomeJob, progress: LegProgress, response: SipMessage): RehomeEffect[] {
   if (response.status !== 500 || response.get(H.RetryAfter) !== undefined || progress.reoffer) return [];
   if (++progress.outOfOrder !== OUT_OF_ORDER) return [];
@@ -59,7 +65,10 @@ function raiseCSeq({ record }: RehomeJob, progress: LegProgress, response: SipMe
   return [{ type: 'changed' }];
 }
 
-/** An INVITE is pending there. The dead owner may have relayed it, and the other endpoint may still wait for the ACK of its 2xx. */
+/**
+ * After a 491, schedules ACKs for the INVITEs that the copy may lack. The 491 shows that an INVITE is pending: the dead
+ * owner may have relayed it, and an endpoint may still wait for the ACK of its 2xx.
+ */
 function acknowledgeUncopied(job: RehomeJob, nowMs: number): void {
   if (job.formerCSeqs) job.inherited.push(...uncopiedInvites(job.record, job.formerCSeqs, job.policy, nowMs));
   job.formerCSeqs = undefined;
@@ -126,14 +135,17 @@ export function refuse(
       ...keep(job, progress, why, nowMs),
     ];
   }
-  // One report is enough for all attempts until then.
+  // A refusal that is probably temporary is reported only once, however often it is repeated.
   const kept = progress.isReported ? [] : keep(job, progress, why, nowMs);
   progress.isReported = true;
   const { endpointChoseCallId } = job.record.legs[progress.leg];
   return [...waitFor(progress, nowMs + glareWaitMs(endpointChoseCallId, true, random)), ...kept];
 }
 
-/** An endpoint with a stable Contact reaches this pod without accepting anything, unless it has to get a new offer. */
+/**
+ * Whether the endpoint has to accept a request. With a stable Contact it reaches this pod anyway, so only for a new
+ * offer.
+ */
 function needsRequest({ record }: RehomeJob, { leg, reoffer }: LegProgress): boolean {
   return reoffer || !hasStableContact(record.legs[leg]);
 }
@@ -236,7 +248,10 @@ export function loseDialog(
   return [{ type: 'ended', leg, ...cause, byes: cause.status === 481 ? [otherLeg(leg)] : [0, 1] }];
 }
 
-/** A site that is heard again may be about to report that it has replaced the server which says 481. */
+/**
+ * Handles a 481, which ends the call. For a leg that is left alone, it counts only as silence: a site that is heard again
+ * may be about to report that it has replaced this server.
+ */
 function unknownDialog(
   job: RehomeJob,
   progress: LegProgress,

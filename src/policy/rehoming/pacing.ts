@@ -10,11 +10,14 @@ export interface PacingPolicy {
 
 /** Requests that wait for their turn, and leave together. */
 export interface Paced {
-  /** Where they go. One address is one peer, whatever its ports, because the limits protect a machine. */
+  /** Where the requests go. One address is one peer, whatever its ports, because the limits protect a machine. */
   readonly peers: readonly PeerAddress[];
   /** The lowest goes first. */
   readonly rank: number;
-  /** Whether each counts towards `maxInFlight` until `release`. The others pass a peer that does not respond. */
+  /**
+   * Whether each request counts towards `maxInFlight` until `release`. If not, it leaves even when that limit is
+   * reached.
+   */
   readonly isCounted: boolean;
 }
 
@@ -56,7 +59,7 @@ export class Pacing<T extends Paced> {
     this.#ready.push(paced);
   }
 
-  /** Removes and returns what may leave now, the lowest rank first and `most` of them. */
+  /** Removes and returns up to `most` entries that may leave now, the lowest rank first. */
   take(nowMs: number, most = Infinity): T[] {
     const taken: T[] = [];
     if (nowMs >= this.#nextSweepMs) this.#forgetIdlePeers(nowMs);
@@ -83,7 +86,7 @@ export class Pacing<T extends Paced> {
     return taken;
   }
 
-  /** Nothing has left in this turn, so another one can have it. */
+  /** Returns the tokens and slots of an entry that was taken but has sent nothing, so that another entry can use them. */
   giveBack({ isCounted, peers }: T): void {
     for (const peer of peers) {
       this.#bucket.giveBack();

@@ -21,7 +21,7 @@ const ROUNDS = 2;
 /** How long after a 2xx to an UPDATE the endpoint gets a re-INVITE, unless it has sent something to this pod, in ms. */
 const PROOF_MS = 5_000;
 
-/** A 2xx is recent for this share of the time in which it is repeated. */
+/** A 2xx counts as recent for this share of the 64*T1 during which it is retransmitted. */
 const RECENT_SHARE = 1 / 8;
 
 /** Handles a 2xx to a leg's request. */
@@ -35,7 +35,8 @@ export function succeed(
   leg.remoteTarget = contactUri(success, leg.remoteTarget);
   noteCapabilities(leg, success);
   noteOwnRefresh(leg, success, nowMs);
-  // After a recent 2xx, the former owner may have seen no repeat at all, so one lost ACK must not end the call.
+  // The ACK of a recent 2xx is sent once more, so that one lost ACK does not end the call. The former owner may have
+  // seen no retransmission of that 2xx at all.
   const effects = repeatLastAcks(job, progress.leg, { nowMs, random }, RECENT_SHARE);
   job.lastInvites[progress.leg] = undefined;
   const answer = sdpOf(success) || progress.earlyAnswer;
@@ -119,8 +120,8 @@ export function acknowledgeSuccess(
 }
 
 /**
- * Some endpoints answer without their own hold. The other party is not told, and the endpoint is offered the mirror of its hold after all,
- * which puts it back where it was.
+ * Handles an endpoint that has dropped its own hold in its answer, as some do. The other party is not told. Instead, the
+ * endpoint is offered the mirror of its hold, which restores the hold.
  */
 function keepHold({ record }: RehomeJob, progress: LegProgress, answer: string): void {
   record.legs[progress.leg].sdpReceived = flat(answer);
@@ -166,7 +167,10 @@ function isNewToOther(job: RehomeJob, { offered }: LegProgress, description: str
   return isOffer ? changesSession(known, description) : changesSession(description, known);
 }
 
-/** An endpoint that accepts a new INVITE does not wait for the ACK of the old one any more. */
+/**
+ * Stops the inherited ACKs to a leg. An endpoint that has accepted a new INVITE no longer waits for the ACK of the old
+ * one.
+ */
 function dropInheritedAcks(job: RehomeJob, leg: LegIndex): void {
   job.inherited = job.inherited.filter(({ kind, open }) => !(kind === 'ack' && open.from !== leg));
 }

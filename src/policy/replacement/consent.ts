@@ -18,7 +18,7 @@ export function consentIn(message: SipMessage): Consent | undefined {
   return { key: hasLongKey(message) ? '' : flat(key), cseq: message.isRequest ? message.cseq : 0 };
 }
 
-/** Stores what an INFO says, unless a later one has overtaken it. */
+/** Stores the consent in an INFO, unless a later INFO has overtaken it. */
 export function noteConsent(replacement: Editable<Replacement>, info: SipMessage): void {
   if (info.cseq >= (replacement.consent?.cseq ?? 0)) replacement.consent = consentIn(info);
 }

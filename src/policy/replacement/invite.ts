@@ -38,7 +38,7 @@ export interface Invitation {
   /** The call as it would be with that server as its callee. The real record stays as it is until the server has answered. */
   readonly draft: EditableRecord;
   readonly offer: string;
-  /** What the server gets instead, if the call is to get another media relay with it. */
+  /** The offer that is sent instead of `offer` if the call gets another media relay along with the new server. */
   readonly relayedOffer?: string | undefined;
   /** The key that the server is told, '' for none. */
   readonly key: string;
@@ -105,7 +105,7 @@ export function newInvitation(record: EditableRecord, start: InvitationStart): I
   };
 }
 
-/** The caller's token for the callee keeps its secret, because the caller may never get another one. */
+/** The leg for a new server. It keeps the old leg's secret, since the other endpoint may never get a new token. */
 function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): EditableLeg {
   const { hex, nowMs, pod, server } = start;
   const old = legs[start.leg];

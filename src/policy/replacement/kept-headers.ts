@@ -6,7 +6,9 @@ import { flat, HeaderFilter, type SipMessage } from '../../sip/index.ts';
 /** Maximum size of the kept headers of a call, in bytes. Every copy of its record has them. */
 const MAX_KEPT_BYTES = 2_048;
 
-/** Headers that the pod writes itself, or that hold for one request only. Those that SIP needs are never selected. */
+/**
+ * Headers that the pod writes itself, or that hold for one request only. Via, From and the like match no filter anyway.
+ */
 const NEVER_KEPT = new HeaderFilter([
   'Allow',
   'Authorization',
@@ -29,7 +31,7 @@ const NEVER_KEPT = new HeaderFilter([
   'Timestamp',
 ]);
 
-/** The filters of the settings in use. */
+/** Caches the `HeaderFilter` for each list of patterns in use. */
 const filters = new WeakMap<readonly string[], HeaderFilter>();
 
 /** The headers of a caller's INVITE that a new server gets again. Those that exceed the limit are left out. */

@@ -6,7 +6,7 @@ import { hasConsent, type ConsentRule } from './consent.ts';
 /** The settings of a target for the replacement of its servers. */
 export interface ReplacementPolicy {
   readonly calls: ConsentRule;
-  /** Names of headers, or their beginnings and an asterisk. */
+  /** Header names. A name that ends with an asterisk matches as a prefix. */
   readonly keepHeaders: readonly string[];
   readonly giveUpAfterMs: number;
   readonly maxPerCall: number;

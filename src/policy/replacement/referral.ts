@@ -76,7 +76,10 @@ export function ringLimitIn(referTo: string): number | undefined {
   return seconds > 0 ? seconds * 1_000 : undefined;
 }
 
-/** The INVITE that the routes judge: as if the referrer placed a call in the name of the remaining party, whom it shows as it knows it. */
+/**
+ * Builds the INVITE by which a transfer is routed. It looks as if the referrer called the new party in the name of the
+ * remaining party, with the identity that the referrer has been shown.
+ */
 export function referredInvite(
   record: DialogRecord,
   transfer: Transfer,
@@ -90,7 +93,7 @@ export function referredInvite(
   const optional: HeaderLine[] = [
     [H.Allow, allow],
     [H.ReferredBy, referredBy],
-    // A party that ignored Replaces would ring a second time.
+    // Replaces is required, because a party that ignored the header would ring a second time.
     [H.Require, uriHeader(referTo, 'replaces') === undefined ? '' : 'replaces'],
     ...identityOf(record, leg),
     ...contextOf(record, transfer),
@@ -113,7 +116,7 @@ export function referredInvite(
   return invite;
 }
 
-/** A request as the INVITE to this URI, as which the routes can judge it. */
+/** Turns a request into an INVITE to `uri`, so that the routes can be applied to it. */
 export function inviteFor(request: SipMessage, uri: string): SipMessage | undefined {
   const edit = new MessageEdit(request).requestLine('INVITE', asRequestUri(uri)).set(H.CSeq, '1 INVITE');
   edit.set(H.To, `<${asRequestUri(uri)}>`);

@@ -20,10 +20,16 @@ import { keptHeadersOf } from './kept-headers.ts';
 
 const USER_TO_USER = ['User-to-User'];
 const OF_REFER = ['Diversion', ...USER_TO_USER, 'X-*'];
-/** Other header fields of a Refer-To could forge an identity or a route (RFC 3261 §19.1.5). */
+/**
+ * The header fields that are taken from the URI in Refer-To. Others could forge an identity or a route (RFC 3261
+ * §19.1.5).
+ */
 const OF_REFER_TO = /^(?:diversion|replaces|subject|user-to-user|x-[\w-]+)$/i;
 
-/** Has all INVITEs of transfers. The number is no header of theirs, so that no endpoint can forge it. */
+/**
+ * Maps each INVITE of a transfer to the number from `noteFirstCalled`. It is not kept in a header, which could be
+ * forged.
+ */
 const firstCalled = new WeakMap<SipMessage, SipUri | undefined>();
 
 /** The headers of a REFER that are for the new party. */
@@ -39,7 +45,10 @@ export function userToUserIn(invite: SipMessage, rewrites: readonly Rewrite[]): 
   return given.filter(({ value }) => shown.some((each) => each.value === value));
 }
 
-/** A name in Refer-To wins over one in the REFER, and that over the caller's: a gateway discards a second User-to-User (RFC 7434 §7). */
+/**
+ * The headers that the new party gets. For each name, Refer-To wins over the REFER, and the REFER over the caller's
+ * INVITE, because a gateway discards a second User-to-User (RFC 7434 §7).
+ */
 export function contextOf(record: DialogRecord, { headers = [], leg, referTo }: Transfer): HeaderLine[] {
   const lines = uriFields(referTo).filter(([name]) => OF_REFER_TO.test(name) && !isOwnHeader(name));
   for (const kept of [headers, replacementAt(record, leg)?.userToUser ?? []]) {
@@ -63,7 +72,7 @@ export function isReferred(request: SipMessage): boolean {
   return firstCalled.has(request);
 }
 
-/** Undefined unless the request is the INVITE of a transfer. */
+/** The number that `noteFirstCalled` has noted; undefined unless the request is the INVITE of a transfer. */
 export function firstCalledOf(request: SipMessage): SipUri | undefined {
   return firstCalled.get(request);
 }

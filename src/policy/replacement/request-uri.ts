@@ -16,7 +16,7 @@ export function uriAtNewServer(
 ): string {
   const { legs } = record;
   const replacement = replacementAt(record, leg);
-  // A server that has placed the call has got none.
+  // A server that has placed the call never got a Request-URI, so one is built from the user in its From.
   if (leg === 0 && !replacement?.dialled) return uriOfCaller(record, hostPort);
   const { rewrites, sentRequestUri } = replacement?.dialled ?? record;
   if (rewrites.some(({ requestUri }) => requestUri?.domain !== undefined)) return sentRequestUri;

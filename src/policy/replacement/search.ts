@@ -1,3 +1,6 @@
+// Decides step by step how a call finds a new server: which server to call next, when to skip one, and when to commit
+// or give up (protocol §10).
+
 import { formatHostPort } from '../../common/host-port.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
@@ -15,7 +18,7 @@ import { obstacleTo, type Failure, type ReplacementPolicy } from './policy.ts';
 
 /** Failures after which a server may take the call a moment later. */
 const PASSING: ReadonlySet<AttemptFailure> = new Set([480, 486, 503, 'unreachable', 'unsent'] as const);
-/** How long such a server is left alone, in ms. */
+/** How long a server is not called again after a failure in `PASSING`, in ms. */
 const BUSY_MS = 1_000;
 
 /** The search of one call for a new server. */
@@ -37,7 +40,7 @@ export interface Situation {
   readonly nowMs: number;
   /** No request of the pod itself is open in the call, and none of its messages waits. */
   readonly isQuiet: boolean;
-  /** The old server is in a silent site, so what is open with it will not end. */
+  /** The old server is in a silent site, so its open exchanges will never finish, and are not waited for. */
   readonly isStranded?: boolean;
   /** The server that is being called has not responded for a while, or is lost. */
   readonly isSilent: boolean;
@@ -80,7 +83,7 @@ export function newSearch(
   };
 }
 
-/** The old server has been lost meanwhile: the time counts from now. */
+/** Notes that the old server was lost during the search, which restarts the search's deadline. */
 export function noteLoss(search: Search, nowMs: number): void {
   if (search.cause === 'lost') return;
   search.cause = 'lost';
@@ -106,7 +109,10 @@ function stepWithoutServer(search: Search, situation: Situation, isFree: boolean
   return server ? { type: 'queue', server } : WAIT;
 }
 
-/** Whether no offer is open. A transfer that is under way needs its server, as long as that lives. */
+/**
+ * Whether no offer is open and no REFER is under way. A transfer needs its server, so it is waited for unless that is
+ * lost.
+ */
 export function isUndisturbed(record: DialogRecord, cause: ReplacementCause): boolean {
   return !isBusy(record) && (cause === 'lost' || record.refers.every(({ isOver }) => isOver));
 }

@@ -33,7 +33,7 @@ const MAX_LEAVING = 4;
 export interface NewServer {
   /** Its leg, with the session descriptions. */
   readonly leg: EditableLeg;
-  /** End of the token that it has got for the other endpoint. */
+  /** The secret suffix of the token that the new server has got for the other endpoint. */
   readonly callerSecret: string;
   readonly consent: Consent | undefined;
   /** The ACK of its 2xx. */
@@ -83,7 +83,7 @@ export function switchServer(
   if (cause === 'lost' && server.isLossUnconfirmed !== true) releaseFormer(replacement);
   record.legs[leg] = server.leg;
   forgetEndpoint(replacementAt(record, otherLeg(leg)));
-  // What is left of earlier exchanges has the CSeq numbers of the old dialog.
+  // Earlier exchanges are dropped, since they have the CSeq numbers of the old dialog.
   record.open = [];
   record.refers = [];
   other.secret = server.callerSecret;
@@ -94,7 +94,7 @@ export function switchServer(
   other.sdpReceived = server.leg.sdpSent;
 }
 
-/** What the next endpoint of the other leg would have been told of the one that is replaced. */
+/** Clears what the other leg has kept about the replaced endpoint for its own next endpoint: codecs and User-to-User. */
 function forgetEndpoint(ofOther: Editable<Replacement> | undefined): void {
   if (!ofOther) return;
   ofOther.otherFormats = undefined;
@@ -149,7 +149,7 @@ function releaseFormer(replacement: Editable<Replacement>): void {
   switched.former = undefined;
 }
 
-/** A BYE needs no session descriptions. */
+/** Adds a leg to those that are due for a BYE, without its session descriptions, which a BYE does not need. */
 function leave(replacement: Editable<Replacement>, leg: Leg): void {
   replacement.leaving = [...replacement.leaving.slice(1 - MAX_LEAVING), bareLeg(leg)];
 }

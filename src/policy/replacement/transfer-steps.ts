@@ -27,7 +27,7 @@ export function referrerOf(record: DialogRecord, { callId, leg }: Transfer): Leg
   return [record.legs[leg], ...formerLegsOf(record, leg)].find((each) => each.callId === callId);
 }
 
-/** A record as bytes that keep nothing else in memory. */
+/** Encodes a record into a buffer of its own, so that it does not keep the encoder's shared buffer in memory. */
 export function storedCall(party: DialogRecord): Uint8Array {
   return Uint8Array.from(encodeRecord({ ...party, open: [] }));
 }
@@ -44,7 +44,7 @@ export function attachParty(
   const replacement = replacementOf(record, leg);
   replacement.first ??= bareLeg(record.legs[leg]);
   replacement.firstCallId ||= record.legs[leg].callId;
-  // A later transfer must know this, even if the rules of the new party have removed Privacy.
+  // A later transfer must know that the identity was withheld, even if the rules of the new party remove Privacy.
   if (withholdsByRule(rewritesTo(record, leg))) replacement.isOtherWithheld = true;
   if (legs[0].contactUser === WITHHELD_USER) withholdParty(record, leg, party);
   adoptDuration(record, party);
@@ -65,7 +65,10 @@ export function attachParty(
   });
 }
 
-/** The identity of a party that was withheld in the call which it leaves is withheld from the remaining one, too. */
+/**
+ * Withholds the new party's identity from the remaining party, because it was withheld in the call that the new party
+ * leaves.
+ */
 function withholdParty(record: EditableRecord, leg: LegIndex, { legs: [, party] }: EditableRecord): void {
   record.legs[otherLeg(leg)].contactUser = WITHHELD_USER;
   if (!isWithheld('', party.privacy)) party.privacy = 'id';
@@ -82,7 +85,7 @@ export function settleParty(
   if (!isAccepted) return before && exchange(record, leg, before);
   record[leg === 0 ? 'callerHolds' : 'calleeHolds'] = false;
   if (leg === 1 && replacement?.dialled) {
-    // Pods of 0.3 know only these fields.
+    // Target and rules are copied to the record's own fields, because pods of 0.3 do not know `dialled`.
     record.target = replacement.dialled.target;
     record.rewrites = replacement.dialled.rewrites;
     record.balanceKey = '';
