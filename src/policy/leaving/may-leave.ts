@@ -49,9 +49,9 @@ export interface OwnRegistration {
 export interface KeptCalls {
   readonly exist: boolean;
   readonly lackReplicas?: boolean;
-  /** Why the brake holds them. */
+  /** Why the brake holds the calls. */
   readonly whyHeld?: string | undefined;
-  /** Whether they have kept the pod for as long as Kubernetes can be made to wait. */
+  /** Whether the calls have kept the pod for as long as Kubernetes can be made to wait. */
   readonly areOverdue?: boolean;
 }
 
@@ -109,7 +109,7 @@ export function mayLeave(facts: LeaveFacts): Wait | 'yes' {
   return 'yes';
 }
 
-/** Whether the pod may hand over its calls. If it waits only for them, that is how its wait ends. */
+/** Whether the pod may hand over its calls. A pod that waits only for its calls may, since that is what ends its wait. */
 export function mayDrain(verdict: Wait | 'yes'): boolean {
   if (verdict === 'yes' || verdict.isAfterDrain === true) return true;
   return ['CallsHeld', 'CallsMoving', 'CallsNotReplicated'].includes(verdict.reason);
@@ -142,7 +142,10 @@ function neededVote({ hasBegun, quorum }: LeaveFacts): Wait | undefined {
   return { reason: 'QuorumAtRisk', why: 'its loss would cost the quorum' };
 }
 
-/** A single pod can be replaced in place only with a gap, which whoever changes its template accepts. Its calls are still waited for. */
+/**
+ * Makes the last ready pod wait. A cluster of one pod is the exception: replacing that pod in place always leaves a gap,
+ * which whoever changes its template accepts, so it waits only for its calls.
+ */
 function lastPod(facts: LeaveFacts): Wait | undefined {
   const { departure, hasOtherSite, others, state } = facts;
   if (state === 'aside' || state === 'unready' || others.some(isReady)) return undefined;
@@ -162,7 +165,10 @@ function readyPods(facts: LeaveFacts): Wait | undefined {
   return { reason: 'PodsNotReady', why: whyFewer(others) ?? 'a pod is missing' };
 }
 
-/** A budget lets any pod go, so it needs all the others. A pod that a person has set aside delays no drain of a node, and no restart. */
+/**
+ * How many other pods must be serving. An eviction needs all of them, since a disruption budget lets any pod go. A pod
+ * that a person has set aside delays no drain of a node, and no restart.
+ */
 function podsToRemain({ departure, others, replicas: wanted }: LeaveFacts): number {
   if (departure === 'surplus') return wanted;
   if (departure === 'eviction') return Math.max(wanted - 1, others.length);
@@ -174,7 +180,7 @@ function replicas({ hasBegun, state, whyUnprotected: why }: LeaveFacts): Wait | 
   return { reason: 'ReplicasMissing', why };
 }
 
-/** One pod that reaches a target is enough, since it is a gateway for the others (protocol §12). */
+/** Makes a pod wait if no ready pod that stays reaches one of its targets. One is enough, as a gateway (protocol §12). */
 function paths({ isForced, others, scarceTargets = [], state }: LeaveFacts): Wait | undefined {
   const successors = others.filter(isReady);
   if (isForced === true || state === 'unready' || successors.length === 0) return undefined;
@@ -182,7 +188,10 @@ function paths({ isForced, others, scarceTargets = [], state }: LeaveFacts): Wai
   return lost && { reason: 'OnlyPath', why: `no pod that stays reaches target ${lost.target}` };
 }
 
-/** Nothing but a person waits for a rollout, a cordon or a restart, so these drop no call by themselves. */
+/**
+ * Makes a pod wait for its calls. Only an eviction or a node drain gives up when they are overdue. A rollout, cordon or
+ * restart keeps nobody but a person waiting, so it never drops a call by itself.
+ */
 function calls({ calls: kept, departure, hasBegun, isForced }: LeaveFacts): Wait | undefined {
   if (kept === undefined) return undefined;
   if (kept.areOverdue === true && (departure === 'eviction' || departure === 'nodeDrain')) return undefined;
@@ -195,7 +204,10 @@ function calls({ calls: kept, departure, hasBegun, isForced }: LeaveFacts): Wait
     : undefined;
 }
 
-/** A registration leaves a pod with its last shard. Only the REGISTER of the next pod shows whether the carrier admits another address. */
+/**
+ * Makes a pod wait until another pod has taken over its registrations, which move with its last shard. Only the REGISTER
+ * of the next pod shows whether the carrier admits another address.
+ */
 function registrations({ isForced, registrations: own = [], state }: LeaveFacts): Wait | undefined {
   if (isForced === true || state === 'unready') return undefined;
   const failed = own.find(({ handover }) => handover === 'Failed');

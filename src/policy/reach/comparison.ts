@@ -19,11 +19,14 @@ export interface Survey {
 export interface Comparison {
   /** `settled`: this pod is no worse off than the others, and no further survey is needed. */
   readonly state: 'doubted' | 'broken' | 'settled';
-  /** The surveys in a row that speak for the next state. */
+  /** How many surveys in a row support a change of `state`: failures while `doubted`, successes while `broken`. */
   readonly streak: number;
   /** The opinions in the last few surveys, the newest first. */
   readonly recent: readonly (readonly Opinion[])[];
-  /** The last opinion of each pod. It reaches the path if it has done so in any of these surveys, since one probe may be lost. */
+  /**
+   * The last opinion of each pod. It counts as `reached` if any survey in `recent` says so, since one probe may be
+   * lost.
+   */
   readonly opinions: readonly Opinion[];
 }
 
@@ -62,7 +65,10 @@ function whenBroken({ streak }: Progress, survey: Survey, toMend: number): Progr
   return streak + 1 < toMend ? { state: 'broken', streak: streak + 1 } : { state: 'settled', streak: 0 };
 }
 
-/** A firewall stays as it is while the server or the admitted pods are down, so only a response to this pod counts. */
+/**
+ * Whether a survey shows that a broken path works again. Only a response to this pod counts. That the other pods fail,
+ * too, proves nothing: a firewall stays as it is while the server or the admitted pods are down.
+ */
 function showsRepair(survey: Survey): boolean {
   const { opinions, own } = survey;
   if (own.state !== 'reached' || isMissedHere(survey)) return false;

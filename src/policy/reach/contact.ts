@@ -12,9 +12,9 @@ export type ContactReach = 'foreign' | 'reached' | 'silent' | 'untested';
 
 /** What one pod knows about one `contact` over one transport. */
 export interface ContactEvidence {
-  /** `refused` stands for the response of a host that is no pod. */
+  /** The result of this pod's own test. `refused` stands for a response from a host that is not a pod. */
   readonly own: Finding;
-  /** Undefined for a pod that has shared no entry. */
+  /** The results of the other pods; undefined for a pod that has shared no entry. */
   readonly others: readonly (Finding | undefined)[];
   /** Whether an earlier test of this pod has arrived. */
   readonly hasWorked: boolean;

@@ -4,7 +4,7 @@ import type { ServiceState } from './stepping-back.ts';
 
 // The rule by which every planned move judges the pod that is to get calls (protocol §12). A failover does not ask it.
 
-/** A pod has compared a silent path with the others after this time, in ms. */
+/** How long a pod may take to compare a silent path with the other pods, in ms. */
 const COMPARED_AFTER_MS = 10_000;
 
 /** A server or relay that some of the calls need. */
@@ -13,7 +13,7 @@ export interface Need {
   readonly calls: number;
   /** Whether a pod can use it through another pod. That holds for servers, and not for relays. */
   readonly hasDetour: boolean;
-  /** Whether all other pods of the site miss it. */
+  /** Whether no pod of the site except the owner reaches it. */
   readonly isOnlyAtOwner: boolean;
   readonly atOwner: ReachEntry | undefined;
   readonly atSuccessor: ReachEntry | undefined;
@@ -61,7 +61,10 @@ export function costOf(inheritance: Inheritance): number {
   return inheritance.kind === 'yes' ? inheritance.detours : Number.MAX_SAFE_INTEGER;
 }
 
-/** A server that has answered only the owner's calls, and none of its checks, may ignore OPTIONS. */
+/**
+ * Whether the heir's path has fallen silent so recently that it has no verdict yet. A server that has answered only the
+ * owner's calls, and none of its checks, is exempt: it may just ignore OPTIONS.
+ */
 function isBeingCompared({ atSuccessor, atOwner }: Need, nowMs: number): boolean {
   if (atSuccessor?.state !== 'silent' || atSuccessor.isBroken || atOwner?.status === 0) return false;
   return nowMs - atSuccessor.sinceMs < COMPARED_AFTER_MS;

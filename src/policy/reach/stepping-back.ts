@@ -72,9 +72,9 @@ function mostOut(pods: number): number {
 
 export function nextStep({ broken, others, pod, serviceState }: PoolView): Step {
   const limit = mostOut(others.size + 1);
-  // A path that is on the mend keeps a pod out, but takes none out.
+  // A broken path that has begun to respond again keeps a pod out, but makes no further pod step back.
   const failing = broken.filter(({ streak }) => streak === 0 || serviceState === 'out');
-  // If too many pods miss a path, no choice of pods mends it.
+  // A path that too many pods miss is ignored, since stepping back would not help.
   const own = failing.filter(
     ({ opinions }) => opinions.filter(({ state }) => state !== 'reached').length < limit,
   );

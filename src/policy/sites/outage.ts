@@ -19,7 +19,7 @@ export function contactIn({ beganMs, goneMs, heardMs }: Outage, nowMs: number): 
   return nowMs >= goneMs ? 'gone' : 'silent';
 }
 
-/** The outage of a site that is silent now. One that was healing goes on. */
+/** The outage of a site that is silent now. An outage that was still healing is continued, and keeps its start. */
 export function whenSilent(former: Outage | undefined, nowMs: number, goneAfterMs: number): Outage {
   if (former && former.heardMs === undefined) return former;
   const beganMs = former && contactIn(former, nowMs) === 'healing' ? former.beganMs : nowMs;

@@ -55,7 +55,7 @@ export function isLeftAlone(view: SiteView, { legs }: DialogRecord, index: LegIn
   const carrier = view.siteOf(leg.home.pod);
   const contact = view.contactWith(carrier);
   if (contact === 'heard') return false;
-  // The pod that has carried the call may not have reported it yet.
+  // While a site is healing, its calls are left alone: the pod that has carried them may not have reported them yet.
   if (contact === 'healing') return leg.site === carrier || other.site === carrier;
   return wayTo(view, other) === 'wait' || (isAway(view, other) && (index === 0 || !isAway(view, leg)));
 }

@@ -16,7 +16,7 @@ export interface AnnouncedSiteStatus {
 export interface SiteNeed {
   site: string;
   calls: number;
-  /** Those that need the pods there, and not only a server or relay. */
+  /** How many of these calls need the pods of that site, and not only a server or relay there. */
   callsThroughPods: number;
 }
 
