@@ -2,7 +2,7 @@ import { fnv1a } from './fnv.ts';
 import { isIPv4 } from './ip-address.ts';
 import { groupsOf } from './network-bits.ts';
 
-/** RFC 4291 §2.5.5.2. */
+/** The first twelve bytes of an IPv4 address that is mapped into IPv6 (RFC 4291 §2.5.5.2). */
 const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
 
 /**

@@ -66,7 +66,7 @@ export class BoundedMap<Key, Value> {
     this.#bytes -= this.#bounds.bytes?.of(value) ?? 0;
   }
 
-  /** The oldest first. */
+  /** Iterates over the entries, the oldest first. */
   *[Symbol.iterator](): Generator<[Key, Value]> {
     this.#trim();
     for (const { key, value } of this.#entries.values()) yield [key, value];

@@ -88,7 +88,7 @@ export class CodecReader {
     }
   }
 
-  /** Returns 1 if a nested struct begins. */
+  /** Skips one plain value and returns 0, or returns 1 if a nested struct begins. */
   #skipValue(kind: number): number {
     if (kind === Kind.Struct) return 1;
     if (kind === Kind.Number) this.number();

@@ -11,7 +11,7 @@ export const Kind = {
   Struct: 5,
 } as const;
 
-/** A key is `id * KEY_STEP + kind`. */
+/** Each field begins with a key, which is `id * KEY_STEP + kind`. */
 export const KEY_STEP = 8;
 /** Ends the fields of a struct. */
 export const END = 0;

@@ -8,12 +8,12 @@ import { CodecWriter, END, HEADER_LENGTH, KEY_STEP, Kind, VERSION } from './code
 
 /** Longer lists are malformed, so that a small message cannot allocate much memory. */
 const MAX_ITEMS = 65_536;
-/** Used for one message after the other. */
+/** The one writer that all messages share. They are encoded one after the other. */
 const writer = new CodecWriter();
 
 /** How the values of a field are written and read. */
 export interface FieldType<T> {
-  /** This value is not written; undefined if `create` makes the value of a missing field. */
+  /** The default value, which is not written; undefined if `create` makes the value of a missing field. */
   readonly absent: T | undefined;
   readonly create?: () => T;
   /** Whether the field occurs once for each item, so that `read` gets the list so far. */
@@ -236,7 +236,10 @@ class StructBody<T extends object> {
     this.create = empty ?? (emptyOf(this.#fields, constants) as () => T);
   }
 
-  /** `for in` is several times faster than reading each field by its name, above all if the members are in the order of the fields. */
+  /**
+   * Uses `for in`, which is several times faster than reading each field by name, above all if the members are in field
+   * order.
+   */
   write(value: T): void {
     const fields = this.#fields;
     let index = 0;

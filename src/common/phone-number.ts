@@ -9,19 +9,19 @@ const SEPARATORS = /[\s\p{Pd}\p{Cf}\u{2212}\u{96}\u{97}\u{b7}.()[\]/]/gu;
 const OPTIONAL_ZERO = /(?<=\d[\s.-]?)\(0\)/;
 /** An IPv4 address, or its beginning. */
 const DOTTED_ADDRESS = /^[1-9]\d{0,2}(?:\.\d{0,3}){1,3}$/;
-/** No country code is the beginning of another one (ITU-T E.164). */
+/** Matches the country code at the start of a number. No code is the beginning of another one (ITU-T E.164). */
 const COUNTRY_CODE = /^(?:[17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{1,3})/;
-/** That prefix where it belongs: after a whole country code. In Italy, the zero is dialled from abroad, too. */
+/** A trunk prefix `(0)` directly after a country code. Italy (39) is excluded: its zero is dialled from abroad, too. */
 const TRUNK_ZERO = /^\(?(?:\+|00)(?!39)(\d{1,3})\)?[\s.-]?\(0\)/;
 /** Emergency numbers and other services, which no prefix makes global. */
 const SERVICE_NUMBER = /^(?:11\d|116\d{3}|911|999|000)$/;
 
 /** How endpoints write telephone numbers. */
 export interface Dialing {
-  /** ISO 3166 */
+  /** A country code of ISO 3166, such as `DE`. */
   readonly country: string;
   readonly areaCode?: string | undefined;
-  /** They leave out the `+`. */
+  /** Whether the endpoints write international numbers without the `+`. */
   readonly international?: boolean | undefined;
 }
 
@@ -114,7 +114,7 @@ function comparable(one: PhoneNumber, other: PhoneNumber): [string, string][] {
   ];
 }
 
-/** '' if too little is left. Italian numbers keep their 0 after the country code. */
+/** The digits after the country code; '' if too few are left. The 0 that Italian numbers keep there is removed, too. */
 function withoutCountry({ international }: PhoneNumber): string {
   const national = international.replace(COUNTRY_CODE, '').replace(/^0/, '');
   return national.length >= MIN_PUBLIC_DIGITS ? national : '';

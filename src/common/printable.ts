@@ -8,7 +8,10 @@ export function printable(text: string): string {
     .replaceAll(/\p{Bidi_Control}/gu, unicodeEscape);
 }
 
-/** Escapes those of these characters that JSON has left as they are. Its value stays the same. */
+/**
+ * Escapes the control and bidirectional characters that `JSON.stringify` leaves as they are. The JSON value stays the
+ * same.
+ */
 export function printableJson(json: string): string {
   return json.replaceAll(/[\u007f-\u009f\p{Bidi_Control}]/gu, unicodeEscape);
 }

@@ -27,7 +27,7 @@ export function orderForCall<T>(items: readonly T[], callId: string, keyOf: (ite
 
 function hash(text: string): number {
   let sum = fnv1a(text);
-  // The last characters alone would barely change the high bits.
+  // The bits are mixed once more, since in FNV-1a the last characters barely change the high bits.
   sum = Math.imul(sum ^ (sum >>> 16), 0x85ebca6b) >>> 0;
   return (sum ^ (sum >>> 13)) >>> 0;
 }

@@ -4,7 +4,7 @@ const NONE: ReadonlySet<never> = new Set();
 export class SetMap<Value> {
   readonly #byKey = new Map<string, Set<Value>>();
 
-  /** In the order in which they were added. */
+  /** The values of a key, in the order in which they were added. */
   get(key: string): ReadonlySet<Value> {
     return this.#byKey.get(key) ?? NONE;
   }

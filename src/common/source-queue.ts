@@ -1,6 +1,6 @@
 /**
- * Items by their source, for limits that make room by giving one up: the next is the oldest of the source that has most, so that a flood
- * displaces its own items first. Each operation takes constant time.
+ * Tracks items by their source, to choose which one to evict when a limit is reached. That is the oldest item of the
+ * source with the most items, so a flood displaces its own items first. Each operation takes constant time.
  */
 export class SourceQueue<Item> {
   readonly #sources = new Map<Item, string>();

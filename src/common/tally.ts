@@ -11,7 +11,7 @@ export class Tally<Key = string> {
     return this.#counts.get(key) ?? 0;
   }
 
-  /** `change` may be negative. */
+  /** Adds `change`, which may be negative, to the count of a key. */
   add(key: Key, change: number): void {
     const count = this.countOf(key) + change;
     if (count === 0) this.#counts.delete(key);

@@ -1,4 +1,4 @@
-/** Long enough that taking some tokens every few milliseconds still reaches the full rate. */
+/** The default burst. It is long enough that taking some tokens every few milliseconds still reaches the full rate. */
 const BURST_MS = 50;
 
 /** A token bucket: limits a rate and allows bursts, of 50 ms unless another length is given. */

@@ -24,7 +24,7 @@ export class TransientMap<Value extends object> {
     return this.#boxes.delete(key);
   }
 
-  /** In the order in which they came, including those that come meanwhile. */
+  /** The values in insertion order, including those that are added during the iteration. */
   *values(): Generator<Value, undefined> {
     for (const { value } of this.#boxes.values()) if (value) yield value;
   }

@@ -3,7 +3,7 @@ export interface Warnings {
   write(text: string): unknown;
 }
 
-/** The output format that could be named although it is the default. */
+/** The default output format of each command. Earlier releases also accepted it as a value of `-o`. */
 const DEFAULT_OUTPUT: Readonly<Record<string, string>> = {
   calls: 'table',
   get: 'table',
@@ -49,7 +49,7 @@ export function withoutDefaultOutput(command: string, argv: readonly string[]): 
   return argv.filter((word, at) => !single.includes(word) && !isPair(at) && !isPair(at - 1));
 }
 
-/** `status -o table` had all tables. */
+/** Turns `status -o table`, which used to print all tables, into `-o wide`. */
 function withWideForTable(argv: readonly string[]): string[] {
   return argv.map((word, at) =>
     ['-o', '--output'].includes(argv[at - 1] ?? '')
@@ -58,7 +58,7 @@ function withWideForTable(argv: readonly string[]): string[] {
   );
 }
 
-/** `node NAME` is `node/NAME`. */
+/** Joins `node NAME` into `node/NAME`, and `pod NAME` into `pod/NAME`. */
 function withJoinedKind(argv: readonly string[]): string[] {
   return joined(argv, '/', (word, at) => {
     const isValue = /^(?:-n|--[a-z]+)$/.test(argv[at - 1] ?? '');

@@ -14,7 +14,7 @@ const IMPLIED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   annotate: ['--overwrite'],
 };
 
-/** As in a shell. */
+/** The exit codes that a shell uses for a missing command, and as the base for a signal. */
 const EXIT_NOT_FOUND = 127;
 const EXIT_BY_SIGNAL = 128;
 
@@ -61,7 +61,10 @@ export function runKubectl(
   return EXIT_NOT_FOUND;
 }
 
-/** Both options took seconds, with or without the unit. */
+/**
+ * `--timeout` and `--grace-period` took seconds, with or without `s`. kubectl needs the unit in one, and refuses it in
+ * the other.
+ */
 function withUnitOfKubectl(word: string): string {
   return word.replace(/^(--timeout=\d+)$/, '$1s').replace(/^(--grace-period=\d+)s$/, '$1');
 }

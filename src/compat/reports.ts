@@ -31,7 +31,10 @@ export function upgradedQuery(query: URLSearchParams): URLSearchParams {
   return renamed(query, 'tag', 'shard');
 }
 
-/** Reads a page of a pod. One of an earlier release refuses some filters, and is asked again in its own terms. */
+/**
+ * Reads a debug page of a pod. A pod of an earlier release refuses some filters, and is asked again with those that it
+ * knows.
+ */
 export async function readOfAnyRelease(
   read: (path: string) => Promise<string>,
   path: string,
@@ -43,7 +46,7 @@ export async function readOfAnyRelease(
     const refusal = String(error);
     if (/(?:unknown|no such) page;/.test(refusal))
       throw new Error(`this pod is of an earlier release, which has no ${pathname}`, { cause: error });
-    // Such a pod finds a number only as it is written, which selects no further calls.
+    // Dropping `numbers` is safe: an earlier release then finds a number only as it is written, and so no extra calls.
     searchParams.delete('numbers');
     if (refusal.includes('unknown filter: numbers;')) return read(`${pathname}?${searchParams.toString()}`);
     if (!/no such filter: (?:shard|token|numbers)\b/.test(refusal)) throw error;

@@ -1,4 +1,4 @@
-// The global of this name is a getter, which takes as long as reading the clock.
+// `performance` is imported because the global is a getter, which takes as long as reading the clock.
 import { performance } from 'node:perf_hooks';
 
 /** Monotonic time and timers. Tests use a virtual clock. */
@@ -39,10 +39,13 @@ export function idleLoop(clock: Clock): LoopClock {
   return { nowMs, idleMs: nowMs, afterTurn: clock.after.bind(clock, 0) };
 }
 
-/** The grid on which checks that never end share their wake-ups, in ms. */
+/** Periodic checks are aligned to multiples of this, in ms, so that they share their wake-ups. */
 const SHARED_STEP_MS = 500;
 
-/** For such checks. Its timers fire at the nearest point of the grid, so their delays should be multiples of its step. */
+/**
+ * The clock for periodic checks. Its timers fire at the nearest multiple of `SHARED_STEP_MS`, so delays should be
+ * multiples, too.
+ */
 export const sharedClock: Clock = {
   ...systemClock,
   after: (delayMs, callback) => {
@@ -54,7 +57,10 @@ export const sharedClock: Clock = {
 
 let batchBeganMs: number | undefined;
 
-/** The same, but it stands still during a batch of messages. Leases must not count by it: the process may be paused meanwhile. */
+/**
+ * Like `systemClock`, but it stands still during a batch of messages. Leases must not count by it, because the process
+ * may be paused in the middle of a batch.
+ */
 export const batchClock: Clock = { ...systemClock, nowMs: () => batchBeganMs ?? performance.now() };
 
 /** Reads `batchClock` once for all that `handle` does. */

@@ -11,7 +11,7 @@ export interface ConnectionBounds {
 
 interface Entry {
   readonly socket: Socket;
-  /** A closed socket has forgotten these. */
+  /** The addresses are stored here, because a closed socket no longer reports them. */
   readonly address: string;
   readonly key: string;
   readonly source: string;
@@ -24,7 +24,7 @@ interface Entry {
 export class Connections {
   bounds: ConnectionBounds;
   readonly #displaced: (address: string) => void;
-  /** By both ends, so that a TLS socket stands for the connection that carries it. */
+  /** All connections, keyed by their two ends, so that a TLS socket finds the entry of the TCP socket below it. */
   readonly #all = new Map<string, Entry>();
   readonly #bySource = new Tally();
   readonly #idle = new SourceQueue<Entry>();

@@ -18,12 +18,12 @@ export class Descriptors {
     this.read();
   }
 
-  /** Infinity if the system does not tell. */
+  /** The limit on open descriptors; Infinity if the system does not tell. */
   get limit(): number {
     return this.#limit;
   }
 
-  /** Whether none was free at the last reading. */
+  /** Whether no descriptor was free at the last reading. */
   get isUsedUp(): boolean {
     return this.#isUsedUp;
   }
@@ -52,7 +52,7 @@ export function keepingLast<Reading>(read: () => Reading, first: Reading): () =>
     try {
       last = read();
     } catch {
-      // Calls over UDP need no descriptor, and must go on.
+      // The error is ignored, because calls over UDP need no new descriptor, and must go on.
     }
     return last;
   };

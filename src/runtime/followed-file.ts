@@ -5,7 +5,7 @@ import { onReloadSignal } from './reload-signal.ts';
 const POLL_INTERVAL_MS = 500;
 /** A file is read when it has not changed for this long, because half of a file may be valid by itself. */
 const QUIET_MS = 1_000;
-/** The same for a file that was rewritten in place, and has lost more than a tenth of its size. */
+/** Replaces `QUIET_MS` for a file that was rewritten in place, and has lost more than a tenth of its size. */
 const SHRUNK_QUIET_MS = 5_000;
 
 /** What tells the contents of a file apart without reading it. */
@@ -102,11 +102,11 @@ export async function jointState(paths: readonly string[]): Promise<FileState> {
   };
 }
 
-/** Never rejects: an error is a state, too. */
+/** The current state of a file. Never rejects: an error is a state, too. */
 export async function fileState(path: string): Promise<FileState> {
   try {
     const found = await stat(path);
-    // A pipe can be read only once, whatever is written to it.
+    // A pipe gets a constant state, since it can be read only once, whatever is written to it.
     if (!found.isFile()) return { version: 'not a file', ino: 0, size: 0 };
     const { ctimeMs, dev, ino, mtimeMs, size } = found;
     return { version: [dev, ino, size, mtimeMs, ctimeMs].join(), ino, size };

@@ -28,7 +28,10 @@ const V8_HEAP: Heap = {
   setFlags: setFlagsFromString,
 };
 
-/** To be called before the program is loaded, which would make the young generation grow. */
+/**
+ * Sets the flags for a quiet process. To be called before the program is loaded, which would make the young generation
+ * grow.
+ */
 export function keepHeapSmall(): void {
   V8_HEAP.setFlags(flagsFor(QUIET, V8_HEAP));
 }
@@ -46,7 +49,7 @@ export class HeapGrowth {
     this.#flags = flagsFor(QUIET, heap);
   }
 
-  /** `messages` returns how many have arrived so far. */
+  /** Adjusts the heap's growth to the rate of messages each second. `messages` returns how many have arrived so far. */
   follow(messages: () => number): void {
     const [sinceMs, before] = [this.#clock.nowMs(), messages()];
     this.#clock.after(LOOK_MS, () => {
@@ -58,7 +61,10 @@ export class HeapGrowth {
     });
   }
 
-  /** A takeover needs its memory before the first response arrives. */
+  /**
+   * Lets the heap grow at once, without waiting for a measured load. A takeover needs its memory before any response
+   * arrives.
+   */
   expectLoad(): void {
     this.#busyUntilMs = this.#clock.nowMs() + 2 * LOOK_MS;
     this.#allow(BUSY);
@@ -71,7 +77,7 @@ export class HeapGrowth {
   }
 }
 
-/** V8 reads these flags each time it sizes its heap. */
+/** The V8 flags for a growth. They can change at run time, since V8 reads them each time it sizes its heap. */
 function flagsFor({ oldPercent, youngBytes }: Growth, heap: Heap): string {
   const factor = youngBytes > 0 && heap.youngBytes() < youngBytes ? 2 : 1;
   return `--semi-space-growth-factor=${factor} --heap-growing-percent=${oldPercent}`;

@@ -14,13 +14,18 @@ import type { TimingWheel } from './timing-wheel.ts';
 
 /** A timer that runs later than this shows that the process has fallen behind, in ms. */
 const LATE_MS = 50;
-/** A timer may be only this late while each turn of the event loop reads a small part of a full socket, in ms. */
+/**
+ * A timer that is this late, in ms, counts towards `busyMs`. Even with a full socket, timers can be only this late,
+ * since each turn of the event loop reads only a small part of it.
+ */
 const BUSY_MS = 20;
 /** A delay of this length is a stall, in ms. A CPU limit stops a process for less, in each period of 100 ms. */
 const STALL_MS = 250;
 /** Node reads up to this many datagrams from a socket in one turn of the event loop. After fewer, the socket was empty. */
 export const READS_PER_TURN = 32;
-/** One step may pass without a turn of the event loop. */
+/**
+ * The sockets count as empty after this many quiet steps in a row. One step may pass without a turn of the event loop.
+ */
 const QUIET_STEPS = 2;
 /** More messages than the sockets hold. A process that never finds them empty has read by then what was in them before. */
 const SOCKET_CAPACITY = 10_000;
@@ -52,7 +57,7 @@ export class Lag {
   #wereEmpty = false;
   /** Since when the process is behind; Infinity if it is not. */
   #sinceMs = Infinity;
-  /** The same, if the timers that are only a little late count too. */
+  /** Like `#sinceMs`, but timers that are only `BUSY_MS` late count, too. */
   #busySinceMs = Infinity;
   #stalledMs = 0;
   #lastStall: Stall | undefined;
@@ -71,7 +76,7 @@ export class Lag {
     return Math.max(0, this.#nowMs() - this.#sinceMs);
   }
 
-  /** For how long a message that is read now may have waited, by a cautious estimate for bills. */
+  /** For how long a message that is read now may have waited, by a cautious estimate that is meant for billing. */
   get busyMs(): number {
     return Math.max(this.behindMs, this.#nowMs() - this.#busySinceMs);
   }
@@ -96,7 +101,10 @@ export class Lag {
     this.#messages += messages;
   }
 
-  /** All that was in the sockets at `atMs` has been read. A process that fills its spare time never waits for input. */
+  /**
+   * Notes that all that was in the sockets at `atMs` has been read. The idle time cannot show this for a process that
+   * fills its spare time with other work, and so never waits for input.
+   */
   noteEmptySockets(atMs: number): void {
     this.#sinceMs = Math.max(this.#sinceMs, atMs);
     this.#busySinceMs = Math.max(this.#busySinceMs, atMs);

@@ -6,7 +6,7 @@ const BATCH_BYTES = 32 * 1024;
 const LINE_BYTES = 48;
 /** How much of the room log lines may take. CDRs may take all of it. */
 const LOG_SHARE = 1 / 4;
-/** The pause after the reader took nothing grows from the first to the second, in ms. */
+/** The pause before the next write when the reader has taken nothing, in ms. It doubles from `first` up to `most`. */
 const RETRY_MS = { first: 2, most: 100 };
 /** How often losses are reported while lines still wait, in ms. */
 const REPORT_MS = 10_000;
@@ -127,7 +127,7 @@ export class LineOutput {
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS.most);
   };
 
-  /** Log lines make room for a CDR. */
+  /** Whether a line fits into the buffer. Waiting log lines are discarded to make room for a CDR. */
   #makeRoom(kind: LineKind, bytes: number): boolean {
     if (this.#isReporting) return true;
     if (kind === 'log' && this.#queues.log.bytes + bytes > LOG_SHARE * this.#maxBytes) return false;
@@ -166,7 +166,7 @@ export class LineOutput {
     const losses = this.#unreported;
     if (losses.cdr + losses.log === 0) return;
     const nowMs = this.#clock.nowMs();
-    // In a crowded queue, a CDR could displace the report.
+    // The report waits while the queue is crowded, since a CDR could displace it.
     const isCrowded = this.waitingBytes > this.#maxBytes / 2;
     if (isCrowded || (this.waitingBytes > 0 && nowMs - this.#reportedMs < REPORT_MS)) return;
     this.#unreported = { cdr: 0, log: 0, error: losses.error };
@@ -180,7 +180,10 @@ export class LineOutput {
   }
 }
 
-/** A line break at the start only ends a line that is counted already, or that the reader has whole. */
+/**
+ * Counts the lines in a batch. A leading line break is skipped: its line is counted already, or the reader has all of
+ * it.
+ */
 function linesIn(bytes: Uint8Array): number {
   let count = 0;
   for (let at = bytes.indexOf(NEWLINE, 1); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) count++;

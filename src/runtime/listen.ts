@@ -14,7 +14,7 @@ export async function listenAt(
 
 /** Binds a UDP socket. Rejects if that fails. */
 export async function bindAt(socket: Socket, at: { address: string; port: number }): Promise<void> {
-  // With a lookup that answers at once, the event comes before `bind` returns.
+  // The listener is added first: with a lookup that answers at once, the event comes before `bind` returns.
   const bound = once(socket, 'listening');
   socket.bind(at);
   await bound;

@@ -2,7 +2,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { PROCESS_MEMORY } from './memory-shares.ts';
 import { parseYaml, type YamlDocument } from './yaml-documents.ts';
 
-/** A file may have one byte for so many bytes of memory. */
+/** The largest file that is read is the memory of the process divided by this. */
 const MEMORY_PER_FILE_BYTE = 64;
 const PIECE_BYTES = 64 * 1024;
 

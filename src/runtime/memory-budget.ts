@@ -3,7 +3,7 @@ import { ResidentMemory, type MemoryGauge } from './resident-memory.ts';
 
 /** This much of its share is left to each kind, whatever the others take, so that a flood of one kind does not stop all others. */
 const GUARANTEED = 1 / 4;
-/** The same when the process is close to its limit. */
+/** Replaces `GUARANTEED` when the process is close to its memory limit. */
 const GUARANTEED_IF_CRITICAL = 1 / 16;
 
 /** The kinds whose shares add up to more than there is. */
@@ -15,7 +15,7 @@ export interface MemoryAccount {
   limit(): number;
   /** Whether the kind takes less than its limit, multiplied by `factor`. */
   hasRoom(factor?: number): boolean;
-  /** The same with its whole share, whatever the others take. */
+  /** Like `hasRoom`, but against the kind's whole share, whatever the other kinds take. */
   isWithinShare(factor: number): boolean;
 }
 

@@ -25,8 +25,8 @@ export abstract class MetricSet {
   }
 
   /**
-   * Counters whose labels have known values are 0 from the start. Otherwise the first increase would create the series, and no alert on
-   * `increase()` would see it.
+   * Declares a counter. If its labels have known values, all its series start at 0. Otherwise the first increase would
+   * create the series, and no alert on `increase()` would see it.
    */
   protected counter<L extends string = never>(
     name: string,
@@ -56,7 +56,7 @@ export abstract class MetricSet {
     return new Gauge({ name, help, labelNames, registers: [this.registry] });
   }
 
-  /** `buckets`: upper bounds in seconds. */
+  /** Declares a histogram. `buckets` are upper bounds in seconds. */
   protected histogram<L extends string = never>(
     name: string,
     help: string,

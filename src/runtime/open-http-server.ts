@@ -58,7 +58,7 @@ export function openHttpServer(
   return server;
 }
 
-/** Node's own listener gives a connection to the HTTP parser, so that listener has to wait for the end of the preface. */
+/** Delays Node's own `connection` listener, which starts the HTTP parser, until `readPreface` has read the preface. */
 function serveAfter(server: Server, readPreface: NonNullable<OpenHttpOptions['readPreface']>): void {
   const ofNode = server.listeners('connection');
   server.removeAllListeners('connection').on('connection', (socket) => {
@@ -69,7 +69,10 @@ function serveAfter(server: Server, readPreface: NonNullable<OpenHttpOptions['re
   });
 }
 
-/** Node passes on all pipelined requests at once, but gives a response its socket only when those before it have been sent. */
+/**
+ * Serves the pipelined requests of a connection one at a time, and closes a connection that has too many. Node passes on
+ * all of them at once, but gives a response its socket only when the earlier responses have been sent.
+ */
 function inTurns(listener: RequestListener, flooded: (address: string) => void): RequestListener {
   const waiting = new WeakMap<Socket, number>();
   const count = (socket: Socket, change: number): number => {

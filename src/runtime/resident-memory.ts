@@ -1,13 +1,19 @@
-/** Shares of the limit. From the first on, the pool does not grow, which leaves room for a takeover. From the second on, it shrinks. */
+/**
+ * Shares of the memory limit. Above `FULL`, the pool does not grow, which leaves room for a takeover. Above `CRITICAL`,
+ * it shrinks.
+ */
 const FULL = 0.8;
 const CRITICAL = 0.9;
 /** Reading a file may take the process up to this share, for a moment. */
 const PEAK_PERCENT = 94;
-/** What is counted takes about this much more: copies on the way, garbage, and gaps between allocations. */
+/**
+ * Real memory is about this many times the counted bytes, because of copies on the way, garbage, and gaps between
+ * allocations.
+ */
 const OVERHEAD = 2;
 /** How long a reading is used, in ms. */
 const READING_MS = 100;
-/** The same while most of the memory is free: a reading takes as long as a call. */
+/** While most of the memory is free, a reading is used for longer, since taking one costs as much CPU time as a call. */
 const RELAXED = { belowShare: 0.4, readingMs: 1_000 };
 
 /** What the system says of the memory of this process. */
@@ -52,7 +58,7 @@ export class ResidentMemory {
       nowMs + (residentBytes < RELAXED.belowShare * limitBytes ? RELAXED.readingMs : READING_MS);
     const freeBytes = FULL * limitBytes - residentBytes;
     this.#isCritical = residentBytes >= CRITICAL * limitBytes;
-    // In between, the size stays: the process keeps memory that was freed, and uses it again.
+    // Between `FULL` and `CRITICAL`, the pool keeps its size: the process keeps memory that was freed, and uses it again.
     if (freeBytes > 0) this.#poolBytes = usedBytes + freeBytes / OVERHEAD;
     else if (this.#isCritical || this.#poolBytes === Infinity)
       this.#poolBytes = Math.min(this.#poolBytes, usedBytes);

@@ -1,7 +1,7 @@
 let signalled: Promise<void> | undefined;
 let hasCome = false;
 
-/** Whether that signal has come. */
+/** Whether a SIGTERM or SIGINT has come since `untilShutdownSignal` was first called. */
 export function isShutdownSignalled(): boolean {
   return hasCome;
 }

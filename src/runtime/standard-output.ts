@@ -24,7 +24,7 @@ export async function drainStandardOutput(limitMs: number): Promise<void> {
   while (output && output.waitingBytes > 0 && systemClock.nowMs() < untilMs) await sleep(POLL_MS);
 }
 
-/** Standard error is the last place where the loss of CDRs can be told. */
+/** At exit, writes what the reader still takes, and reports lost CDRs on standard error, the last place left for that. */
 function finish(lines: LineOutput): void {
   lines.flush();
   const { cdr, error, log } = lines.discard();
@@ -32,7 +32,7 @@ function finish(lines: LineOutput): void {
   try {
     sinkOf(process.stderr)(Buffer.from(`rehome: lost ${cdr} CDRs and ${log} log lines: ${error}\n`));
   } catch {
-    // Nobody reads that either.
+    // Standard error cannot be written either, so nothing more can be done.
   }
 }
 

@@ -18,7 +18,7 @@ export class StandardStreams {
   async flush(limitMs?: number): Promise<void> {
     // Logs and CDRs are written after the task that made them.
     await nextTurn();
-    // Even an empty write waits for a terminal that is stopped.
+    // Only streams with pending data are flushed, since even an empty write waits for a terminal that is stopped.
     const unfinished = STREAMS.filter((stream) => stream.writableLength > 0);
     const flushed = Promise.all(unfinished.map((stream) => new Promise((done) => stream.write('', done))));
     await (limitMs === undefined ? flushed : Promise.race([flushed, sleep(limitMs)]));

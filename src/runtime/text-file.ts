@@ -6,7 +6,7 @@ import { isUtf8 } from 'node:buffer';
 /** A small file that a setting names. */
 export interface TextFile {
   readonly path: string;
-  /** What is neither UTF-8 nor UTF-16 has one character for each byte. */
+  /** The content. A file that is neither UTF-8 nor UTF-16 is read as latin1. */
   readonly text: string;
 }
 
@@ -21,7 +21,7 @@ export class FileError extends Error {
   }
 }
 
-/** Rejects with FileError. */
+/** Reads and decodes a file. Rejects with FileError. */
 export async function readTextFile(path: string): Promise<TextFile> {
   try {
     return { path, text: decode(await readFile(path)) };
@@ -30,7 +30,7 @@ export async function readTextFile(path: string): Promise<TextFile> {
   }
 }
 
-/** Throws FileError. */
+/** Reads and decodes a file. Throws FileError. */
 export function readTextFileSync(path: string): TextFile {
   try {
     return { path, text: decode(readFileSync(path)) };
@@ -39,7 +39,7 @@ export function readTextFileSync(path: string): TextFile {
   }
 }
 
-/** Windows PowerShell writes UTF-16 with a byte order mark. */
+/** Decodes UTF-16 with a byte order mark, as Windows PowerShell writes it, or else UTF-8, or else latin1. */
 function decode(bytes: Buffer): string {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);

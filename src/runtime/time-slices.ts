@@ -35,7 +35,7 @@ export class TimeSlices {
   }
 
   #run(): void {
-    // A step may add work.
+    // A step may add work, which must not start a nested run.
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {

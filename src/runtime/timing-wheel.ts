@@ -68,7 +68,10 @@ export class TimingWheel {
     return entry;
   }
 
-  /** The same for clearing up, which nobody waits for. It may be half a second late, so that the timers of many calls share a wake-up. */
+  /**
+   * Like `set`, for clean-up that nobody waits for. The timer may be half a second late, so that many timers share a
+   * wake-up.
+   */
   setCoarse(delayMs: number, callback: () => void): TimerEntry {
     const elapsedMs = this.clock.nowMs() - this.startMs;
     return this.set(Math.ceil((elapsedMs + delayMs) / COARSE_MS) * COARSE_MS - elapsedMs, callback);
@@ -103,7 +106,7 @@ export class TimingWheel {
     });
   }
 
-  /** A histogram takes positive integers only. */
+  /** Records how late a wake-up is, as at least 1 µs, since the histogram takes positive integers only. */
   private recordDelay(dueTick: number): void {
     const lateMs = this.clock.nowMs() - this.startMs - dueTick * TICK_MS;
     this.delays.record(Math.max(1, Math.round(lateMs * US_PER_MS)));

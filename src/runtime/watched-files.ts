@@ -60,7 +60,8 @@ export class WatchedFiles<Content> {
       const content = await this.#read();
       this.#failure = undefined;
       const isNew = !isDeepStrictEqual(content, this.#content);
-      // They may have been replaced between two reads: a new certificate does not match an old key.
+      // A change counts only if a second read agrees: files that are replaced mid-read may pair a new certificate with
+      // an old key.
       if (isNew && isDeepStrictEqual(content, await this.#read())) this.#update(content);
     } catch (error) {
       if (this.#failure !== String(error) && !this.#stopped) this.#events.failed(error);

@@ -12,7 +12,7 @@ import {
   type Node,
 } from 'yaml';
 
-/** Lists and maps within each other. The parser and the checks are recursive. */
+/** How deeply lists and maps may be nested. The limit is needed because the parser and the checks are recursive. */
 const MAX_DEPTH = 64;
 /** Aliases of aliases could expand a small file to more data than a process can hold. */
 const MAX_ALIASED_TOKENS = 1_000_000;
@@ -21,7 +21,10 @@ const MAX_KEY_LENGTH = 1024;
 const TOKEN_BYTES = 640;
 /** A value counts as a further token for so many characters. The parser builds one in double quotes character by character. */
 const TOKEN_LENGTH = { plain: 64, quoted: 8 } as const;
-/** What begins a list, a map or an entry takes more. The lexer's own mark before a value takes nothing. */
+/**
+ * What a lexeme costs, in tokens. The start of a list, map or entry costs more; the lexer's mark before a value,
+ * nothing.
+ */
 const WEIGHTS: ReadonlyMap<string, number> = new Map([
   ['[', 4],
   ['{', 4],
@@ -34,7 +37,7 @@ const WEIGHTS: ReadonlyMap<string, number> = new Map([
 
 const TOO_DEEP = `lists, maps and merge keys are nested more than ${MAX_DEPTH} deep`;
 
-/** A text is not read any further. */
+/** Thrown to stop reading a YAML text, as when it exceeds a bound. */
 export class YamlRefusal extends Error {
   readonly offset: number;
 
@@ -115,7 +118,7 @@ export class YamlBounds {
 
 function tokensIn(text: string): number {
   let tokens = 1 + Math.floor(text.length / TOKEN_LENGTH[text.startsWith('"') ? 'quoted' : 'plain']);
-  // A value is split into its lines, and one that stands for a list at its commas.
+  // Line breaks and commas cost extra, since a value is split into lines, or at its commas if it stands for a list.
   for (let at = 1; at < text.length; at++) if (text[at] === '\n' || text[at] === ',') tokens += 1 / 4;
   return tokens;
 }

@@ -35,10 +35,10 @@ export interface YamlError {
 /** Kubernetes reads YAML 1.1, in which `no` is false and `010` is 8. JSON is a subset of both versions. */
 export type YamlVersion = '1.1' | '1.2';
 
-/** The parser counts neither merge keys nor empty values; `YamlBounds` does. */
+/** The parser's own limit on the uses of an anchor. It counts neither merge keys nor empty values; `YamlBounds` does. */
 const MAX_ALIAS_USES = 100;
 const MAX_DOCUMENTS = 10_000;
-/** Each takes a kilobyte, and a text may have one for each character. */
+/** Limits the errors that are collected. Each takes a kilobyte, and a text may have one for each character. */
 const MAX_ERRORS = 1_000;
 
 /** For mistakes that the parser describes in the terms of the YAML specification. */
@@ -67,7 +67,7 @@ export function parseYaml(
   version: YamlVersion,
   memoryBytes: number = PROCESS_MEMORY.limitBytes,
 ): ParsedYaml {
-  // In pieces, because replacing millions of line breaks at once takes forty times their size.
+  // Line breaks are normalised in pieces, because replacing millions of them at once takes forty times their size.
   const text = given.replaceAll(/.{1,65536}\n?/gs, (piece) => piece.split(/\r\n?/).join('\n'));
   const lines = new LineCounter();
   const lineAt = (offset: number): number => lines.linePos(offset).line;
@@ -89,7 +89,7 @@ export function parseYaml(
 }
 
 function compose(tokens: Iterable<CST.Token>, version: YamlVersion): Document.Parsed[] {
-  // With `uniqueKeys`, the parser would compare each key of a map with all others.
+  // `uniqueKeys` is off because the parser would compare each key with all others. `repeatedKeys` checks that instead.
   const composer = new Composer({
     version,
     merge: true,
@@ -98,7 +98,7 @@ function compose(tokens: Iterable<CST.Token>, version: YamlVersion): Document.Pa
     logLevel: 'error',
     uniqueKeys: false,
   });
-  // The parser has no option that limits its errors.
+  // The parser has no option that limits its errors, so its private handler is wrapped.
   const reporter = composer as unknown as { onError: (...problem: unknown[]) => void };
   const { onError } = reporter;
   let errors = 0;
@@ -115,7 +115,7 @@ function compose(tokens: Iterable<CST.Token>, version: YamlVersion): Document.Pa
   return [...documents, ...composer.end(true, 0)];
 }
 
-/** Undefined for an empty document. */
+/** The values of a parsed document; undefined if it is empty. */
 function contentOf(document: Document.Parsed, lineAt: (offset: number) => number): YamlDocument | undefined {
   const lineOf = (path: string): number => lineAt(offsetOf(document, path));
   try {
@@ -127,7 +127,10 @@ function contentOf(document: Document.Parsed, lineAt: (offset: number) => number
   }
 }
 
-/** For kubectl, dates and times such as 2026-12-24 and 1:30 are strings. An ordered map is a list: checking it takes quadratic time. */
+/**
+ * Removes the tags for dates and times, so that 2026-12-24 and 1:30 stay strings, as they do for kubectl. Also removes
+ * the tag for ordered maps, whose check takes quadratic time; they are read as lists.
+ */
 function plainTags(tags: Tags): Tags {
   return tags.filter(
     (each) => typeof each === 'string' || (each.format !== 'TIME' && !/:(?:timestamp|omap)$/.test(each.tag)),
@@ -165,7 +168,10 @@ function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number)
   return errors.filter(({ line }) => !seen.has(line) && seen.add(line));
 }
 
-/** The parser would search the document for the anchor at each use. It still counts the uses, except those by merge keys. */
+/**
+ * Binds an alias to its anchor, for which the parser would otherwise search the document at each use. The parser still
+ * counts the uses, except those by merge keys.
+ */
 function tie(alias: Alias, anchor: Scalar | YAMLMap | YAMLSeq): void {
   alias.resolve = () => anchor;
   alias.toJSON = (key, context) =>

@@ -2,7 +2,7 @@ import { isAlias, isMap, isNode, isScalar, isSeq, type Document, type Pair, type
 
 const MERGE_KEY = '<<';
 const INDEX = /^\[(\d+)\]/;
-/** A map may have a problem for each of its keys. */
+/** Caches the pairs of each map by key, since a map may be searched once for each of its keys that has a problem. */
 const PAIRS = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
 
 /** A step along a path: the node that names the next value, that value, and the rest of the path. */

@@ -35,7 +35,7 @@ export function answerDigest(
   return digest.answerDigest(
     { ...challenge, qop, isSession: false, userhash: false, isUtf8: false },
     { ...request, body: '' },
-    // Such a challenge names no other algorithm.
+    // The cast is safe: a challenge of this API never names SHA-512-256.
     hashes as digest.DigestHashes,
   );
 }

@@ -7,7 +7,7 @@ export function brakeStateIn(text: unknown): 'Holding' | 'Trying' | undefined {
   return text === 'a few calls move first' ? 'Trying' : undefined;
 }
 
-/** Adds `brakeState` to an object of release 0.6, which has that text in the field `textField`. */
+/** Adds `brakeState` to an object of release 0.6, which has the brake's text in the field `textField`. */
 export function withBrakeState(given: unknown, textField: string): unknown {
   if (!isPlainObject(given) || given['brakeState'] !== undefined) return given;
   const brakeState = brakeStateIn(given[textField]);

@@ -59,7 +59,7 @@ export const DEPRECATED_SHARD_FIELDS: readonly DeprecatedField[] = [
   },
 ];
 
-/** The operator has no permission to read any other Secret. */
+/** The advice for a field that named a Secret with keys. The operator may read no Secret other than `rehome-keys`. */
 function ownKeys(ring: string): string {
   return `it is ignored, and the operator creates keys; to use your own, copy them to the entry CLUSTER.${ring} of the Secret rehome-keys`;
 }

@@ -6,7 +6,10 @@ export interface DeprecatedField {
   readonly path: string;
   /** Its JSON Schema. */
   readonly json: object;
-  /** The field beside it that takes its value. The API server fills in its `default`, which therefore does not count as set. */
+  /**
+   * The sibling field that replaces it. The API server fills in that field's `default`, which therefore counts as
+   * unset.
+   */
   readonly renamed?: {
     readonly to: string;
     readonly default?: unknown;

@@ -66,7 +66,7 @@ function memberOf(member: Struct): FirstMember {
   };
 }
 
-/** Throws RangeError for a length beyond the end. */
+/** Reads the fields of one struct of the file. Throws RangeError for a length beyond the end. */
 class Struct {
   readonly #fields = new Map<number | undefined, Uint8Array>();
 

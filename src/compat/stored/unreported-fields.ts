@@ -23,7 +23,7 @@ const OF_BOTH = [
   ]),
 ];
 
-/** What these pods understand of routes and targets, with the names of schema/base/field-names.ts. */
+/** What pods of 0.2 understand of routes and targets, with the names of schema/base/field-names.ts. */
 export const UNREPORTED_FIELDS: readonly string[] = [
   ...under('routes[]', [
     'from',
@@ -60,7 +60,7 @@ const LONG_LISTS = ['routes', 'targets', 'targets[].addresses'];
 const NETWORK_LISTS = ['routes[].match.source[]', 'settings.listeners[].sources[]'];
 const NETWORK = /^(any|[0-9.]+|[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*)(\/[0-9]+)?$/;
 
-/** The values of a written state that these pods refuse in fields that they know. */
+/** The values of a written state that pods of 0.2 refuse in fields that they know. */
 export function refusedValues(written: unknown, path: string): string[] {
   if (typeof written === 'string')
     return NETWORK_LISTS.includes(path) && !NETWORK.test(written) ? [`host names in ${path}`] : [];
