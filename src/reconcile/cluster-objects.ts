@@ -37,7 +37,11 @@ function startSpec(world: World): StartSpec {
   return { ...world.spec, listeners, targets: targetsAtStart(world) };
 }
 
-/** Undefined if there is no stand-in, and none may be created. After a rollback, those that exist have the template of the spec in force. */
+/**
+ * The spec from which the configs of stand-ins are written: the last good spec, or after a rollback the spec in force.
+ * Undefined if no stand-in exists and none may be created. A stand-in is a pod that a halted rollout creates from the
+ * last good template.
+ */
 function standInStart(world: World): StartSpec | undefined {
   const standIns = world.pods.filter((pod) => !pod.dead && isStandIn(pod));
   if (standIns.length === 0 && standInSpec(world) === undefined) return undefined;

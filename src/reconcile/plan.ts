@@ -60,7 +60,7 @@ export function plan(observed: Observed, nowMs: number): Plan {
 interface OldPods {
   /** Pods that do not understand the routes and targets of the current spec. */
   behind: readonly OldPod[];
-  /** Those that do not understand the ones in force either. */
+  /** The pods that do not even understand the routes and targets in force, which may be older than those of the spec. */
   stillBehind: readonly OldPod[];
 }
 
@@ -94,7 +94,7 @@ function act(seen: World, { behind, stillBehind }: OldPods): Plan {
   return { steps: withoutForeign(steps, world), againAtMs: status.againAtMs };
 }
 
-/** While the operator is paused: only statuses, and the settings of running pods. */
+/** The plan while the operator is paused: it only writes statuses, and sends settings to running pods. */
 function watch(world: World, { behind, stillBehind }: OldPods, paused: string): Plan {
   const { roster } = world.observed.cluster.status ?? {};
   const candidates = findCandidates(world, podsToDrain(world), roster?.members ?? []);
@@ -120,7 +120,7 @@ function statusPlan(world: ConditionView): Plan {
   const steps = [...rebalanceEvents(world), ...all.flatMap((each) => each.steps)];
   const isEvent = ({ type }: Step): boolean => type === 'event';
   return {
-    // Neighbours of one type are written in parallel.
+    // Events come first and together, because consecutive steps of one type are performed in parallel.
     steps: [...steps.filter(isEvent), ...steps.filter((step) => !isEvent(step))],
     againAtMs: Math.min(...all.map((each) => each.againAtMs)),
   };
@@ -141,7 +141,7 @@ function writeCluster(status: ClusterStatus): Step {
   return { type: 'clusterStatus', status, reason: `${status.phase}: ${ready?.message ?? ''}` };
 }
 
-/** For the first shard of a rebalance. */
+/** The Event RebalanceStarted, if this plan begins a rebalance and no shard was already moving for one. */
 function rebalanceEvents({ moves, observed, shards }: Decisions): Step[] {
   const wasOnItsWay = shards.some(({ resource: { status } }) => status?.pendingMove?.cause === 'Rebalance');
   const [first] = moves.filter((move) => move.cause === 'Rebalance');

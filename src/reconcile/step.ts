@@ -24,19 +24,26 @@ export interface Plan {
 
 /** One action. Its reason appears in the log, in Events and in statuses. */
 export type Step = { reason: string } &
-  /** `defaulted` names the requests that are the operator's own, and give way to those of the namespace. */
+  /**
+   * In `createPod`, `defaulted` names the resource requests that the operator chose itself. The defaults of the
+   * namespace take precedence over them.
+   */
   (
     | { type: 'createPod'; name: string; object: KubeObject; defaulted?: readonly string[] }
-    /** With the grace period of the pod. */
-    /** `isForced`: without a grace period, also if it is being deleted already. */
+    /**
+     * Deletes a pod with its grace period. With `isForced` there is no grace period, even if it is already terminating.
+     */
     | { type: 'deletePod'; name: string; uid: string; isForced?: true }
     /** Writes the condition Ready, and with it an Event. */
     | { type: 'setPodReady'; name: string; uid: string; ready: boolean }
     | { type: 'applyObject'; object: KubeObject }
-    /** Ids of the current and the desired keys of the cluster, the one in use first. Missing keys are created. */
+    /**
+     * Rewrites a key ring. `from` and `to` are the current and the desired key ids, the one in use first. Missing keys
+     * are created.
+     */
     | { type: 'writeKeys'; ring: KeyRingName; from: readonly string[]; to: readonly string[] }
     | { type: 'createShard'; object: KubeObject }
-    /** An object that the operator created. */
+    /** Deletes an object that the operator created. */
     | { type: 'deleteObject'; kind: string; name: string; uid: string }
     /**
      * Compare-and-swap on status.roster. If it fails, the remaining steps are skipped. `previousNumber` is 0 if there is no roster. With an

@@ -47,10 +47,13 @@ export const CONTROL_KEYS = 'control-keys';
 /** Key of the ConfigMap for all pods that have no address of their own in the spec. */
 export const SHARED_CONFIG = 'config.yaml';
 
-/** Precedes the keys with the configs of the pods that a halted rollout creates from the last good spec. */
+/** The prefix of the ConfigMap keys for stand-ins: the pods that a halted rollout creates from the last good spec. */
 export const STAND_IN = 'last-good.';
 
-/** Characters of routes, targets and sources in all configs together. Indentation triples them, and a ConfigMap holds 1 MiB. */
+/**
+ * The most characters of routes, targets and sources in all configs together. Indentation triples them, and a ConfigMap
+ * holds 1 MiB.
+ */
 const MAX_LISTS_LENGTH = 200_000;
 
 const POD_IP = '$(POD_IP)';
@@ -74,7 +77,7 @@ export function configMap(
   const cluster = metadata.name;
   const configs = (source: StartSpec, prefix: string): [string, string][] => {
     const pods = ['', ...mappedPods(source)];
-    // Only the operator refers to variables of the pod.
+    // Only the operator may refer to variables of the pod, so `$(...)` in the user's spec is escaped.
     const fleet = { cluster, spec: literal(fitting(source, pods.length * (ofStandIns ? 2 : 1))), shards };
     return pods.map((pod) => [
       prefix + configKeyOf(source, pod),
@@ -93,14 +96,15 @@ export function configMap(
 }
 
 /**
- * The spec without its long lists, if so many copies of them may not fit into a ConfigMap. A pod gets them from the operator before it is
- * ready, and from its saved state after a restart.
+ * Returns the spec without its long lists (routes, targets, sources) if `copies` copies of them may not fit into a
+ * ConfigMap. A pod then gets the lists from the operator before it is ready, and from its saved state after a restart.
  */
 function fitting(spec: StartSpec, copies: number): StartSpec {
   const { listeners, routes, targets } = spec;
   const lists = [routes, targets, listeners.map(({ proxyProtocol, sources }) => [proxyProtocol, sources])];
   if (JSON.stringify(lists).length * copies <= MAX_LISTS_LENGTH) return spec;
-  // Pods of release 0.2 take sources only from here. They refuse this many, where they would silently run with fewer.
+  // Pods of release 0.2 read sources only from the config. The list is cut to one entry more than they accept, so that
+  // they refuse it instead of silently running with some sources missing.
   const first = (networks: readonly string[]): string[] => networks.slice(0, MAX_ENTRIES + 1);
   const shortened = listeners.map(({ proxyProtocol, sources, ...listener }) => ({
     ...listener,
@@ -138,7 +142,7 @@ interface Fleet {
  * same name as the SipCluster are copied.
  */
 function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
-  // The operator sends the addresses of the other targets later.
+  // Targets without addresses or an account are left out. The operator sends them to the running pods later.
   const targets = spec.targets.filter(
     ({ account, addresses }) => addresses.length > 0 || account !== undefined,
   );
@@ -162,7 +166,8 @@ function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
     mesh: { bind: onPodAddress(MESH_PORT), keyFile: keyFileOf('mesh') },
     tokens: { keyFile: keyFileOf('tokens') },
     control: { bind: onPodAddress(CONTROL_PORT), keyFile: `${CONFIG_DIRECTORY}/${CONTROL_KEYS}` },
-    // `rehome status` comes through the API server. Whoever may read the pod knows its uid.
+    // `rehome status` reaches this port through the API server. The token is the pod's uid, which is known to everyone
+    // who may read the pod.
     http: { bind: onPodAddress(HTTP_PORT), token: '$(POD_UID)' },
     listeners: spec.listeners.map((listener) => listenerOfPods(listener, pod)),
     routes: spec.routes
@@ -176,7 +181,7 @@ function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
       ...(tls && { tls: targetTlsOfPods(tls) }),
       ...(credentials && { credentials: credentialsOfPods(credentials) }),
     })),
-    // The operator sends these to running pods, and those of an older release ignore them there.
+    // The operator sends `capture` and `cdr` to running pods instead, where pods of an older release ignore them.
     capture: undefined,
     cdr: undefined,
     // The operator rebalances, not the pods.
@@ -273,7 +278,7 @@ function withFiles<Service extends Partial<ClusterHookSettings>>({
   };
 }
 
-/** A route without the further targets that are not known. */
+/** Removes the unknown targets from the route's `overflow`, `hook.targets` and `ask.targets`. */
 function withKnownTargets(route: RouteConfig, isKnown: (target: string) => boolean): RouteConfig {
   const { ask, hook, overflow } = route;
   return {
@@ -323,7 +328,7 @@ function advertised(advertise: ClusterListener['advertise'], pod: string): Liste
   return { address: from === 'HostIP' ? '$(HOST_IP)' : POD_IP, ...given };
 }
 
-/** An entry may have a port, which replaces `advertise.port`. */
+/** Parses an entry of `advertise.map`. If the entry has a port, that port replaces `advertise.port`. */
 function mappedAddress(entry = POD_IP): { address: string; port?: number } {
   return parseHostPort(entry) ?? { address: parseHostPort(entry, SIP_PORT)?.address ?? entry };
 }

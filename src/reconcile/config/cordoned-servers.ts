@@ -4,7 +4,10 @@ import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { ObjectMeta } from '../../schema/resources/object-type.ts';
 import { withSite } from '../../schema/routing/target-address.ts';
 
-/** `host:port` as servers are named, with `;site=` if the text has it; undefined for any other text. */
+/**
+ * Normalizes the name of a server to `host:port`, with `;site=` if the text has it; undefined if the text names no
+ * server.
+ */
 export function serverName(text: string): string | undefined {
   const [, where = text, site] = /^(.*);site=([a-z0-9-]+)$/.exec(text) ?? [];
   const peer = parsePeer(where, 0);

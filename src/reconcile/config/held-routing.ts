@@ -8,9 +8,10 @@ import type { PodView } from '../views/pod-view.ts';
 import { targetsOfPods } from './target-addresses.ts';
 import type { SpecInForce, World } from '../views/world.ts';
 
-// A pod of an earlier release ignores a condition of a route that it does not know, and so would take too many calls.
+// Holds back new routes and targets until all pods understand them. A pod of an earlier release ignores a condition of
+// a route that it does not know, and so would take too many calls.
 
-/** A pod, and what it does not understand. */
+/** A pod of an earlier release, and the fields that it does not understand. */
 export interface OldPod {
   pod: PodView;
   unknown: string[];
@@ -26,15 +27,19 @@ export function podsBehindRouting(world: World): OldPod[] {
   });
 }
 
-/** Without the endpoints of Services: what the operator adds to them, a pod may ignore. */
+/**
+ * The routes and targets as the user wrote them. The endpoints of Services are left out, because a pod may ignore the
+ * fields that the operator adds to them.
+ */
 function writtenRouting(world: World): Pick<ControlState, 'routes' | 'targets'> {
   const targets = targetsOfPods({ ...world, observed: { ...world.observed, services: {} } });
   return { routes: routesOfPods(world.spec.routes), targets };
 }
 
 /**
- * The spec with the routes and targets that were in force before it, so that the rest can go ahead, above all a new image. If they do not
- * fit its listeners, all of the former spec stays in force.
+ * Returns the wanted spec with the routes and targets that were in force before, so that its other changes can go
+ * ahead, above all a new image. If those routes and targets do not fit the new listeners, the whole former spec stays
+ * in force.
  */
 export function withFormerRouting({ observed }: World, wanted: SpecInForce): SpecInForce {
   const { accepted, status } = observed.cluster;
@@ -47,8 +52,9 @@ export function withFormerRouting({ observed }: World, wanted: SpecInForce): Spe
 }
 
 /**
- * What a pod gets that does not understand even the routing in force, as one that was partitioned when it changed: no route, because leaving
- * out some would send their calls to others.
+ * The routing for a pod that does not even understand the routing in force, for example because it was partitioned
+ * during the change. It gets the targets that it understands, but no routes: leaving out only some routes would send
+ * their calls to other routes.
  */
 export function understoodRouting(
   report: NonNullable<PodView['report']>,

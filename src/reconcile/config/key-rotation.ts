@@ -42,7 +42,7 @@ export function removedKeySteps(cluster: string, keys: ObservedCluster['keys'] =
   });
 }
 
-/** Whether the operator created all of these keys. It never changes those of users. */
+/** Whether the operator created all of these keys. The operator never changes keys that a user created. */
 function areOwn(ids: Ids): boolean {
   return ids.length > 0 && ids.every((id) => createdAtMs(id) !== undefined);
 }
@@ -81,7 +81,10 @@ function dueAtMs({ spec }: World, ids: Ids): number {
   return (createdAtMs(newestOf(ids)) ?? 0) + rotateEveryMs;
 }
 
-/** A pod that does not report its keys may need any of them. */
+/**
+ * Whether the keys of every living pod meet `holds`. False if a pod does not report its keys, since it may need any of
+ * them.
+ */
 function everyPod({ pods }: World, holds: (keys: NonNullable<ControlReport['keys']>) => boolean): boolean {
   const living = pods.filter(({ dead }) => !dead);
   return living.every(
@@ -93,7 +96,7 @@ function isUsed(keys: NonNullable<ControlReport['keys']>, ring: KeyRingName, id:
   return ring === 'tokens' && keys.tokensInUse.includes(id);
 }
 
-/** Times in this form are in alphabetical order. */
+/** The id of the newest key. Ids are timestamps that sort alphabetically. */
 function newestOf(ids: Ids): string {
   return ids.reduce((newest, id) => (id > newest ? id : newest), '');
 }

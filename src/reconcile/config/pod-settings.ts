@@ -5,12 +5,16 @@ import { podSettings, type PodSettings } from '../../schema/config/pod-settings.
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { accountsOfPods, cdrOfPods, listenerTlsOfPods } from './config-map.ts';
 
-/** The settings of a spec as running pods get them. Each has its default if the spec has none, so that a removed one returns to it. */
+/**
+ * The settings of a spec as running pods get them. Omitted settings are sent with their defaults, so that a setting
+ * that is removed from the spec returns to its default.
+ */
 export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((spec) => {
   const listeners = spec.listeners.map(({ accounts, tls, ...listener }) => ({
     ...listener,
     ...(accounts && { accounts: accountsOfPods(accounts) }),
-    // Enough to tell which fields a pod must know. The pods get the result of `withListenerContacts`.
+    // This placeholder only serves to tell which fields a pod must know. The pods get the real address from
+    // `withListenerContacts`.
     ...(listener.contact === OWN_SERVICE && { contact: `service.invalid:${listener.port}` }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),
   }));

@@ -34,7 +34,7 @@ export interface StateView extends Decisions {
   behind: readonly OldPod[];
 }
 
-/** The states that are to be sent, and the pods that have theirs. */
+/** The steps that send states, and the pods that already have their desired state (`served`). */
 export interface StatePlan {
   steps: Step[];
   served: Set<PodView>;
@@ -61,8 +61,9 @@ export function planStates(world: StateView): StatePlan {
 }
 
 /**
- * An old pod keeps its former value of each setting whose volume it lacks (decision 0025). A stand-in has no former values, so it gets the
- * state of the last good spec before the current one.
+ * The first state for a new stand-in, made from the last good spec; undefined for any other pod. An outdated pod keeps
+ * its former value of each setting whose volume it lacks (decision 0025). A stand-in has no former values, so it gets
+ * this state before the current one.
  */
 function firstState(world: StateView, pod: PodView): StateForPod | undefined {
   const { lastGood, outdated, paused } = world;
@@ -72,13 +73,16 @@ function firstState(world: StateView, pod: PodView): StateForPod | undefined {
   return { ...sharedState(former), ...ownState(former, pod) };
 }
 
-/** While the operator is paused, older pods get none: they would follow all of it. */
+/**
+ * Whether a pod is sent a state. While the operator is paused, pods that do not understand `paused` get none, because
+ * they would apply all of it.
+ */
 function getsState({ dead, mesh, reachable, report }: PodView, isPaused: boolean): boolean {
   if (dead || !reachable || mesh === '') return false;
   return !isPaused || report?.understands?.includes('paused') === true;
 }
 
-/** A restarted process has lost its state. */
+/** Whether the pod has acknowledged this state and still has it. A restarted process has lost its state. */
 function hasState({ object, report }: PodView, state: StateForPod, term: number): boolean {
   const isForgotten = report !== undefined && (report.revision === 0 || report.term < term);
   return !isForgotten && object.sentState === stateDigest(state);

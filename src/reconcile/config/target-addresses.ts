@@ -49,7 +49,10 @@ export function observedServers(world: World): ObservedServers | undefined {
   return { services, cordoned, ...(names.length > 0 && { names }) };
 }
 
-/** Undefined if DNS cannot stand in for the endpoints. Media relays cannot share a cluster IP, since each has its own sessions. */
+/**
+ * The DNS name and port of a target's Service; undefined if DNS cannot stand in for its endpoints. Media relays need a
+ * headless Service: they cannot share a cluster IP, since each has its own sessions.
+ */
 function serviceNameOf(target: ClusterTarget, world: World): ServiceName | undefined {
   const { mediaRelays, name, service } = target;
   const { isHeadless, ports } = serviceOf(target, world) ?? {};
@@ -82,12 +85,12 @@ function targetsOf(world: World): ClusterTarget[] {
   return world.spec.targets.map((target) => withContactAddress(target, world));
 }
 
-/** The endpoints of a Service have no order. */
+/** The `balance` of a target. The default for a Service is `CallId`, since its endpoints have no order. */
 function balanceOf({ balance, service }: ClusterTarget): TargetBalance {
   return balance ?? (service === undefined ? 'Ordered' : 'CallId');
 }
 
-/** Whether the endpoints of a Service have not been read yet. Pods must not get an empty list instead. */
+/** Whether the endpoints of some target's Service have not been read yet. Pods must not get an empty list meanwhile. */
 export function areTargetsPending(world: World): boolean {
   return world.spec.targets.some((target) => serviceOf(target, world)?.pending === true);
 }
@@ -149,8 +152,8 @@ function distinct(endpoints: readonly ObservedEndpoint[]): ObservedEndpoint[] {
 }
 
 /**
- * The ready endpoints with the port, without those that are drained. If there are none, those with fewer qualities: their only pod
- * may have failed a single probe, and trying it is better than rejecting every call.
+ * The endpoints that get calls: those that are ready and not drained, or else the ready ones, or else the unready ones
+ * too. The only pod of a Service may have failed a single probe, and trying it is better than rejecting every call.
  */
 function endpointsOf(target: ClusterTarget, world: World): ObservedEndpoint[] {
   const matching = matchingEndpoints(target, world).filter(({ terminating }) => terminating !== 'unready');
@@ -176,12 +179,15 @@ export function unreadyRelays(world: World): string[] {
     .map(({ address, port }) => formatHostPort(address, port));
 }
 
-/** Whether its pod or node is cordoned, or its pod is being deleted. */
+/** Whether the pod or node of an endpoint is cordoned, or its pod is being deleted. */
 function isDrained({ cordoned = false, node = '' }: ObservedEndpoint, world: World): boolean {
   return cordoned || drainReason({ node }, world) !== undefined;
 }
 
-/** The endpoints have the name of the Service's port. If the operator cannot read the Service, their own port number must match. */
+/**
+ * Whether an endpoint belongs to this port of the Service. Endpoints carry the name of the Service's port; if the
+ * operator cannot read the Service, the endpoint's own port number must match.
+ */
 function hasPort(endpoint: ObservedEndpoint, port: number | string, { ports }: ObservedService): boolean {
   if (typeof port === 'string') return endpoint.portName === port;
   if (ports === undefined) return endpoint.port === port;

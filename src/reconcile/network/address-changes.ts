@@ -6,8 +6,8 @@ import { assignedAddresses, missingAddress, wantedAddresses } from './advertised
 import type { PodView } from '../views/pod-view.ts';
 import { shardsOn, type World } from '../views/world.ts';
 
-// When a pod gets its first address, and when another one. Endpoints know the address in use, so a pod changes it only after its calls have
-// moved to other pods.
+// Decides when a pod gets its first advertised address, and when it changes to another. SIP endpoints know the address
+// in use, so a pod changes it only after its calls have moved to other pods.
 
 /** The addresses in the state of a pod. `draining` has the names of the pods that are drained. */
 export function addressState(
@@ -23,7 +23,7 @@ export function addressState(
   const isDrained = draining.has(pod.name) && shardsOn(pod, world) === 0;
   const canTake = (other: PodView): boolean =>
     (other.ready || isOpen(other)) && (!draining.has(other.name) || changeOf(other, world) !== undefined);
-  // If no pod can take its calls, it is better that at least new ones get the right address.
+  // If no other pod can take the calls, the address changes at once, so that at least new calls get the right address.
   return isDrained || !othersOf(pod, world).some(canTake)
     ? { addresses, changeAddresses: true }
     : { addresses };
@@ -49,7 +49,7 @@ export function addressDrain(
     : undefined;
 }
 
-/** What a pod that has no address yet waits for; undefined if for nothing. */
+/** What a pod that has no address yet waits for; undefined if it does not wait. */
 export function addressWait(pod: PodView, world: World): string | undefined {
   if (isOpen(pod)) return undefined;
   const missing = missingAddress(world, pod);
@@ -66,7 +66,10 @@ export function advertisedStatus(pod: PodView, world: World): readonly Advertise
   return world.observed.cluster.status?.pods.find(({ uid }) => uid === pod.uid)?.advertised ?? [];
 }
 
-/** New pods get the names of former ones, so such a host name leads elsewhere, or nowhere, until DNS has caught up. */
+/**
+ * When the host name of a pod can be expected to resolve to it. New pods reuse the names of former ones, so a host name
+ * with `{pod}` or `{index}` leads elsewhere, or nowhere, until `dns.lag` has passed.
+ */
 function publishedAtMs(pod: PodView, { spec }: World): number {
   const { lagMs = 0 } = spec.dns ?? {};
   if (lagMs === 0 || isOpen(pod)) return -Infinity;
@@ -87,14 +90,20 @@ function changeOf(pod: PodView, world: World): string | undefined {
   return undefined;
 }
 
-/** Why the address that a pod advertises is no longer its own. A node that the operator cannot see proves nothing. */
+/**
+ * Why the address that a pod advertises is no longer its own; undefined if it still is. An address from a node does not
+ * count as lost while the operator cannot read the nodes.
+ */
 function lossOf(pod: PodView, world: World): string | undefined {
   const isKnown = world.observed.nodesHidden === undefined && world.observed.nodes.length > 0;
   const needsNode = world.spec.listeners.some(({ advertise }) => advertise.from === 'NodeExternalIP');
   return canChange(pod, world) && (isKnown || !needsNode) ? missingAddress(world, pod) : undefined;
 }
 
-/** A pod with an older template may have other ports than the spec. */
+/**
+ * Whether the operator may change the address of a running pod. Outdated pods are excluded, because they may have other
+ * ports than the spec.
+ */
 function canChange(pod: PodView, { outdated }: World): boolean {
   return isOpen(pod) && pod.reachable && !pod.dead && !pod.terminating && !outdated.has(pod);
 }

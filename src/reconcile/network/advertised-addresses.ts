@@ -9,7 +9,7 @@ import { isAssigned } from './assigned-address.ts';
 import type { PodView } from '../views/pod-view.ts';
 import type { World } from '../views/world.ts';
 
-/** An annotation can be very long. */
+/** How many characters of an invalid annotation a message quotes. */
 const MAX_SHOWN_LENGTH = 80;
 
 /** An address, or what is missing for it; undefined while the pod has no node or IP address. */
@@ -41,14 +41,17 @@ export function assignedAddresses(world: World, pod: PodView): Record<string, As
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** What a pod lacks to have an address for every listener; undefined if nothing. */
+/** What a pod lacks to have an address for every listener; undefined if it lacks nothing. */
 export function missingAddress(world: World, pod: PodView): string | undefined {
   const found = assignedListeners(world).map((listener) => addressOf(listener, pod, world));
   const problems = new Set(found.filter((each) => typeof each === 'string'));
   return problems.size === 0 ? undefined : [...problems].join(', and ');
 }
 
-/** The pods without an address to advertise, each with the cause. Those with an older template follow another spec. */
+/**
+ * The pods without an address to advertise, each with the cause. Ready pods with an older template are left out, since
+ * they follow another spec.
+ */
 export function addressProblems(world: World): string[] {
   return world.pods.flatMap((pod) => {
     const isExempt = pod.dead || pod.terminating || (pod.ready && world.outdated.has(pod));
@@ -129,7 +132,7 @@ function isReserved(address: string, { reservedAddresses }: ClusterListener): bo
 /** The external address of the node of a media relay, preferably in the IP family of `internal`. */
 export function externalAddress(world: World, node: string, internal: string): string | undefined {
   const sources = assignedListeners(world).map(({ advertise }) => advertise.from);
-  // Pods of release 0.2 would give it to the endpoints of every listener with an assigned address.
+  // Pods of release 0.2 would give the external address to the endpoints of every listener with an assigned address.
   if (sources.length > 0 && !sources.includes('NodeExternalIP')) return undefined;
   return inFamilyOf(internal, externalAddresses(world, node));
 }

@@ -6,8 +6,8 @@ import { socketProtocol } from '../../common/transport.ts';
 export type NamedListener = ClusterListener & { formerNames?: readonly string[] };
 
 /**
- * The listeners of a spec with their former names. `config` is the current config of the pods: a listener on the port of one that the spec does
- * not have any more is the same one, renamed.
+ * The listeners of a spec with their former names. `config` is the current config of the pods. A new listener counts as
+ * renamed if it uses the port of a listener that is in that config but no longer in the spec.
  */
 export function withFormerNames(
   { listeners }: Pick<SipClusterSpec, 'listeners'>,
@@ -32,7 +32,7 @@ function usesSameSocket(one: Socket, other: Socket): boolean {
   return one.port === other.port && one.transports.some((each) => protocols.includes(socketProtocol(each)));
 }
 
-/** Empty if someone has edited the config. */
+/** The listeners in a config of the pods; empty if the config cannot be parsed, for example after a manual edit. */
 function listenersIn(config = '{}'): readonly Socket[] {
   const listeners = fieldIn(jsonIn(config), 'listeners');
   return Array.isArray(listeners) ? (listeners as Socket[]) : [];

@@ -26,8 +26,8 @@ export function formerPorts(
 }
 
 /**
- * Where the Service sends what comes to a port: to the port of the pods with this name. Pods with an older template do not know the name of a
- * renamed listener, so until they are gone it is the number.
+ * The `targetPort` for a port of a Service, normally the name of the pods' port. Pods with an older template do not
+ * know the name of a renamed listener, so the port number is used until they are gone.
  */
 export function targetPortOf(
   world: World,

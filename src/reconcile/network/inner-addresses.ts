@@ -1,7 +1,7 @@
 import { isIPv4, isIPv6 } from '../../common/ip-address.ts';
 import { networkBits } from '../../common/network-bits.ts';
 
-/** The search domains of a pod may complete these to the name of a Service. */
+/** Matches host names that the DNS search domains of a pod may complete to the name of a Service. */
 const INNER_NAME = /^[^.]+(?:\.[^.]+)?$|\.(?:svc|pod)(?:\.|$)/i;
 
 export function isHostName(address: string): boolean {

@@ -13,7 +13,10 @@ import type { World } from '../views/world.ts';
 
 type NetworkPolicy = Resource<'NetworkPolicy', V1NetworkPolicy, 'spec'>;
 
-/** The NetworkPolicy of the pods. `operatorNamespace` is that of the operator's pods, and `former` has further ports for SIP. */
+/**
+ * The NetworkPolicy of the pods. `operatorNamespace` is where the operator runs. `former` has the SIP ports that only
+ * outdated pods still use.
+ */
 export function networkPolicy(
   cluster: ObjectMeta,
   spec: SipClusterSpec,
@@ -24,9 +27,9 @@ export function networkPolicy(
   const ports = (all: readonly PodPort[]): V1NetworkPolicyPort[] =>
     all.map((each) => ({ protocol: each.protocol, port: portOfPods(spec, each) }));
   const pods = { podSelector: { matchLabels: podsOf(cluster) } };
-  // Only the user knows from which addresses the other sites come.
+  // With sites and without `meshFrom`, the mesh is open to all: only the user knows the addresses of the other sites.
   const isMeshOpen = spec.sites !== undefined && meshFrom.length === 0;
-  // No SipCluster can set this label.
+  // No SipCluster can give its pods this label, so it selects only the operator.
   const operator = {
     namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': operatorNamespace } },
     podSelector: { matchLabels: { [LABELS.component.key]: 'operator' } },
@@ -53,7 +56,7 @@ export function networkSteps(world: World): Step[] {
   const { spec, observed } = world;
   const { metadata } = observed.cluster;
   return [
-    // A port of a node, or a reserved address, may pass from one Service to another.
+    // Deletions come first, because a node port or a reserved address may pass from one Service to another.
     ...unwantedServices(world).map((live) =>
       removal(live, `deleting Service ${live.metadata.name}: the spec no longer has it`),
     ),

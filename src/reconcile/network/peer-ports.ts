@@ -8,14 +8,18 @@ import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import type { Observed } from '../views/observed.ts';
 import { isAmong, mayNameService } from './inner-addresses.ts';
 
-/** Each port costs the node a few rules of iptables. */
+/** The most peer ports of one pod. Each port costs the node a few iptables rules. */
 const MAX_PEER_PORTS = 32;
 
-/** The additional ports of a new pod. They are in no hash, so a change of the targets replaces no pod. */
+/**
+ * The ports of its peers that a new pod names as host ports. They are part of no hash, so a change of the targets
+ * replaces no pod.
+ */
 export function peerPorts(spec: SipClusterSpec, observed: Observed, pod: string): V1ContainerPort[] {
   const own = spec.listeners.filter(({ hostPort, transports }) => hostPort && transports.includes('UDP'));
   if (spec.hostNetwork || own.length === 0) return [];
-  // The scheduler keeps a pod off each node on which another pod has the port at all addresses.
+  // Ports in use are skipped: the scheduler keeps a pod off each node on which another pod binds the port on all
+  // addresses.
   const isTaken = (port: number): boolean =>
     observed.udpHostPorts?.includes(port) === true ||
     own.some((listener) => isPortOf(listener.port, spec.portStep, port));
@@ -26,7 +30,10 @@ export function peerPorts(spec: SipClusterSpec, observed: Observed, pod: string)
     .map((hostPort, index) => ({ containerPort: index + 1, hostIP, hostPort, protocol: 'UDP' }));
 }
 
-/** The UDP ports of the targets' servers outside Kubernetes. A server inside may itself have its port on the nodes. */
+/**
+ * The UDP ports of the targets' servers outside Kubernetes. Servers inside are left out, since they may need their port
+ * as a host port themselves.
+ */
 function outsidePorts({ targets }: SipClusterSpec, { nodes }: Observed): number[] {
   const inner = nodes.flatMap(({ networks = [] }) => networks);
   const ports = targets

@@ -62,8 +62,8 @@ export function containerPorts({ listeners, sites }: SipClusterSpec, offset: num
 }
 
 /**
- * How policies refer to a port: by number, or by name if the numbers can differ between the pods. With a portStep all of them do, and those
- * of listeners do while a rollout changes them.
+ * How policies refer to a port: by number, or by name if the numbers can differ between the pods. With a `portStep` all
+ * ports differ, and the ports of listeners also differ while a rollout changes them.
  */
 export function portOfPods(
   { portStep }: Pick<SipClusterSpec, 'portStep'>,

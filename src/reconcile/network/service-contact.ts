@@ -9,23 +9,29 @@ import { OWN_SERVICE } from '../../schema/config/contact-settings.ts';
 import type { World } from '../views/world.ts';
 import type { Service } from './services.ts';
 
-/** A target whose `contact` is an address: that of the cluster's Service, if it names the Service. */
+/** Replaces a target's `contact` that names the cluster's Service with the address of that Service. */
 export function withContactAddress(target: ClusterTarget, world: World): ClusterTarget {
   if (target.contact !== OWN_SERVICE) return target;
   const { listeners } = world.spec;
   const [via] = listenersByTarget(world.spec).get(target.name) ?? tableListeners(world.spec);
   const port = listeners.find(({ name }) => name === via)?.port ?? SIP_PORT;
   const { cluster, observed } = world;
-  // The name stands in until there is a cluster IP.
+  // The DNS name of the Service is used until the Service has a cluster IP.
   const host =
     clusterIpOf(cluster, world) ?? `${cluster}.${observed.cluster.metadata.namespace ?? 'default'}.svc`;
   return { ...target, contact: formatHostPort(host, port) };
 }
 
-/** The last result for each spec, since what is derived from a spec is kept by its identity. */
+/**
+ * Caches the last result of `withListenerContacts` for each spec. Other caches are keyed by the identity of that
+ * result.
+ */
 const lastFor = memoised<SipClusterSpec, { contacts?: string; spec?: SipClusterSpec }>(() => ({}));
 
-/** The spec with an address as the `contact` of each listener that names its Service; with none until that has a cluster IP. */
+/**
+ * Replaces each listener's `contact` that names its Service with the address of that Service. Until the Service has a
+ * cluster IP, the listener has no `contact`.
+ */
 export function withListenerContacts(world: World): SipClusterSpec {
   const { cluster, spec } = world;
   if (!spec.listeners.some(({ contact }) => contact === OWN_SERVICE)) return spec;
@@ -42,7 +48,7 @@ export function withListenerContacts(world: World): SipClusterSpec {
   return last.spec;
 }
 
-/** Servers on the host network may not resolve the names of Services. */
+/** The cluster IP of a Service. It is preferred to the name, which servers on the host network may not resolve. */
 function clusterIpOf(name: string, { observed }: World): string | undefined {
   const { objects = [] } = observed.cluster;
   const service = objects.find(

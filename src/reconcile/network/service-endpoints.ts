@@ -11,8 +11,8 @@ import { specInForce, viewWorld, type World } from '../views/world.ts';
 export const TAKEN_OUT = 'DeadForMesh';
 
 /**
- * A pod stays out for this long, counted from the time in its condition, which has whole seconds. Another operator may have taken it out
- * because of reports that are still on their way to this one.
+ * The least time that a pod stays out of its Services, counted from the time in its condition Ready, which has whole
+ * seconds. Another operator process may have taken it out because of reports that this process has yet to receive.
  */
 const LEAST_OUT_MS = 2000;
 
@@ -29,7 +29,10 @@ export function endpointSteps(world: World): Step[] {
   ];
 }
 
-/** The whole plan of an operator that is not the leader, whose node may be the one that has died. */
+/**
+ * The plan of an operator that is not the leader: it only takes dead pods out of their Services and puts them back. It
+ * cannot leave that to the leader, which may have died with the same node.
+ */
 export function planAsFollower(observed: Observed, nowMs: number): Plan {
   const { deletionTimestamp, annotations } = observed.cluster.metadata;
   const inForce = specInForce(observed.cluster);
@@ -40,7 +43,10 @@ export function planAsFollower(observed: Observed, nowMs: number): Plan {
   return { steps, againAtMs: clock.nextDeadlineMs };
 }
 
-/** A pod is taken out only on the word of one that stays in, so the Service keeps an endpoint. */
+/**
+ * Takes out the suspects that more pods report as dead than as alive. At least one of the accusers must itself stay in
+ * the Services, so that they keep an endpoint.
+ */
 function removalSteps(suspects: readonly PodView[], world: World): Step[] {
   const outvoted = suspects.filter((pod) => accusers(pod, world).length > reporters(pod, true, world).length);
   return outvoted.flatMap((pod): Step[] => {
@@ -52,7 +58,10 @@ function removalSteps(suspects: readonly PodView[], world: World): Step[] {
   });
 }
 
-/** The pods that consider this one dead, and whose word counts. To a pod in a minority, it is the majority that seems dead. */
+/**
+ * The pods that report this pod as dead and can be trusted. A pod in a minority is not trusted, since to it the
+ * majority seems dead.
+ */
 function accusers(pod: PodView, world: World): PodView[] {
   return reporters(pod, false, world).filter(
     (each) => isEstablished(each, world) && !each.terminating && hearsMajority(each, world),
@@ -60,7 +69,7 @@ function accusers(pod: PodView, world: World): PodView[] {
 }
 
 function hearsMajority(pod: PodView, world: World): boolean {
-  // The pods of a site that is partitioned still tell which of them have died.
+  // The pods of a partitioned site are still trusted to tell which pods of that site have died.
   if (world.spec.sites !== undefined) return hearsVoters(pod) || isInMinority(world);
   const { report } = pod;
   if (report === undefined) return false;
@@ -78,7 +87,10 @@ function reporters(pod: PodView, alive: boolean, { pods }: World): PodView[] {
   );
 }
 
-/** A link fails only after its poll has timed out, so reports from before the removal prove nothing. */
+/**
+ * Whether a pod may be put back into its Services. Only reports from after its removal count as signs of life: an older
+ * report may be stale, because a link fails only after its poll has timed out.
+ */
 function mayReturn(pod: PodView, world: World): boolean {
   if (!world.clock.hasReached(returnsAtMs(pod)) || pod.dead || !pod.reachable) return false;
   if (pod.report?.status.ready !== true || isOnUnreadyNode(pod, world)) return false;
@@ -88,7 +100,10 @@ function mayReturn(pod: PodView, world: World): boolean {
   return hearing.length > reporters(pod, false, world).length;
 }
 
-/** The node controller keeps the pods of such a node unready, and leaves a condition alone that is False already. */
+/**
+ * Whether the node of a pod is not ready. Such a pod must not be marked as ready: the node controller keeps the pods of
+ * that node unready, and leaves a condition alone that is already False.
+ */
 function isOnUnreadyNode({ node }: PodView, { observed }: World): boolean {
   return observed.nodes.some(({ metadata, ready }) => metadata.name === node && !ready);
 }

@@ -36,7 +36,7 @@ export function ownServices({ observed: { cluster } }: World): Service[] {
     .filter(({ metadata }) => metadata.annotations?.[ANNOTATIONS.appliedHash.key] !== undefined);
 }
 
-/** Those of them that the spec no longer asks for. */
+/** The operator's own Services that the spec no longer asks for. */
 export function unwantedServices(world: World): Service[] {
   const wanted = new Set(wantedServices(world).map(({ metadata }) => metadata.name));
   return ownServices(world).filter(({ metadata }) => !wanted.has(metadata.name));
@@ -62,7 +62,10 @@ export function meshService(cluster: ObjectMeta): Service {
   };
 }
 
-/** New calls go to ready pods only, but endpoints look up the name of a pod for as long as it runs. */
+/**
+ * The headless Services for `spec.dns`. One lists only ready pods, for new calls. The other, with `podNames`, lists all
+ * pods, because endpoints look up the name of a pod for as long as it runs.
+ */
 function dnsServices(world: World): Service[] {
   const { cluster, spec } = world;
   if (spec.dns === undefined) return [];

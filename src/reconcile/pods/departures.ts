@@ -12,7 +12,7 @@ export interface MoveReason {
   reason: string;
 }
 
-/** Why a pod that is wanted gone has not left. */
+/** Why a pod that should leave has to wait. */
 export interface PodWait extends Wait {
   readonly departure: Departure;
 }
@@ -22,21 +22,27 @@ export const BUDGET_FIRST = 'the PodDisruptionBudget must forbid evictions first
 /** Causes after which the pod is used again, so that it needs no replacement. */
 const TEMPORARY_CAUSES: readonly MoveCause[] = ['AddressChanged', 'PodCordoned', 'PodUnready'];
 
-/** The pods that one plan drains, and those that have to wait, each by name. Every answer of `mayLeave` counts for the pods that ask later. */
+/**
+ * Collects the pods that one plan drains, and the pods that have to wait, each by name. The order of the calls of `ask`
+ * matters: each verdict of `mayLeave` is among the facts for the pods that are asked about later.
+ */
 export class Departures {
   readonly draining: Map<string, MoveReason> = new Map();
   readonly waits: Map<string, PodWait> = new Map();
   /** Whether a drain begins as soon as the budget forbids evictions. */
   isDrainAhead = false;
   readonly #world: World;
-  /** The pods on nodes to drain that wait for other pods to be ready. No rollout takes their turn. */
+  /** The pods on drained nodes that wait for other pods to be ready. They go before the pods that a rollout removes. */
   readonly #queued = new Set<PodView>();
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  /** Returns why a pod cannot be drained now; undefined if it can. Either way, a wait is kept for the status. */
+  /**
+   * Returns why a pod cannot be drained now; undefined if it can. If the pod may not leave yet, the reason is also kept
+   * in `waits` for the status, even if its drain may begin.
+   */
   ask(pod: PodView, departure: Departure): string | undefined {
     const facts = leaveFacts(pod, departure, this.#world, this.#causesFor(pod, departure));
     const verdict = mayLeave(facts);
@@ -51,7 +57,10 @@ export class Departures {
     return BUDGET_FIRST;
   }
 
-  /** A pod that has asked goes on as the plan decides, and any other as the status says. */
+  /**
+   * Returns the function that tells `mayLeave` why each pod is drained. For pods that this plan has already judged, the
+   * plan's decision counts; for the others, the cause in the previous status.
+   */
   #causesFor(asking: PodView, departure: Departure): CauseOf {
     const isRemoval = departure === 'inPlace' || departure === 'surplus';
     const ofAsking = (): MoveCause | undefined =>
@@ -67,7 +76,10 @@ export class Departures {
     return isNodeDrainAhead && this.#isHeldRemoval(pod) ? undefined : formerStatusOf(pod, this.#world)?.cause;
   }
 
-  /** Such a pod may keep its calls for hours, so it returns to service while a node is drained. */
+  /**
+   * Whether a rollout or scale-in is removing the pod, but the brake holds its calls. That may last for hours, so the
+   * pod returns to service while a node is drained.
+   */
   #isHeldRemoval(pod: PodView): boolean {
     return isBeingRemoved(pod, this.#world) && keptCalls(pod, this.#world).whyHeld !== undefined;
   }
@@ -80,12 +92,15 @@ export function countedPods(world: World, draining: ReadonlyMap<string, MoveReas
   );
 }
 
-/** Whether a pod counts towards `replicas`: it is not drained, or only for a while. */
+/** Whether a pod counts towards `replicas`: it is not drained, or only temporarily. */
 export function countsAsReplica(draining: MoveReason | undefined): boolean {
   return draining === undefined || TEMPORARY_CAUSES.includes(draining.cause);
 }
 
-/** Whether a pod that is drained for this cause must report itself as unready. An unready pod must not: it would stay unready forever. */
+/**
+ * Whether a pod that is drained for this cause must report itself as unready. A pod that is drained because it is
+ * unready must not, or it would stay unready forever.
+ */
 export function makesUnready(draining: MoveReason | undefined): boolean {
   return draining !== undefined && draining.cause !== 'PodUnready';
 }

@@ -52,7 +52,10 @@ export function budgetSteps(world: PlacementView): Step[] {
   return [{ type: 'applyObject', object, reason }];
 }
 
-/** The operator drains the pods of a cordoned node itself, so that their calls leave before their process gets SIGTERM. */
+/**
+ * Why the budget must forbid all evictions; undefined if it may allow one. Pods on a cordoned node are not left to an
+ * eviction: the operator drains them itself, so that their calls leave before their process gets SIGTERM.
+ */
 function whyNoEviction(world: PlacementView): string | undefined {
   if (world.isDrainAhead) return 'a pod is about to be drained';
   const pods = presentPods(world);
@@ -65,7 +68,9 @@ function whyNoEviction(world: PlacementView): string | undefined {
   return pods.some(({ ready }) => ready) ? undefined : 'no pod is ready';
 }
 
-/** Whether a pod that is unready, or is about to be, may not be evicted. */
+/**
+ * Whether the budget must also protect unready pods, because a pod that is or may soon be unready must not be evicted.
+ */
 function protectsUnready(world: PlacementView): boolean {
   const living = world.pods.filter(({ dead, terminating }) => !dead && !terminating);
   const isOut = (pod: PodView): boolean =>
@@ -77,9 +82,10 @@ function protectsUnready(world: PlacementView): boolean {
 }
 
 /**
- * A ready pod could be evicted as soon as it falters, so it is protected beforehand if it is needed or its node is drained. That keeps the
- * unready pods on drained nodes, which are `inTheWay`, until the operator deletes them. This is worth it only if both reasons hold, and
- * only if their successors can start.
+ * Whether the budget must protect unready pods for the sake of this ready pod, which could otherwise be evicted as soon
+ * as it turns unready. That is so if the pod is needed, or if it waits for the drain of its node.
+ * The protection also blocks the eviction of the unready pods on drained nodes (`inTheWay`) until the operator deletes
+ * them. If one of those is still reachable, both reasons must hold, and there must be room for their successors.
  */
 function needsProtection(pod: PodView, inTheWay: readonly PodView[], world: PlacementView): boolean {
   const isWaiting = world.waits.get(pod.name)?.departure === 'nodeDrain';
@@ -88,7 +94,7 @@ function needsProtection(pod: PodView, inTheWay: readonly PodView[], world: Plac
   return isWaiting && isNeeded(pod, world) && !lacksRoom(world);
 }
 
-/** Whether a pod could not even be cordoned. */
+/** Whether the cluster depends on a pod so much that even a cordon would not drain it. */
 function isNeeded(pod: PodView, world: PlacementView): boolean {
   return !mayDrain(mayLeave(leaveFacts(pod, 'cordon', world, ({ name }) => world.draining.get(name)?.cause)));
 }

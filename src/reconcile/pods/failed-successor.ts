@@ -33,8 +33,9 @@ export function whyGivesWay(pod: PodView, world: World, counted: readonly PodVie
 }
 
 /**
- * A pod that is only slow has no failure. One that runs recovers when it gets a missing Secret, which the operator may not read. So it stays
- * until the rollout is stuck, unless the drain of a node needs the good pod earlier.
+ * How a new pod has failed; undefined if it has not, or is only slow. A running pod may lack only a Secret, which the
+ * operator cannot check, and recovers once the Secret exists. So a running pod counts as failed only after the progress
+ * deadline, or when the drain of a node needs the good pod earlier.
  */
 function failureOf(pod: PodView, world: World): string | undefined {
   if (!isBroken(pod, world)) return undefined;
@@ -45,14 +46,17 @@ function failureOf(pod: PodView, world: World): string | undefined {
   return faultyPods(world).find((faulty) => faulty.pod === pod)?.problem.what;
 }
 
-/** Whether an old pod may make room for a new one. After a failed pod has given up its place, that needs other settings. */
+/**
+ * Whether an old pod may be removed to make room for a new one. After a failed pod has given up its place, that is
+ * allowed again only if the settings have changed, or if a new pod waits for something other than room.
+ */
 export function mayGetRoom(successor: PodView | undefined, world: World): boolean {
   if (formerFailure(world) === undefined) return true;
   if (successors(world).some(({ object }) => object.unschedulable !== 'NoRoom')) return true;
   return successor !== undefined && !hasStartedWith(successor, world.spec);
 }
 
-/** The problem that says which pod has given up its place, and why; undefined if none of this template has. */
+/** The problem that says which failed pod has given up its place, and why; undefined if no pod of this template has. */
 export function failureProblem(
   world: World & { draining: ReadonlyMap<string, { cause: string; reason: string }> },
 ): ClusterProblem | undefined {
@@ -73,7 +77,10 @@ export function failureProblem(
   };
 }
 
-/** The problem of the condition UpToDate has the same kind, but no subject. */
+/**
+ * The problem about a failed pod in the previous status. It is recognized by its subject: the problem for the condition
+ * UpToDate has the same kind, but no subject.
+ */
 function formerFailure(world: World): ClusterProblem | undefined {
   if (standInSpec(world) === undefined || !wasHalted(world)) return undefined;
   const { problems } = world.observed.cluster.status ?? {};

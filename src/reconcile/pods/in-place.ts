@@ -7,18 +7,21 @@ import { nodeOf, type World } from '../views/world.ts';
 
 /** How long a new pod waits for a node before an old pod makes room for it. */
 const NODE_WAIT_MS = 30_000;
-/** The same in a cluster of one or two pods, whose calls have no copy while a pod is missing. */
+/** Replaces `NODE_WAIT_MS` in a cluster of one or two pods, whose calls have no replica while a pod is missing. */
 const SMALL_CLUSTER_NODE_WAIT_MS = 120_000;
-/** A node that joins meanwhile, as an autoscaler adds it, has this long to take the pod. */
+/**
+ * If a node joins during the wait, for example from an autoscaler, the new pod waits this long for that node to take
+ * it.
+ */
 const NODE_START_MS = 120_000;
-/** In a large cluster, nodes may join all the time. */
+/** The limit on the whole wait for a node, since in a large cluster nodes may join all the time. */
 const MAX_NODE_WAIT_MS = 300_000;
 
 /** The next step of a rollout in which an old pod must leave before its successor can start. */
 export type InPlace = { reason: string } & (
   | { state: 'due'; pod: PodView }
   | { state: 'waiting' }
-  /** It does not go on until someone changes the spec or the nodes. */
+  /** The rollout does not go on until someone changes the spec or the nodes. */
   | { state: 'blocked'; hasGivenUp?: true }
 );
 
@@ -69,7 +72,7 @@ function makeRoom(world: World, old: readonly PodView[], successor: PodView, ask
   return firstToLeave([pod, ...others], ask, detail);
 }
 
-/** The first of these pods that may leave, or else why the very first has to wait. */
+/** Picks the first of these pods that may leave. If none may, returns why the first of the list has to wait. */
 function firstToLeave(
   [first, ...others]: readonly [PodView, ...PodView[]],
   ask: Ask,
@@ -86,7 +89,10 @@ function firstToLeave(
   return other ? due(other) : waiting(wait);
 }
 
-/** A template that no node can run must not cost a working pod. Without the permission to read nodes, only the scheduler's word counts. */
+/**
+ * Whether removing an old pod would let its successor be scheduled. A template that no node can run must not cost a
+ * working pod. Without the permission to read nodes, only the scheduler's reason is checked.
+ */
 function wouldMakeRoom(pod: PodView, successor: PodView, world: World): boolean {
   if (successor.object.unschedulable !== 'NoRoom') return false;
   const node = nodeOf(pod, world);

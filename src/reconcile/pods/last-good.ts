@@ -9,10 +9,13 @@ import { restartHash } from './restart-hash.ts';
 // A rollout remembers the spec whose pods it replaces, so that it can create further such pods while it is halted (decision 0027). The
 // status has no room for a second whole spec, and keeps only the fields that differ from the spec in force.
 
-/** With more characters of such fields, the SipCluster could exceed the size of an object. */
+/**
+ * The most characters of differing fields that the status keeps. With more, the SipCluster could exceed the size limit
+ * of an object.
+ */
 const MAX_LENGTH = 200_000;
 
-/** A spec, and as JSON how it was written. */
+/** A parsed spec, and the JSON of the spec as the user wrote it. */
 export interface WrittenSpec {
   spec: SipClusterSpec;
   json: string;
@@ -32,7 +35,10 @@ export function lastGoodSpec(
   return supersedes(accepted.spec, recorded, pods) ? { spec: accepted.spec, json } : recorded;
 }
 
-/** When a rollout is overtaken by another change, its spec becomes the last good one only if the older pods no longer work. */
+/**
+ * Whether `former`, whose rollout was overtaken by another change, replaces `recorded` as the last good spec. It does
+ * if it has a working pod and the recorded spec has none.
+ */
 function supersedes(
   former: SipClusterSpec,
   recorded: WrittenSpec | undefined,

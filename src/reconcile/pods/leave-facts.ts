@@ -19,7 +19,10 @@ import { isRecovering, unprovenPods } from './rollout-trial.ts';
 /** How long the only pod of a site waits for a successor that is starting, before its calls go to another site. */
 const LOCAL_SUCCESSOR_MS = 60_000;
 
-/** For so long after it has become unready, a pod may only be restarting its container, or waiting for the new leader's vote. */
+/**
+ * For this long after a pod has become unready, it counts as faltering: it may only be restarting its container, or
+ * waiting for the vote of the operator's new leader.
+ */
 const FALTERING_MS = 30_000;
 
 /** Why a pod is drained, as far as the plan has decided; undefined if it stays. */
@@ -59,7 +62,7 @@ function targetFacts(pod: PodView): Pick<LeaveFacts, 'registrations' | 'scarceTa
   };
 }
 
-/** Whether a pod is drained although it could go on. */
+/** Whether the cause of a drain is planned, rather than the death or unreadiness of the pod. */
 export function isVoluntary(cause: MoveCause | undefined): boolean {
   return cause !== undefined && cause !== 'PodDied' && cause !== 'PodUnready';
 }
@@ -73,7 +76,10 @@ export function serviceOf(pod: PodView, world: World): 'faltering' | 'serving' |
   return world.clock.hasReached(pod.object.readySinceMs + FALTERING_MS) ? 'unready' : 'faltering';
 }
 
-/** Whether a pod has yet to learn that its drain is over, or its kubelet that it is ready. */
+/**
+ * Whether an unready pod is about to be ready: it has yet to learn that its drain is over, or its kubelet has yet to
+ * notice that it is ready.
+ */
 function isComingBack(pod: PodView, world: World): boolean {
   const status = pod.report?.status;
   if (status === undefined) return false;
@@ -91,13 +97,16 @@ export function keptCalls(pod: PodView, world: World): KeptCalls {
   };
 }
 
-/** Since when calls have kept a pod, in RFC 3339. The time starts again when its node is cordoned or uncordoned. */
+/**
+ * Since when a pod has had to stay because of its calls, in RFC 3339. The time starts again when its node is cordoned
+ * or uncordoned.
+ */
 export function callsKeptSince(pod: PodView, world: World): string | undefined {
   const { callsKeptSince: since, nodeDrained = false } = formerStatusOf(pod, world) ?? {};
   return nodeDrained === (drainReason(pod, world) !== undefined) ? since : undefined;
 }
 
-/** When calls stop keeping a pod from its eviction; Infinity if they do not keep it. */
+/** When a pod may be evicted in spite of its calls; Infinity if it is not waiting because of calls. */
 function callDeadlineAtMs(pod: PodView, world: World): number {
   const since = callsKeptSince(pod, world);
   return since === undefined
@@ -112,13 +121,16 @@ function ownState(pod: PodView, departure: Departure, world: World): LeaveFacts[
   return departure === 'inPlace' && faltersWithOthers(pod, world) ? 'unready' : serviceOf(pod, world);
 }
 
-/** Another pod is as likely to come back, so a change that repairs them all need not wait. */
+/**
+ * Whether this pod and at least one other have only just become unready. The other pod is as likely to come back, so a
+ * change that repairs them all need not wait for this one.
+ */
 function faltersWithOthers(pod: PodView, world: World): boolean {
   const faltering = presentPods(world).filter((each) => serviceOf(each, world) === 'faltering');
   return faltering.length > 1 && faltering.includes(pod);
 }
 
-/** The living pods, as long as none of them is drained. */
+/** The state of each living pod, before drains are taken into account; `withCause` adds those. */
 const statesOf = memoised((world: World): ReadonlyMap<PodView, OtherPod> => {
   const unproven = unprovenPods(world);
   return new Map(
@@ -140,12 +152,18 @@ function withCause(pod: PodView, facts: OtherPod, cause: MoveCause | undefined, 
   return { name, state: 'leaving', detail: isLeft ? ' and is waiting for its eviction' : undefined };
 }
 
-/** Without surge, or without a node for its successor, a drained pod stays until it is evicted. */
+/**
+ * Whether a successor cannot start beside a drained pod, because there is no surge or no node for it. The drained pod
+ * then stays until it is evicted.
+ */
 export function lacksRoom({ pods, spec }: World): boolean {
   return spec.rollout.maxSurge === 0 || pods.some(isUnschedulable);
 }
 
-/** Without the keys of the sites, the operator cannot see what a pod owns. A pod that does not answer has no vote to lose. */
+/**
+ * Whether the quorum is lost, or would be without this pod. A ready pod without a report is assumed to own shards:
+ * without the keys of the sites, the operator cannot see what it owns. A pod that does not answer has no vote to lose.
+ */
 function quorumFor(pod: PodView, departure: Departure, world: World): LeaveFacts['quorum'] {
   const mayOwn =
     shardsOn(pod, world) > 0 || (pod.ready && (departure !== 'surplus' || pod.report === undefined));
@@ -153,7 +171,10 @@ function quorumFor(pod: PodView, departure: Departure, world: World): LeaveFacts
   return (pod.reachable || pod.ready) && isNeededVoter(pod, world) ? 'needsPod' : undefined;
 }
 
-/** A drain waits for a standby by itself, but an eviction needs one at once. */
+/**
+ * Why some shard has no standby that could take over at once; undefined if all have one. Only evictions need this
+ * check, since a drain waits for a standby by itself.
+ */
 function whyUncovered(world: World): string | undefined {
   const bare = world.shards.find(({ remote, standbysInSync }) => standbysInSync.length === 0 && !remote);
   if (bare) return `${bare.name} has no standby in sync`;

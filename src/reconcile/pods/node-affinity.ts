@@ -36,7 +36,7 @@ export function allowsNode(affinity: Fields, { name, labels = {} }: ObjectMeta):
     );
 }
 
-/** For a core/v1 NodeSelectorRequirement. */
+/** Whether these labels or fields of a node meet a core/v1 NodeSelectorRequirement. */
 function isMet({ key, operator, values }: Fields, actual: Readonly<Record<string, string>>): boolean {
   const value = actual[String(key)];
   const listed = listOf(values);

@@ -10,7 +10,10 @@ import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
 import { templateHash } from './template-hash.ts';
 
-/** Whether a pod was created with all the settings of a spec. Pods of an operator of release 0.2 have that hash only in their label. */
+/**
+ * Whether a pod was created with all the settings of a spec. Pods that an operator of release 0.2 created have the hash
+ * of their settings only in a label, not in an annotation.
+ */
 export function hasStartedWith(pod: PodView, spec: SipClusterSpec): boolean {
   const annotated = pod.object.metadata.annotations?.[ANNOTATIONS.settingsHash.key];
   return (annotated ?? pod.templateHash) === templateHash(spec);
@@ -21,7 +24,10 @@ export function followsSettings({ report }: PodView, spec: SipClusterSpec): bool
   return report !== undefined && unknownFields(report, { settings: settingsOfPods(spec) }).length === 0;
 }
 
-/** Whether other settings take another pod. One that has never answered may yet follow them. */
+/**
+ * Whether a pod cannot take the settings of this spec while it runs, so that a change replaces it. A pod that has never
+ * reported is assumed to be able to.
+ */
 export function hasFixedSettings(pod: PodView, spec: SipClusterSpec): boolean {
   return restartHashOf(pod) === undefined || (pod.report !== undefined && !followsSettings(pod, spec));
 }
@@ -69,7 +75,10 @@ export function newPod(
   return { ...pod, metadata: { ...pod.metadata, annotations } };
 }
 
-/** The label of new pods. They spread over the nodes among the pods with the same one, so they take that of the pods that stay. */
+/**
+ * The template hash for the label of new pods. Pods with the same label are spread over the nodes, so new pods take the
+ * label of the pods that stay.
+ */
 function templateLabel(pods: readonly PodView[], spec: SipClusterSpec): string {
   const staying = pods.find((pod) => !pod.dead && followsSettings(pod, spec) && !needsReplacement(pod, spec));
   return staying?.templateHash ?? templateHash(spec);

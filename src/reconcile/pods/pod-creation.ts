@@ -36,7 +36,7 @@ export function creationStep(world: World, name: string, reason: string, options
 
 interface Creation {
   count: number;
-  /** So many of them get the last good template. */
+  /** How many of the new pods get the last good template. */
   standIns: number;
   reason: string;
   /** Names of pods that died, according to the previous status. */
@@ -68,8 +68,9 @@ function podsToCreate(world: PlacementView): Creation {
 }
 
 /**
- * A halted rollout keeps one new pod, which shows when it can go on. All other missing pods get the last good template. The new pod is the
- * additional one of the surge, unless it waits for the room of an old pod.
+ * The pods to create while a rollout is halted. One pod with the new template is kept, because its recovery shows that
+ * the rollout can go on. All other missing pods get the last good template. The new pod is the additional one of the
+ * surge, unless it waits for the room of an old pod.
  */
 function podsWhileHalted(world: PlacementView): Creation {
   const { replicas, rollout } = world.spec;
@@ -88,7 +89,10 @@ function podsWhileHalted(world: PlacementView): Creation {
   };
 }
 
-/** After a failed pod has given up its place, the new pod comes last, so that it cannot take the node of a good one. */
+/**
+ * The pods to create if a halted rollout has no pod with the new template. After a failed pod has given up its place,
+ * the new pod is created last, so that it cannot take the node of a good one.
+ */
 function withoutNewPod(
   world: PlacementView,
   old: readonly PodView[],
@@ -100,7 +104,10 @@ function withoutNewPod(
   return { count: standIns > 0 || isNodeAwaited ? standIns : Math.min(missing, 1), standIns };
 }
 
-/** Without surge, names, host ports and addresses are free only when the object of the previous pod is gone. */
+/**
+ * The number of pods that count against the limit on pods. Without surge, dead and terminating pods count too: their
+ * names, host ports and addresses are free only when their objects are gone.
+ */
 function podsInTheWay(world: World): number {
   const countsAll = world.spec.rollout.maxSurge === 0 && !needsSuccessors(world);
   return world.pods.filter((pod) => (countsAll || (!pod.dead && !pod.terminating)) && !isLost(pod, world))
@@ -125,7 +132,10 @@ function deadPods(world: World): string[] {
     .map(({ name }) => name);
 }
 
-/** A pod that fails this soon after its creation was rejected by its kubelet. The next one is created only after this time, since it would fail, too. */
+/**
+ * A pod that fails this soon after its creation was rejected by its kubelet. Its replacement is created only after this
+ * time, since it would probably fail, too.
+ */
 const FAILED_START_PAUSE_MS = 10_000;
 
 /** Whether a pod failed right after its creation. */

@@ -25,7 +25,7 @@ export interface DeletionView extends Decisions {
 /** Why a pod cannot be deleted yet; empty if it can. */
 type Check = (pod: PodView, world: DeletionView) => string;
 
-/** All of them must pass. */
+/** A drained pod is deleted only if all of these checks pass. */
 const CHECKS: readonly Check[] = [
   successorIsMissing,
   isStranded,
@@ -51,7 +51,10 @@ export function deletionSteps(world: DeletionView): Step[] {
   });
 }
 
-/** No kubelet will confirm the end of a lost pod, so a quota counts it until its object is removed. Its calls have moved by then. */
+/**
+ * Whether a lost pod must be deleted by force, because it fills the quota that its successor needs. No kubelet will
+ * confirm the end of a lost pod, so the quota counts it until its object is removed. Its calls have moved by then.
+ */
 function takesRoomOfSuccessor(pod: PodView, world: DeletionView): boolean {
   const isQuotaFull = world.observed.rejectedPods?.some(({ why }) => isOverQuota(why)) === true;
   return isQuotaFull && isLost(pod, world) && !isInMinority(world) && shardsOn(pod, world) === 0;
@@ -67,15 +70,18 @@ function reasonToDelete(pod: PodView, world: DeletionView): string | undefined {
     : undefined;
 }
 
-/** Without surge, a pod on a cordoned node is left to its eviction: there may be no other node for it. */
+/**
+ * Whether a drain ends with the deletion of the pod. Without surge, a pod on a cordoned node is left to its eviction,
+ * since there may be no other node for its successor.
+ */
 function isPermanent(draining: MoveReason, { spec }: World): boolean {
   if (draining.cause === 'NodeCordoned') return spec.rollout.maxSurge > 0;
   return !countsAsReplica(draining);
 }
 
 /**
- * With surge, the new pod must be ready before the old one is deleted, unless the new one needs its room. Other pods with an old template
- * may be unready: only their own successors can mend that.
+ * Keeps an old pod until its successor is ready, if the rollout has a surge and the successor does not need its room.
+ * Other outdated pods need not be ready, since only their own successors can mend them.
  */
 function successorIsMissing(pod: PodView, world: DeletionView): string {
   if (world.spec.rollout.maxSurge === 0 || world.draining.get(pod.name)?.cause === 'ScaleIn') return '';
@@ -94,7 +100,10 @@ function isReplacedInPlace(pod: PodView, { inPlace }: DeletionView): boolean {
   return inPlace?.state === 'due' && inPlace.pod === pod;
 }
 
-/** Without a majority, no standby could take over. Without the keys of the sites, the operator cannot see what a pod owns. */
+/**
+ * Keeps a pod that may own shards while there is no majority, since no standby could take over. A ready pod without a
+ * report may own some: without the keys of the sites, the operator cannot see what it owns.
+ */
 function isStranded(pod: PodView, world: DeletionView): string {
   if (!isInMinority(world)) return '';
   const mayOwn = shardsOn(pod, world) > 0 || (pod.ready && pod.report === undefined);
@@ -105,20 +114,23 @@ function ownsShards(pod: PodView, world: DeletionView): string {
   const count = shardsOn(pod, world);
   if (count === 0 || isIdleAndAlone(pod, world)) return '';
   if (hasUncopiedCalls(pod, world)) return 'no other pod has a replica of its calls';
-  // No handover can succeed, and none is needed.
+  // The stream of the pod is stuck, so no handover can succeed. Without calls, none is needed.
   if (hasStuckStream(pod) && dialogsOn(pod, world) === 0 && pod.report?.ringing === 0) return '';
   const late = world.moves.filter((move) => move.from === pod && isLate(move, world));
   return late.length === count ? '' : `it still owns ${count} shards`;
 }
 
-/** A drained pod reports a registration until another pod has taken it, or until the registrar has failed this pod too. */
+/**
+ * Keeps a pod that is still registered at a target. A drained pod reports its registration until another pod has
+ * registered, or until the registrar fails for this pod too.
+ */
 function isRegistered(pod: PodView, world: DeletionView): string {
   if (!pod.reachable || isForced(pod) || shardsOn(pod, world) > 0) return '';
   const own = pod.report?.status.targetRegistrations?.find(({ registered }) => registered);
   return own === undefined ? '' : `it is still registered at target ${own.target}`;
 }
 
-/** A pod without calls has nothing to hand over. While another pod is ready, its shards still move first. */
+/** Whether a pod has no calls, and no other pod is ready to take its shards. It is then deleted without a handover. */
 function isIdleAndAlone(pod: PodView, world: World): boolean {
   return world.pods.every((each) => each === pod || each.dead || !each.ready) && dialogsOn(pod, world) === 0;
 }
@@ -131,7 +143,9 @@ function isLate(move: Move, { clock }: World): boolean {
   return move.requested && !isBraked && since !== undefined && clock.hasReached(since + HANDOVER_TIMEOUT_MS);
 }
 
-/** Every shard with a copy on this pod must have a complete copy on a pod that stays. */
+/**
+ * Keeps a pod that has the last replica of a shard: each such shard first needs a complete replica on a pod that stays.
+ */
 function holdsLastCopy(pod: PodView, world: DeletionView): string {
   const staying = world.pods.filter((each) => !each.dead && each !== pod && !world.draining.has(each.name));
   const needed = world.shards.find(({ owner, standbysInSync }) => {
@@ -144,7 +158,10 @@ function holdsLastCopy(pod: PodView, world: DeletionView): string {
   return needed === undefined ? '' : `it holds the only replica of ${needed.name}`;
 }
 
-/** A pod that must be removed from the roster is deleted only after that. If it keeps its place until its successor joins, it can be deleted now. */
+/**
+ * Keeps a pod until it has been removed from the roster. If the desired roster still has the pod, whose place passes to
+ * its successor, the pod can be deleted now.
+ */
 function isStillVoter(pod: PodView, { roster, target }: DeletionView): string {
   const isIn = (list: readonly RosterMember[]): boolean => list.some((member) => member.pod === pod.member);
   return isIn(roster?.members ?? []) && !isIn(target) ? 'it must be removed from the roster first' : '';

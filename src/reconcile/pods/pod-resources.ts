@@ -1,6 +1,9 @@
 import type { PodTemplate } from '../../schema/resources/sip-cluster.ts';
 
-/** As in the chart. They are no part of the spec or its hashes, so they replace no pod. */
+/**
+ * The default resource requests of a pod, as in the Helm chart. They are not part of the spec or its hashes, so
+ * changing them replaces no pod.
+ */
 const DEFAULT_REQUESTS = { cpu: '250m', memory: '256Mi' } as const;
 
 /** Requests for the resources that a template does not mention. Kubernetes uses a limit as the request if there is none. */

@@ -1,3 +1,5 @@
+// Builds the manifest of a proxy pod from its SipCluster: container, probes, scheduling, security context and volumes.
+
 import type {
   V1Container,
   V1ContainerPort,
@@ -57,7 +59,7 @@ interface Owner {
   metadata: ObjectMeta;
   spec: SipClusterSpec;
   templateHash: string;
-  /** Its existing pods. */
+  /** The existing pods of the cluster. */
   pods?: readonly PodView[];
   /** Precedes the key of the pod's config in the ConfigMap. */
   configPrefix?: string;
@@ -169,7 +171,7 @@ function awayFrom(
   return { weight, podAffinityTerm: { topologyKey, labelSelector: { matchLabels } } };
 }
 
-/** `offset` is added to all ports of the pod. */
+/** The container of the proxy. `offset` is added to all its ports. */
 function container(owner: Owner, name: string, offset: number): Json<V1Container> {
   const { configPrefix = '', peerPorts = [], spec } = owner;
   const httpPort = HTTP_PORT + offset;
@@ -192,7 +194,7 @@ function container(owner: Owner, name: string, offset: number): Json<V1Container
   };
 }
 
-/** Variables of the user and the operator. The config refers to those of the operator. */
+/** The environment variables: the user's, and the operator's own, to which the config refers. */
 function environment({ podTemplate, listeners }: SipClusterSpec, offset: number): V1EnvVar[] {
   const fields = [
     ['POD_NAME', 'metadata.name'],
@@ -210,7 +212,10 @@ function environment({ podTemplate, listeners }: SipClusterSpec, offset: number)
   return [...podTemplate.env.filter(({ name }) => !names.has(name)), ...own];
 }
 
-/** After a rollback, the config that an operator of release 0.2 writes refers to this variable. */
+/**
+ * The variable and field path for a listener whose address is in an annotation. It exists for a rollback: the config
+ * that an operator of release 0.2 writes refers to this variable.
+ */
 function annotationField({
   name,
   advertise: { from, annotation = '' },
@@ -218,13 +223,13 @@ function annotationField({
   return from === 'Annotation' ? [[advertisedName(name), `metadata.annotations['${annotation}']`]] : [];
 }
 
-/** As Pod Security `restricted` requires it. */
+/** The pod's security context, as Pod Security `restricted` requires it. */
 const POD: Json<V1PodSecurityContext> = {
   runAsNonRoot: true,
   seccompProfile: { type: 'RuntimeDefault' },
 };
 
-/** As Pod Security `restricted` requires it, and with a read-only file system. */
+/** The container's security context, as Pod Security `restricted` requires it, and with a read-only file system. */
 const CONTAINER: Json<V1SecurityContext> = {
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,
@@ -248,7 +253,10 @@ interface MountedVolume {
   mountPath: string;
 }
 
-/** All that pods read of a Secret with certificates. That of a database's CA may have the CA's key, too, which stays out of the pods. */
+/**
+ * The only files that pods read from a Secret with certificates. The Secret of a database's CA may also hold the CA's
+ * private key, which must stay out of the pods.
+ */
 const TLS_FILES = ['ca.crt', 'tls.crt', 'tls.key', 'fullchain.pem', 'privkey.pem'];
 
 /** Volumes of the pod, and their mounts in the container. */
@@ -292,7 +300,10 @@ function mountedVolumes(cluster: string, spec: SipClusterSpec): MountedVolume[] 
   ];
 }
 
-/** The pods of a cluster do not see the keys of others. */
+/**
+ * The volume source for the key files. It has only this cluster's entries, so its pods do not see the keys of other
+ * clusters.
+ */
 function keySource(cluster: string, { sites }: SipClusterSpec): MountedVolume['source'] {
   if (sites !== undefined) {
     const shared = KEY_RINGS.map((ring) => ({ key: ring, path: ring }));
@@ -302,7 +313,7 @@ function keySource(cluster: string, { sites }: SipClusterSpec): MountedVolume['s
   return { secret: { secretName: KEY_SECRET, items } };
 }
 
-/** Pods start without it, and report what is missing. */
+/** A volume source for a Secret that may be missing. Pods then start without it, and report what is missing. */
 function optionalSecret(secretName: string, keys?: readonly string[]): object {
   const items = keys?.map((key) => ({ key, path: key }));
   return { secret: { secretName, optional: true, ...(items && { items }) } };
@@ -319,7 +330,8 @@ function podUser(
   { securityContext = {}, containerSecurityContext = {} }: PodTemplate,
   existing: readonly PodView[],
 ): Json<V1PodSecurityContext> {
-  // A cluster whose pods name the user keeps it: its image may have no numeric USER, which `runAsNonRoot` would need.
+  // If the existing pods name the user, new pods do too: the image may have no numeric USER, which `runAsNonRoot` would
+  // need.
   if (existing.some(({ object }) => object.runAsUser === IMAGE_USER))
     return { runAsUser: IMAGE_USER, runAsGroup: IMAGE_USER, fsGroup: IMAGE_USER };
   // A user that the image does not know would have the group of root.

@@ -15,7 +15,7 @@ import { formerStatusOf, type World } from '../views/world.ts';
 export interface DrainPlan {
   /** The living pods that must be drained, by name, each with its first cause. */
   draining: ReadonlyMap<string, MoveReason>;
-  /** The pods that are to leave, but may not yet. Those that wait for their calls are drained meanwhile. */
+  /** The pods that should leave, but may not yet. A pod that only waits for its calls is drained meanwhile. */
   waits: ReadonlyMap<string, PodWait>;
   /** How the rollout goes on while no additional pod can run; undefined if one can, or if there is no rollout. */
   inPlace: InPlace | undefined;
@@ -25,7 +25,7 @@ export interface DrainPlan {
 
 type Check = (pod: PodView, world: World, departures: Departures) => MoveReason | undefined;
 
-/** In order of precedence. */
+/** The reasons to drain a pod, in order of precedence. */
 const CHECKS: readonly Check[] = [
   isDeleted,
   isGone,
@@ -35,7 +35,10 @@ const CHECKS: readonly Check[] = [
   isUnready,
 ];
 
-/** Decides which pods are drained. Drains that have begun ask first, and then the pods with the lowest ordinals. */
+/**
+ * Decides which pods are drained. Pods whose drain has begun are judged first, and then the pods with the lowest
+ * ordinals.
+ */
 export function podsToDrain(world: World): DrainPlan {
   const departures = new Departures(world);
   const { draining, waits } = departures;
@@ -75,19 +78,25 @@ function isOnCordonedNode(pod: PodView, world: World, departures: Departures): M
   return { cause: 'NodeCordoned', reason: `node ${pod.node} of ${pod.name} ${why}` };
 }
 
-/** Like a cordoned pod, it goes on voting, and comes back. */
+/**
+ * Drains a pod whose advertised address has to change. Like a cordoned pod, it goes on voting, and returns to service.
+ */
 function hasOtherAddress(pod: PodView, world: World, departures: Departures): MoveReason | undefined {
   const reason = addressDrain(pod, world, departures.draining);
   if (reason === undefined || departures.ask(pod, 'cordon') !== undefined) return undefined;
   return { cause: 'AddressChanged', reason };
 }
 
-/** Only if pod and kubelet agree, or the kubelet insists; if the pod owns shards; and if another pod can take them. */
+/**
+ * Drains an unready pod if it owns shards and another pod can take them. The pod must itself report that it is unready,
+ * or its kubelet must have reported that for a long time.
+ */
 function isUnready(pod: PodView, world: World): MoveReason | undefined {
   const { object, report } = pod;
   const { unreadyAfterMs } = world.spec.failover;
   if (pod.ready || !pod.reachable || report === undefined) return undefined;
-  // Such a pod serves its shards well, and a handover may need the very vote that it cannot give.
+  // A pod that only cannot vote still serves its shards well, and a handover may need the very vote that it cannot
+  // give.
   if (podStateOf(report.status) === 'CannotVote') return undefined;
   if (report.status.ready && !isUnreadyForKubelet(pod, world)) return undefined;
   if (!world.clock.hasReached(object.readySinceMs + unreadyAfterMs) || wasCordoned(pod, world))
@@ -105,7 +114,10 @@ function unreadyReason({ ready, reason }: { ready: boolean; reason: string }): s
   return reason === '' ? 'it reports no reason' : reason;
 }
 
-/** A pod that was just uncordoned is still unready because of its cordon. */
+/**
+ * Whether the previous status had the pod drained, other than for being unready. A pod that was just uncordoned is
+ * still unready because of its cordon, and must not be drained for that.
+ */
 function wasCordoned(pod: PodView, world: World): boolean {
   const before = formerStatusOf(pod, world)?.cause;
   return before !== undefined && before !== 'PodUnready';

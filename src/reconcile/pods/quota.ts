@@ -1,4 +1,4 @@
-/** Whether the API server has given this reason for a ResourceQuota that is used up. */
+/** Whether the API server's reason for rejecting a pod is an exhausted ResourceQuota. */
 export function isOverQuota(why: string): boolean {
   return why.includes('exceeded quota');
 }

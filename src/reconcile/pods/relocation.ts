@@ -9,10 +9,10 @@ import { replacementPod, sharedNode } from './shared-node.ts';
 import { clusterSubject, eventStep, type Step } from '../step.ts';
 import type { World } from '../views/world.ts';
 
-/** Pause after an attempt that failed because no other node had room. */
+/** The pause before the next relocation, after an attempt that failed because no other node had room. */
 const RETRY_MS = 600_000;
 
-/** A new pod that will replace one on a shared node. */
+/** A relocation: the creation of a pod on another node, to replace a pod that shares its node with others. */
 export interface Relocation {
   /** Name of the new pod. */
   pod: string;

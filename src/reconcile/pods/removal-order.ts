@@ -6,9 +6,9 @@ import type { PodView } from '../views/pod-view.ts';
 import { dialogsOn, formerStatusOf, type World } from '../views/world.ts';
 
 /**
- * First the pods that are being removed already, then those on nodes to drain, unready ones, those with a problem that a rollout has
- * brought, those without a vote, those that share their node or zone with most others, those with few dialogs, and high
- * ordinals.
+ * Sorts pods in the order in which they are removed. First come pods that are being removed already, then pods on
+ * drained nodes, unready pods, pods with a problem that a rollout has brought, pods without a vote, pods that share
+ * their node or zone with the most others, pods with few dialogs, and pods with high ordinals.
  */
 export function inRemovalOrder(world: World, pods: readonly PodView[]): PodView[] {
   const staying = new Set(world.pods.filter((pod) => !pod.dead && !pod.terminating));
@@ -29,7 +29,10 @@ export function inRemovalOrder(world: World, pods: readonly PodView[]): PodView[
   }
 }
 
-/** What decides before and after the number of pods on the same node; the lowest goes first. */
+/**
+ * The sort keys of a pod, lowest first. `state` is compared before the number of pods on its node and in its zone, and
+ * `load` after that.
+ */
 function removalKey(pod: PodView, world: World): { state: Rank; load: Rank } {
   const { status } = world.observed.cluster;
   const isVoter = status?.roster?.members.some((member) => member.pod === pod.member) === true;
@@ -49,7 +52,7 @@ export function isBeingRemoved(pod: PodView, world: World): boolean {
   return before !== undefined && SURPLUS_CAUSES.includes(before);
 }
 
-/** Causes of a removal that is not finished yet. */
+/** The causes of drains that remove a pod as surplus or outdated. */
 const SURPLUS_CAUSES: readonly MoveCause[] = ['ScaleIn', 'TemplateChanged', 'NodeShared'];
 
 function countWhere(pods: ReadonlySet<PodView>, field: 'node' | 'zone', { [field]: value }: PodView): number {

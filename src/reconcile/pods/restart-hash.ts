@@ -9,8 +9,9 @@ import { podVolumes } from './pod-template.ts';
 import { HASHED_MEMBERS, withoutDefaults } from './template-hash.ts';
 
 /**
- * Hash of what no running pod can take: the fields with the mark `restart`, and the volumes for those with the mark `mount`. Defaults are
- * left out, so that a new version of the operator, with new fields, does not replace any pod.
+ * Hash of the settings that a running pod cannot change: the fields marked `restart`, and the volumes for the fields
+ * marked `mount`. Defaults are left out, so that a new version of the operator, with new fields, does not replace any
+ * pod.
  */
 export const restartHash: (spec: SipClusterSpec) => string = memoised((spec) => {
   const written = withoutDefaults(
@@ -24,13 +25,19 @@ export const restartHash: (spec: SipClusterSpec) => string = memoised((spec) => 
   ]);
 });
 
-/** The files that are left out of a Secret with certificates make no difference to a pod, and 0.4 has left none out. */
+/**
+ * A volume as it is hashed. The list of files (`items`) of a Secret with certificates is ignored: it makes no
+ * difference to a pod, and release 0.4 had no such list.
+ */
 function hashedVolume(volume: ReturnType<typeof podVolumes>['volumes'][number]): object {
   const { name, secret } = volume;
   return secret && name.startsWith('tls-') ? { ...volume, secret: without(secret, 'items') } : volume;
 }
 
-/** One text for each marked value, and one for each entry of a list that has some; their order does not matter. */
+/**
+ * The values of the fields marked `restart`, as texts to hash: one for each value, and one for each list entry that has
+ * such values. Their order does not matter.
+ */
 function markedValues(written: unknown, members: readonly ObjectMember[], path: string): string[] {
   if (Array.isArray(written))
     return written.flatMap((entry: unknown) => markedValues(entry, members, path).join() || []);

@@ -16,12 +16,13 @@ import { isStandIn } from './outdated-pods.ts';
 import { isOverQuota } from './quota.ts';
 import { restartHash } from './restart-hash.ts';
 
-// A new pod takes the place of a working one only if it has no halting problem that the old pods do not have.
+// The trial of new pods in a rollout, and when it halts the rollout. A new pod takes the place of a working one only if
+// it has no halting problem that the old pods do not have.
 
 /** A pod may be unready for this long, as in a start or restart of its container, before a rollout takes it for broken. */
 const RECOVERY_MS = 60_000;
 
-/** The kinds that any pod may list until it is ready. */
+/** The kinds of problems that are normal during a start, and so are ignored until a pod is ready. */
 const OF_STARTS = Object.entries(PROBLEM_KINDS).flatMap(([name, kind]) => ('afterMs' in kind ? [name] : []));
 
 /** A new pod, and its worst new problem. */
@@ -60,8 +61,9 @@ export function unprovenPods(world: World): PodView[] {
 }
 
 /**
- * Whether the new template has failed, and the old one may still work: a new pod has a new problem, or none has passed its trial and one
- * cannot start. The status remembers it, since the pods that have shown it may be evicted.
+ * Whether the rollout is halted, because the new template has failed and the old one may still work. The template has
+ * failed if a new pod has a new problem, or if none has passed its trial and one cannot start. The status remembers the
+ * halt, since the pods that caused it may be evicted.
  */
 export const isHalted = memoised((world: World): boolean => {
   const old = oldPods(world).filter(({ terminating }) => !terminating);
@@ -79,8 +81,8 @@ export function standInSpec(world: World): SipClusterSpec | undefined {
 }
 
 /**
- * Whether an old pod is kept although it is unready, because it will probably be back, and its successor may be worse. In place, that holds
- * until every new pod has passed its trial.
+ * Whether an old pod is kept although it is unready, because it will probably recover, and its successor may be worse.
+ * In a rollout in place, such a pod is kept until every new pod has passed its trial.
  */
 export function isRecovering(pod: PodView, world: World, isInPlace: boolean): boolean {
   if (pod.ready || formerStatusOf(pod, world)?.cause === 'TemplateChanged') return false;
@@ -90,13 +92,16 @@ export function isRecovering(pod: PodView, world: World, isInPlace: boolean): bo
   return isInPlace && isRecent && successors(world).some((each) => !each.ready || watched.includes(each));
 }
 
-/** Another template begins with a clean record. */
+/** Whether the previous status had this rollout as halted. A halt for another template does not count. */
 export function wasHalted({ observed: { cluster }, spec }: World): boolean {
   const isSame = cluster.accepted !== undefined && restartHash(cluster.accepted.spec) === restartHash(spec);
   return cluster.status?.rollout?.halted === true && isSame;
 }
 
-/** A pod that lacks room, on the nodes or in a quota, says nothing about its template. */
+/**
+ * Whether a new pod has failed to start, or was rejected. A lack of room, on the nodes or in a quota, is no fault of
+ * the template.
+ */
 function hasFailedStart(world: World): boolean {
   const fresh = world.pods.filter((pod) => !pod.terminating && !pod.ready && !world.outdated.has(pod));
   const hasFailed = (pod: PodView): boolean =>
@@ -143,8 +148,9 @@ export function oldPods(world: World): PodView[] {
 }
 
 /**
- * The new pods of a rollout. After a rollback, the pods from before the rollout have the current template, but nothing to prove. Stand-ins are
- * younger than the new pod that has halted the rollout.
+ * The new pods of a rollout: those with the current template that are no older than the oldest outdated pod. So after a
+ * rollback, the pods from before the rollout have nothing to prove. With stand-ins, age is ignored, because they are
+ * younger than the new pod that halted the rollout.
  */
 export function successors(world: World): PodView[] {
   const old = oldPods(world);

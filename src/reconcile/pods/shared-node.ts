@@ -9,7 +9,7 @@ export interface SharedNode {
   pods: PodView[];
 }
 
-/** The first such node; undefined if a majority survives the loss of any node. */
+/** Finds the first `SharedNode`; undefined if a majority survives the loss of any node. */
 export function sharedNode(world: World, roster: RosterStatus | undefined): SharedNode | undefined {
   if (world.spec.sites !== undefined) return onlyNode(world);
   const members = roster?.members ?? [];
@@ -33,7 +33,10 @@ function onlyNode(world: World): SharedNode | undefined {
   return isShared && node !== '' ? { node, pods } : undefined;
 }
 
-/** A new pod on another node has this long to become ready. After that, the node is taken to have no room. */
+/**
+ * How long the new pod of a relocation may take to become ready. After that, the other nodes are assumed to have no
+ * room.
+ */
 const REPLACEMENT_TIMEOUT_MS = 60_000;
 
 /** The pod that was created to replace one on a shared node; undefined if there is none. */
@@ -42,7 +45,7 @@ export function replacementPod({ pods, observed, outdated }: World): PodView | u
   return pods.find((pod) => pod.name === name && !pod.dead && !outdated.has(pod));
 }
 
-/** Whether that pod is still starting, so that it must not be removed as surplus. */
+/** Whether the new pod of a relocation is still starting, so that it must not be removed as surplus. */
 export function isReplacementStarting(world: World): boolean {
   const pod = replacementPod(world);
   return pod !== undefined && !pod.ready && !world.clock.hasReached(pod.createdAtMs + REPLACEMENT_TIMEOUT_MS);

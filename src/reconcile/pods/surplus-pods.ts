@@ -36,7 +36,10 @@ function spareStandIns(world: World, counted: readonly PodView[]): [string, Move
   return spare.map((pod) => [pod.name, scaledIn(world, pod)]);
 }
 
-/** One new pod is enough to show when the rollout can go on. Pods with the last good template take the place of the others, and its own if they lack room. */
+/**
+ * The failed new pods that a halted rollout removes. One new pod is enough to show when the rollout can go on, so pods
+ * with the last good template replace the others. The last new pod is removed too if the good pods lack room.
+ */
 function furtherFailures(world: World, counted: readonly PodView[]): Map<string, MoveReason> {
   const fresh = successors(world).filter((pod) => counted.includes(pod));
   const [only] = fresh.length === 1 ? fresh : [];
@@ -70,7 +73,7 @@ function withoutNode(world: World, counted: readonly PodView[]): Map<string, Mov
   return needless;
 }
 
-/** The pods beyond `replicas`, those with an old template first. */
+/** Drains the pods beyond `replicas`, those with an old template first. */
 function removeExtra(world: World, staying: readonly PodView[], departures: Departures): void {
   const extra = staying.length - world.spec.replicas - (isReplacementStarting(world) ? 1 : 0);
   const old = staying.filter((pod) => world.outdated.has(pod));

@@ -8,7 +8,7 @@ import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { digest } from '../digest.ts';
 import { isEqual } from '../equal.ts';
 
-/** Fields that pods of every release follow or ignore, or that only the operator uses. */
+/** Fields whose change replaces no pod: pods of every release follow or ignore them, or only the operator uses them. */
 const LIVE_FIELDS: readonly (keyof SipClusterSpec)[] = [
   'replicas',
   'shards',
@@ -26,8 +26,8 @@ const LIVE_FIELDS: readonly (keyof SipClusterSpec)[] = [
 ];
 
 /**
- * The fields of a spec with the defaults that hashes leave out. The default image changes with each release, but all operators must compute
- * the same hashes, so it is that of the first release here.
+ * The fields of a spec, with the defaults that hashes leave out. The default image changes with each release, but all
+ * releases of the operator must compute the same hashes, so the default here is the image of the first release.
  */
 export const HASHED_MEMBERS: readonly ObjectMember[] = (sipClusterSchema.members ?? []).map((member) =>
   member.name === 'image' ? { ...member, field: { ...member.field, default: 'rehome:0.1.0' } } : member,
@@ -55,7 +55,7 @@ export const templateHash: (spec: SipClusterSpec) => string = memoised((spec) =>
   ]);
 });
 
-/** A written value without the fields that have their default. */
+/** Removes from a part of a spec, as the user would write it, the fields that have their default value. */
 export function withoutDefaults(written: unknown, members: readonly ObjectMember[] | undefined): unknown {
   if (members === undefined) return written;
   if (Array.isArray(written)) return written.map((each) => withoutDefaults(each, members));

@@ -14,7 +14,7 @@ export interface Assignment {
   refused?: { to: string; why: string };
 }
 
-/** The world with its pods by the shards that they can get. */
+/** The world, with the pods that can get shards. */
 export interface PlacementView extends World, DrainPlan {
   /** Voters that are not being drained, ready or not. */
   eligible: readonly PodView[];

@@ -10,7 +10,7 @@ import { answering, foreignShardsOn } from '../sites/site-reports.ts';
 import { areTargetsPending, targetsOfPods } from '../config/target-addresses.ts';
 import type { World } from '../views/world.ts';
 
-/** Maximum length of the id of a malformed request, which is the request itself. */
+/** A malformed request has no id, so its text serves as one, cut to this length. */
 const MAX_ID_LENGTH = 200;
 
 /** A request that cannot be carried out. */
@@ -32,7 +32,10 @@ export function callMoveStatus(world: World): CallMoveStatus | undefined {
   return progress(status, request, world);
 }
 
-/** The move of calls as pods get it. They keep it until the status has its result. */
+/**
+ * The requested move of calls as it is sent to the pods; undefined if there is none. It is sent until the status has
+ * its result.
+ */
 export function startedCallMove(world: World): StartedCallMove | undefined {
   const before = world.observed.cluster.status?.callMove;
   const request = requestIn(world);
@@ -69,7 +72,7 @@ function requestIn(world: World): CallMove | BadRequest | undefined {
   }
   const { id, to } = parsed.value;
   if (isPodName(to)) {
-    // A pod or site that is gone for a while gets the calls when it is back.
+    // The destination is checked only at the start. If it is then gone for a while, it gets the calls when it is back.
     const isStarted = world.observed.cluster.status?.callMove?.id === id;
     const problem = isStarted ? undefined : whyUnknown(parsed.value, world);
     return problem === undefined ? parsed.value : { id, problem };
@@ -100,7 +103,10 @@ function whyUnknown({ site, to }: CallMove, { pods, spec }: World): string | und
   return isThere ? undefined : `there is no site ${to} with proxies`;
 }
 
-/** A pod that does not know moves to servers would refuse its whole state. Only pods know the servers behind a name in DNS. */
+/**
+ * Refuses a move to a server while a pod is too old to know such moves, since that pod would refuse its whole state.
+ * The server itself is not checked here: only the pods know the servers behind a DNS name.
+ */
 function unlessTooOld(move: CallMove, { pods }: World): CallMove | BadRequest {
   const old = pods.find(
     ({ dead, report }) => !dead && report !== undefined && report.understands === undefined,

@@ -19,7 +19,7 @@ export function rejectionPlan(rejected: RejectedShard, nowMs: number): Plan {
   };
 }
 
-/** What a missing cluster has left. */
+/** The DialogShards and keys that remain of a SipCluster that does not exist. */
 export interface Leftovers {
   shards: readonly ObservedShard[];
   keys: ObservedCluster['keys'];

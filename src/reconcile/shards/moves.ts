@@ -95,24 +95,30 @@ function moveOf({ shard, owner: to, move }: Assignment, { receivers }: Placement
   return { shard, from: shard.owner, to, ...move, requested };
 }
 
-/** A rebalance waits until all replicas can take shards, no pod is being drained, and no shard is in another site. */
+/**
+ * Whether a rebalance may run: all `replicas` pods can take shards, no owner is being drained, and no shard is in
+ * another site.
+ */
 function mayRebalance({ draining, receivers, shards, spec }: PlacementView): boolean {
   const isDraining = shards.some((shard) => shard.owner !== undefined && draining.has(shard.owner.name));
   const areHome = shards.every(({ remote }) => remote === undefined);
   return spec.rebalance.enabled && receivers.length >= spec.replicas && !isDraining && areHome;
 }
 
-/** Whether the status records this move. A pod that is unready for a moment does not cancel it. */
+/** Whether the status already records this move. Such a move goes on even if its destination is unready for a moment. */
 function hasStarted({ shard, to }: Pick<Move, 'shard' | 'to'>): boolean {
   return shard.resource.status?.pendingMove?.to === to.name;
 }
 
-/** First the moves that can be requested now, then those with the fewest dialogs. */
+/** The sort key of moves: first those that can be requested now, then those with the fewest dialogs. */
 function progressOf({ requested, shard }: Move): Rank {
   return [!requested, shard.dialogs, shard.name];
 }
 
-/** The entry in the status for a move in progress, or for a request that cannot be fulfilled. Its time begins anew when the brake lets it go. */
+/**
+ * `status.pendingMove` for a move in progress, or for a request that cannot be fulfilled. `requestedAt` starts again
+ * when the brake releases the move.
+ */
 export function pendingMove(world: Decisions, { shard, refused }: Assignment): PendingMove | undefined {
   const move = world.moves.find((each) => each.shard === shard);
   const before = shard.resource.status?.pendingMove;

@@ -32,7 +32,10 @@ export function findCandidates(
   return { ...world, ...drains, eligible, receivers: eligible.filter(canReceive) };
 }
 
-/** The desired owner of every shard: first those that a user requested, then an even distribution of each group with as few moves as possible. */
+/**
+ * The desired owner of every shard. Owners that a user requested come first. The other shards of each group are spread
+ * evenly, with as few moves as possible.
+ */
 export function planOwners(world: PlacementView): Assignment[] {
   const requested = world.shards.flatMap((shard) => requestedAssignment(shard, world) ?? []);
   const decided = new Set(requested.map(({ shard }) => shard));
@@ -44,7 +47,10 @@ export function planOwners(world: PlacementView): Assignment[] {
   return [...requested, ...assignments].sort((left, right) => compareText(left.shard.name, right.shard.name));
 }
 
-/** For shards whose owner is determined by a request, an earlier move by hand or `preferredPods`, and for shards that cannot move. */
+/**
+ * The assignment of a shard whose owner is fixed by a request, an earlier move by hand or `preferredPods`, or that
+ * cannot move; undefined if the shard is free to be balanced.
+ */
 function requestedAssignment(shard: ShardView, world: PlacementView): Assignment | undefined {
   return (
     byHand(shard, world) ?? movedByHand(shard, world) ?? preferred(shard, world) ?? unmoved(shard, world)
@@ -59,7 +65,7 @@ function byHand(shard: ShardView, { draining, receivers }: PlacementView): Assig
     const reason = `a user requested the move of ${shard.resource.metadata.name} to ${to}`;
     return { shard, owner, move: { cause: 'ByHand', reason } };
   }
-  // The owner may have to be drained in any case.
+  // If the owner is drained, the shard has to move anyway, and so is placed like any other.
   if (shard.owner === undefined || draining.has(shard.owner.name)) return undefined;
   const refused = { to, why: `${to} is not available: it must be a ready voter that is not being drained` };
   return { shard, owner: shard.owner, refused };

@@ -1,3 +1,6 @@
+// Plans the roster, the list of a cluster's voters (protocol §7). A roster changes by one voter at a time, and only
+// after a majority has adopted the previous one. It is reset if its majority is lost for good, or if a user asks.
+
 import { defined } from '../../common/defined.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { RosterMember, RosterStatus } from '../../schema/resources/sip-cluster.ts';
@@ -32,7 +35,8 @@ export interface RosterPlan {
 
 /** Decides whether the roster changes now (protocol §7). */
 export function planRoster(world: World, draining: ReadonlyMap<string, MoveReason>): RosterPlan {
-  // Sites have fixed voters. Two operators could each reset them (protocol §11).
+  // Sites have fixed voters, which the operator leaves alone: the operators of two sites could each reset them
+  // (protocol §11).
   if (world.spec.sites !== undefined) return { roster: undefined, store: undefined, target: [] };
   const present = world.observed.cluster.status?.roster;
   if (present === undefined) return firstRoster(world, undefined, 'the first roster');
@@ -80,7 +84,10 @@ function recordAdoption(world: World, idle: RosterPlan, present: RosterStatus): 
   };
 }
 
-/** Adds before it removes, so that the number of voters never drops below the previous one. The operator is added first and removed last. */
+/**
+ * The members after the next change towards `target`; undefined if it is reached. Voters are added before others are
+ * removed, so that their number never drops below the previous one. The operator is added first and removed last.
+ */
 function changeOne(
   world: World,
   { members }: RosterStatus,
@@ -160,13 +167,19 @@ function highestNumber(world: World, present: RosterStatus | undefined): number 
   return Math.max(0, ...[present?.number ?? 0, ...reported].filter(Number.isFinite));
 }
 
-/** The highest epochs that the adopters have voted for, and at least the previous floor. */
+/**
+ * The `floor` of the next roster: for each shard, the highest epoch that the adopters have voted for, and at least the
+ * previous floor.
+ */
 function floorAfterChange(world: World, present: RosterStatus): Record<string, number> {
   const granted = adopters(world, present).map(({ pod }) => voterReport(world, pod)?.granted ?? {});
   return record(highestEpochs([present.floor, ...granted, ...votes(world)]));
 }
 
-/** After a reset, all former epochs are void, including those that only pods know because the status was lost. */
+/**
+ * The count of resets for a new roster. It must void all former epochs, including those that only pods know because the
+ * status was lost.
+ */
 function nextResets(world: World, former: RosterStatus | undefined): number {
   const granted = highestEpochs(world.pods.map((pod) => pod.report?.granted ?? {}));
   const highest = Math.max(former?.resets ?? 0, ...[...granted.values()].map(resetsOf));
@@ -217,7 +230,10 @@ function isResponsive(pod: PodView): boolean {
   return pod.reachable || pod.ready;
 }
 
-/** A pod that has just started does not vote for a while. A roster that needs its vote would block every claim until then. */
+/**
+ * Whether a pod can join the roster now. A pod that has just started does not vote for a while, and a roster that needs
+ * its vote would block every claim until then.
+ */
 function mayVoteAtOnce(pod: PodView): boolean {
   return isResponsive(pod) && pod.report?.settling !== true;
 }
@@ -237,7 +253,7 @@ function needsWitness(pods: number): boolean {
   return pods === PODS_WITH_WITNESS;
 }
 
-/** Members that are drained or dead keep their place until a new pod replaces them; living ones first. */
+/** The members that may keep their place, even if drained or dead, until a new pod replaces them; living ones first. */
 function placeholders(world: World, present: readonly RosterMember[]): RosterMember[] {
   const proxies = present.filter((member) => member.role === 'proxy');
   return sortedBy(proxies, (member) => [!isPresent(world, member)]);

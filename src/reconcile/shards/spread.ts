@@ -57,7 +57,10 @@ export class Spread {
     });
   }
 
-  /** A pod with room. If possible, it is the destination of a move in progress, then one with a complete copy, then the one with the least load. */
+  /**
+   * Chooses a pod with room for a shard. It prefers the destination of a move in progress, then a pod with a complete
+   * replica, then the pod with the least load.
+   */
   #bestPod(shard: ShardView, room: ReadonlyMap<PodView, number>): PodView | undefined {
     const { eligible, receivers, draining } = this.#world;
     const mustMoveNow = shard.owner !== undefined && draining.has(shard.owner.name);

@@ -48,11 +48,14 @@ interface Choice {
   holders: readonly PodView[];
   /** Number of copies that each pod has got so far. */
   held: Tally<PodView>;
-  /** Of how many of the owner's shards each pod is the first standby so far. */
+  /** For each pod, how many of this owner's shards have it as their first standby so far. */
   successors: Tally<PodView>;
 }
 
-/** A cordoned pod comes back, so it can have copies if no other pod can. */
+/**
+ * Whether a pod may hold replicas. A cordoned pod may, since it returns to service, but it is chosen only if no other
+ * pod can.
+ */
 function mayHold(pod: PodView, { draining }: PlacementView): boolean {
   return !pod.dead && !pod.terminating && pod.joined && countsAsReplica(draining.get(pod.name));
 }

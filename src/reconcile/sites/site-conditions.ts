@@ -49,7 +49,10 @@ export function votersFinding(world: World, { voters }: ClusterSites): Finding {
   );
 }
 
-/** A pod that has just started hears nobody yet, so it only confirms a condition that is False already. */
+/**
+ * Whether the pods' reports can decide a condition. A pod that has just started hears nobody yet, so its report only
+ * confirms a condition that is False already.
+ */
 function canTell(world: World, type: ConditionType): boolean {
   const wasFalse = conditionIn(world.observed.cluster.status?.conditions, type)?.status === 'False';
   return answering(world.pods).some((pod) => wasFalse || isEstablished(pod, world));

@@ -24,7 +24,7 @@ export function numberSiteList(world: World, content: Content): NonNullable<Cont
   return { origin, term, revision: issued === contentDigest(content) ? revision : revision + 1 };
 }
 
-/** What the operator remembers of a state that it sends; undefined without sites. */
+/** What the operator remembers of the site list in a state that it sends; undefined without sites. */
 export function issuedList(state: Content & Pick<ControlState, 'siteList'>): IssuedList | undefined {
   const { siteList } = state;
   return siteList && { term: siteList.term, revision: siteList.revision, digest: contentDigest(state) };
@@ -34,7 +34,10 @@ function contentDigest({ peers, shards }: Content): string {
   return digest([peers, shards]);
 }
 
-/** Two SipClusters with the name of one site must not outbid each other. */
+/**
+ * The numbers of this site's list that the mesh holds. They are ignored if another SipCluster claims the same site, so
+ * that the two do not raise their numbers against each other forever.
+ */
 function heldOrders({ pods, spec }: World): Order[] {
   const reports = answering(pods).flatMap(({ report }) => report?.status.lists ?? []);
   const isClaimed = reports.some(({ problems }) =>

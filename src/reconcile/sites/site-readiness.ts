@@ -8,8 +8,8 @@ import { conditionIn } from '../status/status.ts';
 const FILL_LAG_MS = 15_000;
 
 /**
- * The pod as the plan takes it. In a drained site it fails its readiness probe, so that its Services send it no calls. But nothing is wrong
- * with it, so it counts as ready.
+ * Marks a pod of a drained site as ready for the plan. Such a pod fails its readiness probe, so that its Services send
+ * it no calls, but nothing is wrong with it.
  */
 export function withSiteReadiness(
   pod: PodView,
@@ -23,7 +23,7 @@ export function withSiteReadiness(
   return isFilling || podStateOf(report.status) === 'SiteDrained' ? { ...pod, ready: true } : pod;
 }
 
-/** When the kubelet decides again which pods are ready; Infinity during a drain. */
+/** When the kubelet's view of readiness counts again after the drain of a site; Infinity during the drain. */
 function fillEndsAtMs(status: SipClusterStatus | undefined): number {
   const drained = conditionIn(status?.conditions, 'SiteDrained');
   if (drained === undefined) return -Infinity;

@@ -5,7 +5,7 @@ import { compareText } from '../../common/order.ts';
 import { answering, knownMembers } from './site-reports.ts';
 import type { World } from '../views/world.ts';
 
-/** `status.sites`: those of the spec, and those that pods know from a newer roster; undefined without sites. */
+/** `status.sites`: the sites in the spec, and the sites that pods know from a newer roster; undefined without sites. */
 export function siteStatuses(world: World): SiteStatus[] | undefined {
   const { sites } = world.spec;
   if (sites === undefined) return undefined;
@@ -29,7 +29,10 @@ export function siteStatuses(world: World): SiteStatus[] | undefined {
   });
 }
 
-/** The shards that the pods of this site own, its own or not, by whether they have a complete copy in another site. */
+/**
+ * The shards that the pods of this site own, whatever their home site, split by whether they have a complete replica in
+ * another site.
+ */
 export function remoteCopies({ pods, spec }: World): { copied: string[]; uncopied: string[] } {
   const members = knownMembers(pods);
   const isRemote = (member: string): boolean => {

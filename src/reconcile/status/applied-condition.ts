@@ -38,7 +38,10 @@ export function appliedFinding(world: World, { behind, served }: Delivery, rejec
   return met('all pods have the current settings, routes, targets and number tables');
 }
 
-/** The versions of the ConfigMaps with number tables when the condition was last True; undefined if there were none. */
+/**
+ * `status.appliedConfigMaps`: the versions of the ConfigMaps with number tables when the condition Applied was last
+ * True; undefined if there were none.
+ */
 export function appliedConfigMaps(
   { observed }: World,
   isApplied: boolean,
@@ -74,7 +77,10 @@ function awaitedChange(
   return waiting.length === 0 ? undefined : `waiting for ${namesOf(waiting)}`;
 }
 
-/** States also change with rosters, moves and endpoints, which are no change of the spec. */
+/**
+ * Whether this generation of the spec and these tables were already applied. If so, Applied stays True while pods wait
+ * for a new state, because states also change with rosters, moves and endpoints.
+ */
 function wasApplied({ observed, generation }: World): boolean {
   const { status } = observed.cluster;
   const before = conditionIn(status?.conditions, 'Applied');
@@ -89,7 +95,10 @@ function hasFormerSettings(pod: PodView, { spec }: World): boolean {
   return pod.report !== undefined && !followsSettings(pod, spec) && !hasStartedWith(pod, spec);
 }
 
-/** A pod that does not follow settings has read them from its config, which has no `capture` or `cdr`, and not all of a very long list. */
+/**
+ * The fields that a pod ignores because it is too old. Of the settings, only `cdr` counts: a pod that does not follow
+ * settings has read them from its config, which lacks `capture`, `cdr` and parts of very long lists.
+ */
 function ignoredBy(pod: PodView, { spec }: World): OldPod[] {
   if (pod.report === undefined) return [];
   const parts = { capture: spec.capture, settings: settingsOfPods(spec) };

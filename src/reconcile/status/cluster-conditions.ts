@@ -1,3 +1,5 @@
+// Derives the conditions of a SipCluster, such as Ready, Quorum and Protected, from the decisions of a plan.
+
 import { answering, isLeavingSite } from '../sites/site-reports.ts';
 import { whyHeld } from '../views/brake.ts';
 import {
@@ -30,7 +32,7 @@ import { tlsFinding } from './target-tls.ts';
 
 /** What the conditions are derived from. */
 export interface ConditionView extends Decisions {
-  /** A pod that is moved off a shared node from now on. */
+  /** The relocation of a pod off a shared node, if this plan starts one. */
   relocation?: Relocation | undefined;
   delivery: Delivery;
 }
@@ -145,7 +147,7 @@ function movingFinding(world: Decisions): Finding {
   return unmet('NothingMoves', 'no shard is moving');
 }
 
-/** A rebalance that waits is in the way of no change. */
+/** The drains that the brake holds, each with its reason. A held rebalance is not listed, since it blocks no change. */
 function heldDrains({ draining, pods, spec }: Decisions): string[] {
   if (spec.rehoming.brake === false) return [];
   return pods.flatMap((pod) => {
@@ -183,7 +185,7 @@ function evidenceFinding(world: World): Finding {
   return unmet('EvidenceDisagrees', listed([...doubts, ...gone]));
 }
 
-/** Whether the media relays answer; nothing if the spec has none. */
+/** Whether the media relays answer; undefined if the spec has none. */
 function mediaFinding(world: World): Finding | undefined {
   const groups = targetsOfPods(world).filter(({ mediaRelays }) => mediaRelays !== undefined);
   if (groups.length === 0) return undefined;
@@ -213,8 +215,9 @@ function spreadFinding(world: Decisions): Finding {
 }
 
 /**
- * Whether any pod accepts new calls. Kubernetes keeps the pods of dead nodes ready for a while, so a pod must answer, too. What it answers
- * does not count: when a voter joins, all pods renew their leases at once, and call themselves unready for a moment that no Service notices.
+ * Whether any pod accepts new calls. Kubernetes keeps the pods of dead nodes ready for a while, so a pod must also
+ * answer the operator. The pod's own report of its readiness is ignored: when a voter joins, all pods renew their
+ * leases at once, and report themselves unready for a moment that no Service notices.
  */
 function availableFinding({ pods }: World): Finding {
   const ready = pods.filter((pod) => pod.ready && !pod.dead);

@@ -1,3 +1,5 @@
+// Derives the Kubernetes Events of a SipCluster and its pods by comparing the previous status with the new one.
+
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import { clusterSubject, eventStep } from '../step.ts';
 import type { ClusterPodStatus, SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
@@ -10,7 +12,7 @@ import type { RosterPlan } from '../shards/rosters.ts';
 import { conditionIn, type ConditionType } from './status.ts';
 import type { EventSubject, Step } from '../step.ts';
 
-/** A new status of a cluster. */
+/** The previous and the new status of a cluster. */
 interface Change {
   readonly about: EventSubject;
   readonly cluster: ObservedCluster;
@@ -144,7 +146,7 @@ function problemEvents({ about, condition }: Change): Step[] {
   return (['ReferencesFound', 'MediaReady'] as const).flatMap((type) => {
     const [was, is] = condition(type);
     if (is?.status !== 'False' || is.message === was?.message) return [];
-    // ReferencesFound says what is missing.
+    // The Event for ReferencesFound already says what is missing.
     if (type === 'MediaReady' && is.reason === 'ReferencesMissing') return [];
     return [eventStep(about, is.reason === 'NumberTableRefused' ? is.reason : reasons[type], is.message)];
   });
@@ -182,7 +184,10 @@ function pauseEvents({ about, condition }: Change): Step[] {
   ];
 }
 
-/** Disagreements about existing pods are Events of the pods; orphaned voters have no pod. */
+/**
+ * The Event for voters that are alive although their pod was deleted. It is about the cluster, since there is no pod to
+ * attach it to.
+ */
 function orphanedVoterEvents({ about, condition }: Change): Step[] {
   const [was, is] = condition('EvidenceAgrees');
   if (was?.status !== 'Unknown' || is?.status !== 'False') return [];
@@ -224,7 +229,7 @@ function podEvent(was: ClusterPodStatus | undefined, pod: ClusterPodStatus): Ste
   return pod.cause === was?.cause ? [] : causeEvents(about, was, pod);
 }
 
-/** A pod that was drained before it ended did not die. */
+/** Whether a pod was fully drained before it ended, so that its end is not reported as a death. */
 function isOrderlyEnd(was: ClusterPodStatus | undefined): boolean {
   return was?.phase === 'Draining' && was.shards === 0;
 }

@@ -16,7 +16,10 @@ import { failingRollout } from './rollout-condition.ts';
 import { unmet, met, type Finding } from './status.ts';
 
 const MAX_LISTED = 20;
-/** A drained node is usually back within this time, in ms, and the operator then spreads the pods again. */
+/**
+ * After this time, in ms, a node that has most of the voters becomes a critical problem. A drained node is usually back
+ * sooner, and the operator then spreads the pods again.
+ */
 const SHARED_NODE_MS = 600_000;
 
 const NOT_IN_FORCE = { severity: 'warning', cost: 'The change is not in force on all pods.' } as const;
@@ -26,7 +29,7 @@ const FEWER_PODS = {
 } as const;
 const OBJECT = { severity: 'critical', cost: 'Calls that need the object may fail.' } as const;
 
-/** The reasons of conditions that name something which the pods cannot know. */
+/** The reasons of conditions that the operator lists as problems itself, because the pods cannot know them. */
 const OF_OPERATOR: Partial<Record<ConditionReason, Pick<KindOfProblem, 'cost' | 'severity'>>> = {
   NoPodReady: { severity: 'critical', cost: 'All new calls fail.' },
   PodsSilent: { severity: 'critical', cost: 'The operator cannot steer the pods, which may be dead.' },
@@ -50,7 +53,7 @@ const OF_OPERATOR: Partial<Record<ConditionReason, Pick<KindOfProblem, 'cost' | 
   OperatorPaused: { severity: 'warning', cost: 'No pod is created, drained or deleted.' },
 };
 
-/** `status.problems`: those of the pods, and those in the other conditions. */
+/** `status.problems`: the problems that the pods report, and those that the operator finds, the worst first. */
 export function statusProblems(
   world: PlacementView,
   findings: readonly (Finding | undefined)[],
@@ -74,7 +77,10 @@ export function statusProblems(
   return worstFirst([...found, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
 }
 
-/** Whoever has a single node has chosen to do without failover. */
+/**
+ * Whether a node has had most of the voters for too long. A Kubernetes cluster with a single node is exempt: its user
+ * has chosen to do without failover.
+ */
 function isLastingSharedNode({ kind, since }: ClusterProblem, { clock, observed }: PlacementView): boolean {
   return (
     kind === 'NodeHasMajority' &&
@@ -83,7 +89,7 @@ function isLastingSharedNode({ kind, since }: ClusterProblem, { clock, observed 
   );
 }
 
-/** The problems in these conditions. Each keeps the time that it has in the former list. */
+/** The problems that these conditions stand for. A problem that is also in `before` keeps its `since`. */
 export function operatorProblems(
   findings: readonly (Finding | undefined)[],
   before: readonly ClusterProblem[] | undefined,
@@ -103,7 +109,7 @@ export function operatorProblems(
 /** Whether nothing is wrong. */
 export function healthyFinding(problems: readonly ClusterProblem[]): Finding {
   if (problems.length === 0) return met('no problem is known');
-  // Pods differ in their counts.
+  // Pods report the same problem with different counts, so numbers are ignored when grouping.
   const distinct = groupBy(problems, ({ what }) => withoutNumbers(what));
   return unmet('ProblemsFound', [...distinct.values()].map(([first]) => first?.what).join('; '));
 }

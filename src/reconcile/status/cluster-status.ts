@@ -1,3 +1,5 @@
+// Assembles the status of a SipCluster, with its phase and message, and decides when it has to be written.
+
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { without } from '../../common/without.ts';
 import { withoutNumbers } from '../../schema/reports/listed-problem.ts';
@@ -120,7 +122,7 @@ const QUOTING: readonly string[] = ['RolloutHalted', 'RolloutStuck'];
 
 function withoutCounts(status: ClusterStatus): unknown {
   const { conditions, message, pods, problems } = status;
-  // What pods report has counts, too.
+  // The problems that pods report contain counts, which may be quoted in messages.
   const isCounting = problems?.some((problem) => problem.pods.length > 0) === true;
   return {
     ...status,
@@ -174,13 +176,19 @@ const URGENT: readonly ConditionType[] = [
   'Healthy',
 ];
 
-/** The phase Degraded does not tell a total outage from a partial one, so the message begins with that. */
+/**
+ * The start of the status message if no pod is available; otherwise empty. The phase Degraded alone does not tell a
+ * total outage from a partial one.
+ */
 function outageText(conditions: SipClusterStatus['conditions']): string {
   const available = conditionIn(conditions, 'Available');
   return available === undefined || available.status === 'True' ? '' : `${available.message}; `;
 }
 
-/** What the most urgent condition says. A missing object can be the reason why pods are not ready. */
+/**
+ * The message of the most urgent condition that is False. If that is Ready, missing references are added, since they
+ * may be the cause.
+ */
 function messageOf(conditions: SipClusterStatus['conditions']): string {
   const urgent = URGENT.flatMap((type) => conditionIn(conditions, type) ?? []).filter(
     // Without a roster, the condition Ready says what the first pods wait for.
@@ -193,7 +201,7 @@ function messageOf(conditions: SipClusterStatus['conditions']): string {
   return cause === undefined ? first.message : `${first.message}; ${cause.message}`;
 }
 
-/** From the conditions, and from whether the cluster has ever been ready. */
+/** The phase of a cluster, from its conditions and from whether it has ever been ready. */
 function phaseOf(
   conditions: SipClusterStatus['conditions'],
   before: SipClusterStatus['phase'] | undefined,

@@ -3,12 +3,13 @@ import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { CallsLostStatus } from '../../schema/status/cluster-status-schema.ts';
 import type { World } from '../views/world.ts';
 
-/** Pods that stop within this time of each other make one loss, in ms. */
+/** Calls that are ended by pods which stop within this time of each other, in ms, count as one loss. */
 const ONE_LOSS_MS = 60_000;
 
 /**
- * `status.callsEnded`. The counter of a stopping pod is gone before the next scrape, so the operator counts the problem that the pod reports. It
- * does so in the write that first lists the problem.
+ * `status.callsEnded`. The metrics of a stopping pod are gone before the next scrape, so the operator counts the calls
+ * from the problem CallsEnded that the pod reports. They are added once, in the status write that first lists the
+ * problem.
  */
 export function endedCalls(
   { clock, nowMs, observed }: World,

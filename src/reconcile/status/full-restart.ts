@@ -4,10 +4,11 @@ import { unsettled } from '../shards/moves.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import type { World } from '../views/world.ts';
 
-// The status names the processes that last served all shards. So an operator that went down with the pods can tell that none is left,
-// and the write that records the restart also ends it.
+// Detects that all pods of a cluster have restarted. The status names the processes that last served all shards, so
+// even an operator that went down with the pods can tell that none of them is left. The write that records the restart
+// also stores the new processes, so the restart is recorded only once.
 
-/** The reason in the last move of each shard. */
+/** The reason in the `lastMove` of each shard after a restart of all pods. */
 export const ALL_RESTARTED = 'all pods restarted';
 
 /** Whether all pods have restarted and begun to take shards, and the status does not say so yet. */
@@ -15,11 +16,15 @@ export function isFullRestart(world: World): boolean {
   const before = world.observed.cluster.status?.processes ?? {};
   const known = Object.entries(processesOf(world)).filter(([member]) => before[member] !== undefined);
   if (known.length === 0 || known.some(([member, boot]) => before[member] === boot)) return false;
-  // Pods that restarted one after the other while no operator watched got their shards from each other.
+  // Pods that restarted one by one while no operator watched got their shards from each other. That is no full restart,
+  // so some shard must have been vacant or restored from disk.
   return takeoversOf(world).some(({ claim, restored }) => restored === true || claim === 'vacant');
 }
 
-/** The processes and the last restart of all pods. Both stay as they are until every shard has an owner who has counted its calls. */
+/**
+ * `status.processes` and `status.lastRestart`. Both stay as they are until every shard has an owner that has counted
+ * its calls.
+ */
 export function restartStatus(world: World): Pick<SipClusterStatus, 'processes' | 'lastRestart'> {
   const { processes, lastRestart } = world.observed.cluster.status ?? {};
   const before = { ...(processes && { processes }), ...(lastRestart && { lastRestart }) };
@@ -38,7 +43,7 @@ function isRecorded({ remote, arrival, ownerReport, resource, takeover }: ShardV
   return (arrival?.epoch ?? 0) <= (resource.status?.lastMove?.epoch ?? 0);
 }
 
-/** A shard counts once, even if it has changed its owner again. */
+/** The number of calls that were restored from disk. Each shard counts once, even if it has changed its owner again. */
 function restoredCalls(world: World): number {
   const counts = new Map<string, number>();
   for (const { dialogs, restored, shard } of takeoversOf(world))

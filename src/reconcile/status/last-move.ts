@@ -26,8 +26,8 @@ export function lastMove(
 }
 
 /**
- * Number of calls that were lost because no copy was left. A saved copy is newer than the count in the status, so calls that it lacks have
- * ended.
+ * The number of calls that a takeover lost because no replica was left. It is 0 for a shard restored from disk: the
+ * saved copy is newer than the count in the status, so the calls that it lacks had ended.
  */
 export function callsLost(
   { claim, dialogs, restored }: TakeoverReport,
@@ -64,7 +64,7 @@ function newRecord(
   });
 }
 
-/** The clock of a pod can be wrong. */
+/** Formats a time from a pod as RFC 3339. An invalid time becomes 1970, since the clock of a pod can be wrong. */
 function timeText(timeMs: number): string {
   const time = new Date(timeMs);
   return Number.isNaN(time.getTime()) ? new Date(0).toISOString() : time.toISOString();
@@ -97,7 +97,7 @@ function hadOwner({ resource: { status }, owner }: ShardView, { epoch }: Takeove
   return status.lastMove !== undefined || (status.epoch < epoch && status.owner !== owner?.name);
 }
 
-/** For a shard that a pod of another site has handed over; undefined for any other. */
+/** The cause ReturnHome if a pod of another site has handed the shard over; otherwise undefined. */
 function returnCause(
   { resource }: ShardView,
   { from }: TakeoverReport,
@@ -109,7 +109,10 @@ function returnCause(
   return { cause: 'ReturnHome', reason: `site ${site} has returned the shard` };
 }
 
-/** The requested move, or the reason for draining the former owner: a pod that shuts down starts handovers by itself. */
+/**
+ * The cause of a handover: that of the requested move, or else the reason why the former owner is drained. A pod that
+ * shuts down starts handovers without a request.
+ */
 function handOverCause(
   { resource, owner }: ShardView,
   { from, why }: TakeoverReport,

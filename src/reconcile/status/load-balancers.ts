@@ -6,7 +6,7 @@ import type { World } from '../views/world.ts';
 const MIXED =
   'it has UDP and TCP ports, which many providers refuse: give each protocol a Service (service.protocols, services)';
 
-/** Whether the load balancers have addresses; nothing if the spec has none. */
+/** Whether the load balancers have addresses; undefined if the spec has none. */
 export function loadBalancerFinding(world: World): Finding | undefined {
   const wanted = wantedServices(world).filter(({ spec }) => spec.type === 'LoadBalancer');
   if (wanted.length === 0) return undefined;

@@ -6,8 +6,9 @@ import { timeOf } from '../views/pod-view.ts';
 import { isServedRemotely, type ShardView } from '../views/shard-view.ts';
 import type { World } from '../views/world.ts';
 
-// A loss is first written to the status of its shard, together with the move that revealed it. The status of the cluster then adds up the
-// losses that are newer than its own time, so that no failed write and no change of the leader drops one or counts it twice.
+// Counts the calls that were lost with all their replicas. A loss is first written to the status of its shard, together
+// with the move that revealed it. The cluster's status then adds up the losses that are newer than its `callsLost.at`,
+// so that no failed write and no change of the leader drops a loss or counts it twice.
 
 /** How long a loss waits for other shards that have no owner yet, so that one Event can name the sum. */
 const GATHER_MS = 30_000;
@@ -42,7 +43,10 @@ function lossesDueAtMs(world: World): number {
   return Math.min(Infinity, ...uncountedLosses(world).map(({ at }) => timeOf(at) + GATHER_MS));
 }
 
-/** The number of dialogs for the status. Between two owners it stays that of the former one, so that lost calls can be counted. */
+/**
+ * The number of dialogs for the status of a shard. While the shard is between two owners, the former owner's count is
+ * kept, so that lost calls can be counted.
+ */
 export function countedDialogs(shard: ShardView): number {
   const { owner, takeover, dialogs } = shard;
   const { status, formerOwnerDialogs } = shard.resource;
@@ -61,7 +65,10 @@ export function unreportedDialogs({ shards }: World): number {
   return here.reduce((sum, shard) => sum + countedDialogs(shard) - (shard.owner ? shard.dialogs : 0), 0);
 }
 
-/** A takeover is reported before its calls have been added. */
+/**
+ * The dialogs that a takeover brings. A takeover is first reported without its calls; until they are added, the
+ * `former` count is used.
+ */
 function arriving({ dialogs, durationMs, lost }: TakeoverReport, former: number): number {
   return dialogs === 0 && durationMs === undefined ? former : Math.max(0, dialogs - lost);
 }

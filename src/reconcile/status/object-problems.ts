@@ -12,11 +12,17 @@ import { tlsSecrets } from '../pods/template-hash.ts';
 export interface ObjectProblem {
   reason: ConditionReason;
   message: string;
-  /** Set for servers and addresses, which come and go while the spec is in force. */
+  /**
+   * Set if the spec counts as applied in spite of the problem: the servers of targets and the addresses of pods come
+   * and go.
+   */
   isSpecInForce?: boolean;
 }
 
-/** All of them: first refused number tables, then what is missing, then what belongs to others, what Kubernetes rejected, and what others keep changing. */
+/**
+ * All problems of objects, in this order: refused number tables, missing references, names taken by others, objects
+ * that Kubernetes rejected, and objects that another client keeps changing.
+ */
 export function objectProblems(world: World): ObjectProblem[] {
   const missing = [
     ...keyProblems(world),
@@ -46,7 +52,7 @@ export function objectProblems(world: World): ObjectProblem[] {
   ];
 }
 
-/** Keys that are not the operator's own, and that pods therefore do not get. */
+/** The problems of Secrets whose keys are missing or invalid, so that pods do not get them. */
 function keyProblems({ cluster, observed, spec }: World): string[] {
   const { keys = {}, siteKeyProblems = [] } = observed.cluster;
   if (spec.sites !== undefined) return [...siteKeyProblems];
@@ -55,7 +61,10 @@ function keyProblems({ cluster, observed, spec }: World): string[] {
   );
 }
 
-/** The operator cannot read the Secrets of the user. The pods report what is missing, as soon as they have the current template and mount them. */
+/**
+ * The pods whose reports tell which Secrets are missing: only pods with the current template mount them. The operator
+ * cannot read the user's Secrets itself.
+ */
 function mountingPods({ pods, outdated }: World): World['pods'] {
   return pods.filter((pod) => pod.reachable && !outdated.has(pod));
 }
@@ -71,7 +80,7 @@ function certificateProblems(world: World): string[] {
     });
 }
 
-/** The Secrets of accounts, of hooks and of the CDR receiver. */
+/** The problems with the Secrets of accounts, of hooks and of the CDR receiver. */
 function serviceSecretProblems(world: World): string[] {
   const { cdr, listeners, routes } = world.spec;
   const unusable = mountingPods(world)
@@ -94,7 +103,7 @@ function serviceSecretProblems(world: World): string[] {
   return [...new Set([...ofAccounts, ...found])];
 }
 
-/** Pods of older versions report no cause. */
+/** Appends the cause to a problem, if there is one. Pods of older releases report none. */
 function withCause(problem: string, why: string | undefined): string {
   return why === undefined ? problem : `${problem}: ${why}`;
 }
@@ -114,7 +123,7 @@ function credentialProblems(
 
 /** Why the operator refuses the newest content of number tables, or else why pods have not taken it. */
 function tableProblems({ observed, pods }: World): string[] {
-  // A table may name a target that only the pods with its Secret have.
+  // Pods that lack a mount are ignored: a table may name a target that only the pods with that target's Secret have.
   const statuses = pods
     .filter((pod) => pod.reachable && pod.report?.missingMounts === undefined)
     .flatMap(({ report }) => report?.status.numberTables ?? []);

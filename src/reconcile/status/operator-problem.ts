@@ -2,7 +2,7 @@ import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import { PROBLEM_KINDS, type ProblemKind } from '../../schema/reports/problem-kinds.ts';
 import type { World } from '../views/world.ts';
 
-/** A problem that the operator has found about one subject. It keeps the time that it has in the former status. */
+/** A problem that the operator has found about one subject. If the previous status has it too, it keeps its `since`. */
 export function problemOfOperator(
   { kind, subject, what }: { kind: ProblemKind; subject: string; what: string },
   { nowMs, observed }: World,

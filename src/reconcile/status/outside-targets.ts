@@ -8,7 +8,10 @@ import { ownServices } from '../network/services.ts';
 import type { World } from '../views/world.ts';
 import { problemOfOperator } from './operator-problem.ts';
 
-/** The largest ranges of cluster IPs that Kubernetes has long allowed. The operator cannot read the actual range. */
+/**
+ * The prefix lengths of the largest ranges of cluster IPs that Kubernetes has long allowed, by IP family. They serve as
+ * an estimate, because the operator cannot read the actual range.
+ */
 const SERVICE_PREFIX = { 4: 12, 6: 108 };
 
 /** A problem for each target whose servers get a cluster IP in Contact, although they run outside Kubernetes. */
@@ -29,7 +32,10 @@ function addressesWithClusterIp({ addresses, contact, name }: ClusterTarget, { s
   return addresses.filter(({ transport }) => transports.includes(transport)).map(({ address }) => address);
 }
 
-/** False for any address that may be inside, and for all IP addresses while the operator cannot read nodes. */
+/**
+ * Whether an address is certainly outside Kubernetes. False if it may be inside, and for all IP addresses while the
+ * operator cannot read nodes.
+ */
 function isOutside(address: string, world: World): boolean {
   if (isHostName(address)) return !mayNameService(address);
   const { nodes } = world.observed;

@@ -67,7 +67,10 @@ function disagreementText(pod: PodView, world: World): string | undefined {
   return 'it was taken out of its Services, because other pods considered it dead';
 }
 
-/** Why a pod that accepts calls is not being drained yet, although it or its node is. */
+/**
+ * The end of a status message that says why a ready pod is not drained yet, although it should leave or its node is
+ * drained.
+ */
 function waitingText(pod: PodView, world: Decisions): string {
   const ofNode = drainReason(pod, world);
   const wait = waitOf(pod, world);

@@ -48,7 +48,10 @@ export function waitOf(pod: PodView, world: PlacementView): PodWait | undefined 
   return wait && OF_POD.includes(wait.reason) ? { ...wait, departure: 'eviction' } : undefined;
 }
 
-/** A problem for each pod that waits. A pod lists by itself that its brake holds a rollout or a cordon. */
+/**
+ * A problem for each pod that waits to leave. A rollout or cordon that the brake holds is left out, because the pod
+ * reports that itself.
+ */
 export function waitProblems(world: PlacementView): ClusterProblem[] {
   return world.pods.flatMap((pod) => {
     const wait = waitOf(pod, world);

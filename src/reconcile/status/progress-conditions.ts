@@ -4,7 +4,10 @@ import { timeOf } from '../views/pod-view.ts';
 import type { World } from '../views/world.ts';
 import { conditionIn, unmet, type Findings } from './status.ts';
 
-/** Reasons that no waiting removes. A missing Secret is not among them: a pod gets a new one only after up to two minutes. */
+/**
+ * The reasons that make a cluster Stalled, because waiting does not remove them. A missing Secret is not among them,
+ * since a new Secret takes up to two minutes to reach a pod.
+ */
 const STALLING: readonly ConditionReason[] = [
   'SpecInvalid',
   'MovesHeld',
@@ -15,7 +18,10 @@ const STALLING: readonly ConditionReason[] = [
   'ObjectRejected',
 ];
 
-/** The conditions by which kstatus, and so Helm and Flux, judge a resource. It goes by the first that is True, so they are never both. */
+/**
+ * The conditions Reconciling and Stalled, by which kstatus, and so Helm and Flux, judge a resource. kstatus goes by the
+ * first that is True, so they are never both True.
+ */
 export function progressFindings(
   { Accepted, Applied, Available, Moving, Ready, UpToDate }: Findings,
   isOutageOverdue = false,
@@ -32,7 +38,10 @@ export function progressFindings(
   };
 }
 
-/** When a cluster that has no ready pod is stalled; Infinity while it has one. A rollout that may repair it gets its own time. */
+/**
+ * When a cluster without a ready pod counts as stalled; Infinity while it has one. The time starts again whenever a
+ * rollout, which may repair the cluster, makes progress.
+ */
 export function outageDeadlineAtMs({ observed: { cluster }, spec }: World): number {
   const available = conditionIn(cluster.status?.conditions, 'Available');
   if (available?.status !== 'False' || available.observedGeneration !== cluster.metadata.generation)

@@ -27,7 +27,10 @@ export function rolloutFinding(world: PlacementView): Finding {
   return unmet(faults.length > 0 || hasGivenUp ? 'RolloutHalted' : 'RollingOut', message);
 }
 
-/** Without a spare node, the last new pod starts only after the last old one is gone. A pod that is missing later begins no rollout. */
+/**
+ * The condition UpToDate when no old pod is left. A rollout lasts until all new pods have started: without a spare
+ * node, the last one starts only after the last old pod is gone. A pod that goes missing later begins no rollout.
+ */
 function finishedFinding(world: PlacementView): Finding {
   const { observed, spec } = world;
   const wasRolling = conditionIn(observed.cluster.status?.conditions, 'UpToDate')?.status === 'False';
@@ -53,8 +56,8 @@ function delays(world: PlacementView): string[] {
 }
 
 /**
- * A new pod that is rejected, or fails on its node, as with a missing image. People should know at once; tools wait, since a registry may
- * come back.
+ * RolloutStuck for the list of problems, if a new pod is rejected or fails on its node, as with a missing image. People
+ * should see that at once. The condition, which tools read, waits for the deadline, since a registry may come back.
  */
 export function failingRollout(world: PlacementView): Finding | undefined {
   if (world.outdated.size === 0) return undefined;

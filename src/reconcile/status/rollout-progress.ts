@@ -45,7 +45,10 @@ export function progressDeadlineAtMs(world: World): number {
   return timeOf(progressedAt) + (spec.rollout.progressDeadlineMs ?? DEFAULT_PROGRESS_DEADLINE_MS) + waitMs;
 }
 
-/** Two counts, so that the hiccup of a new pod cannot hide the end of an old one. */
+/**
+ * How many steps the rollout has left. Old and new pods are counted separately, so that a new pod that is briefly
+ * unready cannot hide the progress of an old pod that ends.
+ */
 function stepsLeft(world: World): Pick<RolloutStatus, 'newPodSteps' | 'oldPodSteps'> {
   const old = oldPods(world);
   const unproven = unprovenPods(world);

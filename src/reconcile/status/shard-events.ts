@@ -50,7 +50,7 @@ function recordEvents(
   const steps: Step[] = [];
   if (cause === 'FirstPlacement')
     steps.push(eventStep(about, 'FirstPlacement', `${to} owns ${name} in epoch ${epoch}: ${reason}`));
-  // A restart of all pods has one Event, that of the cluster.
+  // A restart of all pods gets one Event on the SipCluster, instead of one for each shard.
   if (FAILOVERS.includes(cause) && reason !== ALL_RESTARTED) {
     const former = from === to ? 'its former process' : from;
     const note = `${to} took over ${name} from ${former} with ${dialogs} dialogs in epoch ${epoch}: ${reason}`;
@@ -75,7 +75,7 @@ function remoteEvents(
   ];
 }
 
-/** The Event for the end of a planned move. It may be the first one that the operator sees of the move. */
+/** The Event for the end of a planned move. The operator may not have seen the move begin. */
 function finishEvents(
   about: EventSubject,
   before: DialogShardStatus | undefined,

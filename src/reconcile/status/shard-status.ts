@@ -129,7 +129,10 @@ function ownedFinding(shard: ShardView, world: World): Finding {
   return met(`${owner.name} is the owner`);
 }
 
-/** A preferred pod may exist later, so its name is no reason to ignore the shard. */
+/**
+ * Adds to the message of Owned the `preferredPods` that do not exist. They may exist later, so the shard is not
+ * rejected for them.
+ */
 function withUnknownPods(owned: Finding, { spec }: ShardView, { pods }: World): Finding {
   const unknown = spec.preferredPods.filter((preferred) => pods.every(({ name }) => name !== preferred));
   if (unknown.length === 0) return owned;

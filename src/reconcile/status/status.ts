@@ -63,8 +63,8 @@ export interface WriteDecision {
 }
 
 /**
- * A change of anything but counts is written at once, and a change of counts at most once in ten seconds. `withoutCounts` removes the
- * counts and `countedAt` from a status.
+ * Decides whether a status is written now. A change of anything but counts is written at once, and a change of counts
+ * at most once in ten seconds. `withoutCounts` removes the counts and `countedAt` from a status.
  */
 export function decideWrite<T extends { countedAt?: string }>(
   before: T | undefined,

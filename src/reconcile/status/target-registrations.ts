@@ -23,7 +23,7 @@ export function targetRegistrations(world: World): TargetRegistration[] {
   });
 }
 
-/** Whether calls from all targets with `register` come in. */
+/** Whether a pod is registered at every target with `register`, so that the target's calls come in. */
 export function registeredFinding(world: World): Finding {
   const missing = targetRegistrations(world).filter(({ registered }) => !registered);
   if (missing.length === 0) return met('a pod is registered at each target with register');

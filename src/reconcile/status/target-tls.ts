@@ -7,7 +7,7 @@ import type { World } from '../views/world.ts';
 /** Number of failures in the message; the rest is counted. */
 const NAMED_FAILURES = 3;
 
-/** Whether the targets with TLS are reached by it; nothing if the spec has no target with TLS. */
+/** Whether the targets that should use TLS are reached over TLS; undefined if the spec has no such target. */
 export function tlsFinding(world: World): Finding | undefined {
   const { targets } = world.spec;
   const names = new Set(targets.map(({ name }) => name));

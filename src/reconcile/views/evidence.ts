@@ -1,3 +1,6 @@
+// Judges whether a pod is alive from three sources that may disagree: Kubernetes, the other pods of the mesh, and the
+// pod's own report.
+
 import type { MemberStatus } from '../../schema/reports/pod-report.ts';
 import type { ObservedNode } from './observed.ts';
 import { timeOf, type PodView } from './pod-view.ts';
@@ -67,7 +70,10 @@ export function isDisagreement(text: string): boolean {
   return DISAGREEMENTS.some(({ message }) => message === text);
 }
 
-/** In order of precedence. While one of them holds, the operator leaves the pod its shards; the exception is `isUnreadyForKubelet`. */
+/**
+ * The possible disagreements, in order of precedence. While one of them holds, the pod keeps its shards; the exception
+ * is `isUnreadyForKubelet`.
+ */
 const DISAGREEMENTS: readonly { holds: (pod: PodView, world: World) => boolean; message: string }[] = [
   {
     holds: isReadyButDead,
@@ -99,7 +105,10 @@ function isReadyOnlyForItself(pod: PodView, { clock }: World): boolean {
   return !takenOut && readySinceMs > 0 && clock.hasReached(readySinceMs + READINESS_LAG_MS);
 }
 
-/** By the health of the node, its Lease, or a deletion that is overdue. The operator may have no permission to read the first two. */
+/**
+ * Whether the kubelet of a pod has stopped working, judged by the health of the node, the node's Lease, or an overdue
+ * deletion. The operator may have no permission to read the first two.
+ */
 function isKubeletSilent(pod: PodView, world: World): boolean {
   const node = nodeOf(pod, world);
   if (node?.ready === false || isNodeGone(pod, world)) return true;
@@ -110,13 +119,16 @@ function leaseEndsAtMs(node: ObservedNode | undefined): number {
   return node?.renewedAtMs === undefined ? Infinity : node.renewedAtMs + NODE_LEASE_MS;
 }
 
-/** `deletionTimestamp` is the end of the grace period. */
+/**
+ * When the deletion of a pod is overdue; Infinity if it is not being deleted. `deletionTimestamp` is the end of the
+ * grace period.
+ */
 function deletionOverdueAtMs({ object }: PodView): number {
   const { deletionTimestamp } = object.metadata;
   return deletionTimestamp === undefined ? Infinity : timeOf(deletionTimestamp) + KUBELET_GRACE_MS;
 }
 
-/** Without permission to read nodes, no node counts as gone. */
+/** Whether the Node object of a pod no longer exists. Always false without the permission to read nodes. */
 function isNodeGone(pod: PodView, world: World): boolean {
   return pod.node !== '' && world.observed.nodes.length > 0 && nodeOf(pod, world) === undefined;
 }
@@ -140,7 +152,10 @@ export function orphanedVoters(world: World): string[] {
     });
 }
 
-/** `Unknown` at first, and `False` when it lasts. */
+/**
+ * The status of the condition EvidenceAgrees while there are orphaned voters: `Unknown` at first, and `False` if they
+ * remain.
+ */
 export function orphanStatus(world: World): Finding['status'] {
   return world.clock.hasReached(orphansDueAtMs(world)) ? 'False' : 'Unknown';
 }

@@ -18,7 +18,7 @@ export function foreignObjects({ observed }: World): Named[] {
     .map(({ kind, metadata: { name } }) => ({ kind, name }));
 }
 
-/** Those with the name of an object that the cluster needs. */
+/** The foreign objects that have the name of an object that the cluster needs. */
 export function obstructingObjects(world: World): Named[] {
   const foreign = foreignObjects(world);
   if (foreign.length === 0) return [];

@@ -17,7 +17,7 @@ const RENEWAL_LIMIT_MS = 2000;
  */
 export function isActing(shard: ShardView, world: World): boolean {
   if (shard.ownerReport?.acting === true) return true;
-  // The pods move such a shard by themselves, and its owner does not act during the handover.
+  // In a drained site the pods move shards by themselves, and the owner does not act during the handover.
   if (shard.ownerReport && shard.owner && isLeavingSite(shard.owner)) return hearsVoters(shard.owner);
   return shard.ownerReport !== undefined && wasActing(shard) && !world.clock.hasReached(gapEndsAtMs(world));
 }

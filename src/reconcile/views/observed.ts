@@ -30,9 +30,12 @@ export interface Observed {
   serviceWarnings?: Record<string, string>;
   /** The number tables of the spec in force. */
   numberTables?: DesiredTable[];
-  /** The sources of those whose newest content has not been read yet. */
+  /** The sources of the number tables whose newest content has not been read yet. */
   unreadTables?: string[];
-  /** The resourceVersions of their ConfigMaps by name, as far as the API server has answered; empty for one that is missing. */
+  /**
+   * The resourceVersions of the tables' ConfigMaps by name, as far as the API server has answered; empty for a missing
+   * ConfigMap.
+   */
   tableVersions?: Record<string, string>;
   /** Why the operator cannot read nodes; undefined if it can. */
   nodesHidden?: string;
@@ -53,11 +56,11 @@ export interface ObservedCluster {
   configMap: { data: Record<string, string> } | undefined;
   /** Ids of the keys of each ring, the one in use first; empty if they are invalid, and absent if there are none. */
   keys?: Partial<Record<KeyRingName, readonly string[]>>;
-  /** What is wrong with the Secret of `sites.keysSecretName`; absent without sites, or if that is unknown. */
+  /** What is wrong with the Secret of `sites.keysSecretName`; absent without sites, or if its state is unknown. */
   siteKeyProblems?: readonly string[];
   /**
-   * All objects with names that the operator uses, whoever owns them, and all Services whose names begin with that of the cluster.
-   * Only Services and the NetworkPolicy have more than their metadata.
+   * All objects with names that the operator uses, whoever owns them, and all Services whose names begin with the
+   * cluster's name. Only Services and the NetworkPolicy have more than their metadata.
    */
   objects?: KubeObject[];
   /** Undefined while the PodDisruptionBudget does not exist. */
@@ -72,7 +75,7 @@ export interface ObservedShard {
   spec: DialogShardSpec | undefined;
   problems: Problem[];
   status: DialogShardStatus | undefined;
-  /** The last count of the owner in the status, if that pod is gone. */
+  /** The last count of dialogs from the owner that the status names, if that pod is gone. */
   formerOwnerDialogs?: number;
 }
 
@@ -94,7 +97,7 @@ export interface ObservedPod {
   /** Condition Ready, and since when. */
   ready: boolean;
   readySinceMs: number;
-  /** Set while that condition is False because an operator has written it, not the kubelet. */
+  /** Set while the condition Ready is False because the operator has written it, not the kubelet. */
   takenOut?: boolean;
   /** Whether all of its containers have terminated. */
   ended: boolean;
@@ -140,7 +143,7 @@ export interface ObservedService {
   problem?: string;
   /** Ports of the Service; absent if the operator cannot read it. */
   ports?: { name: string; port: number }[];
-  /** Set if its DNS name has the addresses of its endpoints. */
+  /** Set for a headless Service, whose DNS name resolves to the addresses of its endpoints. */
   isHeadless?: true;
   endpoints: ObservedEndpoint[];
 }
@@ -176,7 +179,7 @@ export interface ObservedOperator {
   siteList?: IssuedList | undefined;
 }
 
-/** The number of a list of a site's pods and shards, and a hash of them. */
+/** The number (term and revision) of a site's list of pods and shards, and a hash of its content. */
 export interface IssuedList {
   term: number;
   revision: number;

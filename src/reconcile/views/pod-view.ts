@@ -111,7 +111,10 @@ export function meshOf({ podIP, meshPort }: Pick<ObservedPod, 'podIP' | 'meshPor
   return podIP === '' ? '' : formatHostPort(podIP, meshPort ?? MESH_PORT);
 }
 
-/** Undefined for the address of the pod itself. A pod from before a change of `meshAddress` may have no port on its node. */
+/**
+ * The mesh address of a pod according to `sites.meshAddress`; undefined if the pod's own address applies. A pod from
+ * before a change of `meshAddress` may have no port on its node, and then keeps its own address.
+ */
 function meshBetweenSites(pod: ObservedPod, sites: ClusterSites | undefined): string | undefined {
   const { from, map } = sites?.meshAddress ?? {};
   if (pod.podIP === '') return undefined;
@@ -129,7 +132,10 @@ function isNodeDead({ nodeName }: ObservedPod, node: ObservedNode | undefined, a
   return node.taints.includes(OUT_OF_SERVICE);
 }
 
-/** A pod that does not answer and has no node is dead; Kubernetes deletes its object later. */
+/**
+ * Whether the processes of a pod have ended. That includes a pod that does not answer and whose node is dead;
+ * Kubernetes deletes its object later.
+ */
 function isDead(pod: ObservedPod, nodeIsDead: boolean): boolean {
   if (pod.phase === 'Failed' || pod.phase === 'Succeeded') return true;
   if (pod.metadata.deletionTimestamp !== undefined && pod.ended) return true;

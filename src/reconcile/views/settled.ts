@@ -4,8 +4,8 @@ import type { ShardView } from './shard-view.ts';
 import type { World } from './world.ts';
 
 /**
- * Names a pod that carries calls but is not settled, so that no working pod may leave; undefined if there is none. A pod before 0.6 is
- * unready in that state.
+ * A message that names a pod which carries calls but is not settled, so that no working pod may leave; undefined if
+ * there is none. Pods before 0.6 report themselves as unready instead.
  */
 export function whyUnsettled({ pods }: World): string | undefined {
   for (const { name, reachable, report } of pods) {
@@ -27,20 +27,24 @@ export function hasUncopiedCalls(pod: PodView, world: World): boolean {
   const owned = world.shards.filter(({ owner }) => owner === pod);
   const others = world.pods.filter((each) => each !== pod && !each.dead);
   if (pod.reachable) return owned.some((shard) => shard.dialogs > 0 && lacksStandby(shard, others));
-  // A wrong MTU also stops the reports to the operator. If the pod were dead, ready pods would have taken its shards.
+  // The pod does not answer, but may be alive: a wrong MTU also stops the reports to the operator. If it were dead,
+  // ready pods would have taken its shards.
   const isRunning = others.some(({ ready }) => ready);
   const isUnconfirmed = (shard: ShardView): boolean => others.every((each) => isInSync(each, shard) !== true);
   return isRunning && world.spec.replication.factor !== 0 && owned.some(isUnconfirmed);
 }
 
-/** An owner before 0.6 goes on listing a standby that its changes no longer reach. */
+/**
+ * Whether no standby of a shard is in sync. The standbys' own reports are checked, because an owner before 0.6 goes on
+ * listing a standby that its changes no longer reach.
+ */
 function lacksStandby(shard: ShardView, pods: readonly PodView[]): boolean {
   return shard.standbysInSync.every((member) =>
     pods.some((pod) => pod.member === member && isInSync(pod, shard) === false),
   );
 }
 
-/** What a pod says of its own copy; undefined if it does not answer. */
+/** Whether a pod reports its replica of a shard as in sync; undefined if it does not answer. */
 function isInSync({ reachable, report }: PodView, { name }: ShardView): boolean | undefined {
   return reachable ? report?.status.shards.find(({ shard }) => shard === name)?.inSync : undefined;
 }

@@ -23,19 +23,21 @@ export interface ShardView {
   remote: { site: string; isHeard: boolean } | undefined;
   /** What the owner reports about the shard; undefined while it does not answer. */
   ownerReport: ShardStatus | undefined;
-  /** Member ids. */
+  /** The member ids of the standbys. */
   standbys: string[];
   standbysInSync: string[];
-  /** Number of those in sync that are in the site of the owner. */
+  /** The number of standbys in sync that are in the site of the owner. */
   localCopies: number;
   dialogs: number;
   /** The takeover in the current epoch, if the owner has reported it. */
   takeover: TakeoverReport | undefined;
-  /** The takeover with which the owner got the shard. Later ones may only have renewed its claim. */
+  /** The takeover with which the owner got the shard. Later takeovers may only have renewed its claim. */
   arrival: TakeoverReport | undefined;
 }
 
-/** The lists in reports by shard, since each shard is looked up in the reports of all pods. */
+/**
+ * Indexes the shards and takeovers of a report by shard name, since each shard is looked up in the reports of all pods.
+ */
 const byShard = memoised(({ status, takeovers }: ControlReport) => ({
   statuses: groupBy(status.shards, ({ shard }) => shard),
   takeovers: groupBy(takeovers, ({ shard }) => shard),
@@ -99,12 +101,17 @@ function remoteAt(owner: MemberStatus | undefined): ShardView['remote'] {
   return owner && { site: owner.site ?? '', isHeard: owner.alive };
 }
 
-/** An owner in another site reports to its own operator, so the copies in this site are counted. */
+/**
+ * The number of dialogs of a shard whose owner is in another site, counted from the replicas in this site. The owner
+ * reports only to its own operator.
+ */
 function copiesOf(shard: string, living: readonly PodView[]): number {
   return Math.max(0, ...living.map((pod) => reportOf(pod, shard)?.copies ?? 0));
 }
 
-/** The highest epoch wins; within an epoch, the report of the owner. */
+/**
+ * The owner and epoch of a shard, from the report with the highest epoch. Within an epoch, the owner's own report wins.
+ */
 function newestOwnership(shard: string, living: readonly PodView[]): { owner: string; epoch: number } {
   const words = living.flatMap((pod) => {
     const word = reportOf(pod, shard);
@@ -124,7 +131,10 @@ function takeoversOf(pod: PodView, shard: string): readonly TakeoverReport[] {
   return (pod.report && byShard(pod.report).takeovers.get(shard)) ?? [];
 }
 
-/** After a renewal, the latest takeover of the owner that was not one. */
+/**
+ * The takeover that brought the shard to its owner. If `takeover` only renewed the claim, it is the latest one that did
+ * not.
+ */
 function arrivalOf(
   owner: PodView | undefined,
   takeover: TakeoverReport | undefined,
@@ -135,7 +145,7 @@ function arrivalOf(
     .sort((left, right) => right.epoch - left.epoch)[0];
 }
 
-/** Until the new owner has counted, the number of dialogs is that of the takeover. */
+/** The number of dialogs in a shard. Until a new owner has counted them, the number from its takeover is used. */
 function dialogsOf(owner: PodView | undefined, shard: string, takeover: TakeoverReport | undefined): number {
   const count = owner?.report?.dialogs[shard] ?? takeover?.dialogs;
   return count !== undefined && count >= 0 ? count : 0;

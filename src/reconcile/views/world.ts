@@ -13,7 +13,7 @@ import { foreignShardsOn } from '../sites/site-reports.ts';
 /** Observed state of a cluster, prepared for all parts of the plan. */
 export interface World extends SpecInForce {
   observed: Observed;
-  /** For the times that a plan writes. Decisions ask `clock`. */
+  /** The time for timestamps that a plan writes. Decisions that depend on the time ask `clock` instead. */
   nowMs: number;
   clock: PlanClock;
   cluster: string;
@@ -21,7 +21,7 @@ export interface World extends SpecInForce {
   prefix: string;
   /** Sorted by ordinal. */
   pods: PodView[];
-  /** Those with an older template, which are to be replaced. */
+  /** The pods with an older template, which are to be replaced. */
   outdated: ReadonlySet<PodView>;
   /** During a rollout, the spec of the pods that worked before it. */
   lastGood: WrittenSpec | undefined;
@@ -61,7 +61,10 @@ export function viewWorld(observed: Observed, inForce: SpecInForce, clock: PlanC
   };
 }
 
-/** All sites share one space of names. */
+/**
+ * Marks a shard as invalid if its name does not begin with its site. The prefix keeps the names of shards unique across
+ * sites.
+ */
 function checkedForSite(shard: ObservedShard, site: string | undefined): ObservedShard {
   if (site === undefined || shard.metadata.name.startsWith(`${site}-`)) return shard;
   const message = `must begin with ${site}-, the site of its SipCluster`;
@@ -80,7 +83,7 @@ export interface SpecInForce {
   spec: SipClusterSpec;
   /** Its metadata.generation. */
   generation: number;
-  /** As the user wrote it, as JSON. */
+  /** The spec as the user wrote it, as JSON. */
   json: string;
 }
 
