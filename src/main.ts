@@ -14,7 +14,10 @@ import { StandardStreams } from './runtime/standard-streams.ts';
 import { startAgain, START_AGAIN } from './runtime/start-again.ts';
 import { VERSION } from './runtime/version.ts';
 
-/** How long a program that has stopped waits for the reader of its log, in ms. Other commands wait as long as their reader takes. */
+/**
+ * How long a long-running program, such as the proxy, waits after its end for its log to be read, in ms. Other commands
+ * wait for their output to be read without a limit.
+ */
 const LOG_FLUSH_MS = 5_000;
 
 const HELP_WORDS = ['--help', '-h', 'help'];
@@ -54,7 +57,7 @@ const RUN: Readonly<Record<CommandName, Command>> = {
   demo: async (line) => (await import('../workbench/demo/demo.ts')).runDemo(line),
 };
 
-/** A program that runs until a signal. The handler is installed first, because loading the program takes a moment. */
+/** A command that runs until a signal. The signal handler is installed first, because loading the code takes a moment. */
 function program(load: () => Promise<Command>): Command {
   return async (line) => {
     void untilShutdownSignal();
@@ -93,7 +96,7 @@ async function runProxy(line: CommandLine): Promise<number> {
   const file = line.text('config');
   const { problemsText, readProxyConfig, verdictLine } =
     await import('./cli/config-file/proxy-config-file.ts');
-  // Taken before the file is read, so that no change is missed.
+  // The state of the file is taken before it is read, so that the reload misses no change.
   const firstState = await fileState(file);
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);

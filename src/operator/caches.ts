@@ -52,9 +52,9 @@ export class Caches {
   readonly #keySecrets: Informer<Secret>;
   readonly #budgets: Informer<PodDisruptionBudget>;
   readonly #targets: TargetWatches;
-  /** By `namespace/name`. Each has a watch of its own, so it needs no label. */
+  /** The ConfigMaps of number tables, by `namespace/name`. Each has a watch of its own, so it needs no label. */
   readonly #tableParts: SelectedWatches<ConfigMap>;
-  /** By `namespace/name`. */
+  /** The Secrets with the keys that sites share, by `namespace/name`. */
   readonly #siteSecrets: SelectedWatches<Secret>;
   readonly #services: Informer<Service>;
   readonly #warnings: ServiceWarnings;
@@ -114,7 +114,10 @@ export class Caches {
     return unlisted.filter((plural) => !this.#nodes.isDispensable(plural));
   }
 
-  /** When the API server last sent something about each kind, on its most silent watch; -Infinity if never. */
+  /**
+   * When the API server last sent something about each kind; -Infinity if never. With several watches of a kind, the
+   * oldest time counts.
+   */
   lastContactMs(): [plural: string, atMs: number][] {
     const oldest = new Map<string, number>();
     for (const each of [...this.#informers, ...this.#targets.informers])
@@ -302,12 +305,12 @@ export class Caches {
   }
 }
 
-/** The names of pods and shards begin with that of their cluster, or with a site and then with that. */
+/** Whether a name may be that of a cluster's pod or shard: `<cluster>-...` or `<site>-<cluster>-...`. */
 function isNamedAfter(name: string, cluster: string): boolean {
   return `-${name}`.includes(`-${cluster}-`);
 }
 
-/** Empty if the object belongs to no cluster. */
+/** The name of the cluster in an object's label; empty if the object belongs to no cluster. */
 function labelOf({ metadata }: KubeObject): string {
   return metadata.labels?.[LABELS.cluster.key] ?? '';
 }

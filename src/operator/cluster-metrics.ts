@@ -38,7 +38,10 @@ function sampleCluster(metrics: OperatorMetrics, { metadata, status: written }: 
   metrics.lastLossTime.set(cluster, timeOf(at) / 1000);
 }
 
-/** The API server has filled in the default. A cluster that never had a valid spec gets no pods. */
+/**
+ * `replicas` of a raw spec, in which the API server has filled in the default; 0 for a cluster that never had a valid
+ * spec.
+ */
 function replicasIn(spec: unknown): number {
   const replicas = isPlainObject(spec) ? spec['replicas'] : undefined;
   return typeof replicas === 'number' ? replicas : 0;

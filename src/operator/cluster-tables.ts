@@ -19,7 +19,7 @@ import { TableReads } from './table-reads.ts';
 import { isUnreadByPods, volumeTable } from './volume-tables.ts';
 
 const READS = new TableReads(PROCESS_MEMORY);
-/** A table for which the memory was too short is tried again after this time, in ms. */
+/** If there was not enough memory to read a table, it is read again after this time, in ms. */
 const RETRY_MS = 10_000;
 
 interface Entry {
@@ -43,8 +43,9 @@ export class ClusterTables {
   }
 
   /**
-   * Adds the tables of the spec in force. A spec with a new table comes into force only with a good content: it is invalid while that is
-   * refused, and the result is undefined while that is being read.
+   * Adds the number tables of the spec in force to the observed state. A spec that names a new table comes into force
+   * only when that table has valid content. If the content is refused, the spec is marked as invalid; while it is being
+   * read, the result is undefined.
    */
   addTo(observed: Observed, partOf?: (name: string) => Watched<ConfigMap>): Observed | undefined {
     const { cluster, pods } = observed;
@@ -70,7 +71,7 @@ export class ClusterTables {
     };
   }
 
-  /** The last good content of some table. */
+  /** The last good content with this digest, of whichever table. */
   withDigest(digest: string): TableVersion | undefined {
     return [...this.#entries.values()].find(({ good }) => good?.digest === digest)?.good;
   }

@@ -6,7 +6,10 @@ const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 60_000;
 /** After this time without a repetition, an object is no longer contested. */
 const FORGOTTEN_AFTER_MS = 5 * LONGEST_PAUSE_MS;
-/** A correction by hand is undone once or twice. More often means that something does it by itself. */
+/**
+ * An object is contested from this many repetitions of the same write. A manual edit is undone once or twice; more
+ * often means that a program changes the object.
+ */
 const CONTESTED_FROM = 4;
 
 /** The last write of an object. */
@@ -24,7 +27,7 @@ interface Write {
 export class ContestedObjects {
   readonly #writes = new Map<string, Write>();
 
-  /** Such as `Service edge`. */
+  /** The contested objects by kind and name, such as `Service edge`. */
   names(nowMs: number): string[] {
     return [...this.#writes]
       .filter(([, write]) => write.repetitions >= CONTESTED_FROM && !isForgotten(write, nowMs))
@@ -32,8 +35,8 @@ export class ContestedObjects {
   }
 
   /**
-   * Removes the writes of objects during their pauses. While the config of the pods is that of another operator, this one leaves the statuses
-   * to it, too.
+   * Removes the steps that write an object during its back-off. While the ConfigMap is contested, probably by another
+   * operator, the statuses and Events are left to that operator too.
    */
   filter(steps: readonly Step[], nowMs: number): Step[] {
     const held = steps.filter(isApply).filter((step) => {
@@ -71,7 +74,7 @@ export class ContestedObjects {
   }
 }
 
-/** The first repetition needs no pause. */
+/** When the back-off after a write ends. The first repetition needs no pause. */
 function pauseEndMs({ atMs, repetitions }: Write): number {
   return repetitions === 0
     ? atMs

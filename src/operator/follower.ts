@@ -19,7 +19,7 @@ const POLL_SECONDS = 30;
 /** Pauses before the signing keys are read: until the leader has created them, and afterwards. */
 const KEYS_PAUSE_MS = { missing: 1000, known: 60_000 } as const;
 
-/** The plan of a follower does not depend on the operator. */
+/** A placeholder for the operator in the observed state. The plan of a follower does not read it. */
 const NO_LEADER: ObservedOperator = {
   namespace: '',
   controlKeys: [],
@@ -72,7 +72,10 @@ export class Follower {
     for (const links of this.#links.values()) links.stop();
   }
 
-  /** Asks all ready pods for a report now, since a long poll notices a failure late. Resolves to the number of those that do not answer. */
+  /**
+   * Asks all ready pods for a report now, since a long poll notices a failure late. Resolves to the number of pods that
+   * do not answer.
+   */
   async tryPods(): Promise<number> {
     if (this.#links.size === 0) return Infinity;
     const missed = await Promise.all([...this.#links.values()].map((links) => links.tryReady()));
@@ -100,7 +103,10 @@ export class Follower {
     for (const key of caches.keys()) this.#queue.add(key);
   }
 
-  /** Resolves to the number of milliseconds after which the cluster must be examined again even without a change. */
+  /**
+   * Updates the readiness of one cluster's pods. Resolves to the number of milliseconds after which that must be done
+   * again even without a change.
+   */
   async #examine(key: string): Promise<number | undefined> {
     // The caches are consistent only between turns of the event loop.
     await setImmediate();

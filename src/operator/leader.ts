@@ -12,10 +12,10 @@ import { MeshPorts } from './vote/mesh-ports.ts';
 const WORKERS = 8;
 /** How often the signing keys are read again: someone may have replaced them, or their rotation is due. */
 const KEYS_INTERVAL_MS = 600_000;
-/** Protects against a plan that requests the next plan at once. */
+/** The least pause between two scheduled plans. It prevents a busy loop if each plan requests the next one at once. */
 const MIN_PAUSE_MS = 20;
 
-/** A ready pod that has been silent for this long is missed. A dead pod has left its Services by then. */
+/** A ready pod counts as missed after this much silence. A dead pod is no longer ready by then, and so is not counted. */
 const MISSED_AFTER_MS = 10_000;
 
 /** One leadership: manages all clusters from the acquisition of the Lease to its loss. */
@@ -77,7 +77,10 @@ export class Leader {
     for (const key of this.#parts.caches.keys()) this.#queue.add(key);
   }
 
-  /** All pods get the changed public keys. */
+  /**
+   * Reloads the signing keys periodically. If they have changed, all clusters are planned again, so that their pods get
+   * the new public keys.
+   */
   #followSigningKeys(): void {
     const { clock, leads, log, signing } = this.#parts;
     clock.after(KEYS_INTERVAL_MS, () => {
@@ -94,14 +97,17 @@ export class Leader {
     });
   }
 
-  /** Leaves every cluster as it is; resolves when all work in progress has ended. */
+  /** Stops managing the clusters, without changing them. Resolves when all work in progress has ended. */
   async stop(): Promise<void> {
     this.#parts.caches.onChange = undefined;
     await this.#queue.stop();
     await Promise.all([...this.#managed.keys()].map((key) => this.#release(key)));
   }
 
-  /** Resolves to the number of milliseconds after which the cluster must be reconciled again even without a change. */
+  /**
+   * Reconciles one cluster. Resolves to the number of milliseconds after which that must be done again even without a
+   * change.
+   */
   async #reconcile(key: string): Promise<number | undefined> {
     // Changes that arrive together share a plan, and the caches are consistent only between turns of the event loop.
     await setImmediate();

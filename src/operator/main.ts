@@ -26,7 +26,10 @@ const IDENTITY_BYTES = 4;
 const RANDOM_STEPS = 2 ** 48 - 1;
 /** Number of requests that may time out before the Lease expires. */
 const LEASE_ATTEMPTS = 3;
-/** Shorter than the grace period of the pod: a request without an answer must not delay the shutdown. */
+/**
+ * How long the shutdown waits for work in progress. It is shorter than the pod's grace period, since a request without
+ * an answer must not delay the shutdown.
+ */
 const STOP_TIMEOUT_MS = 10_000;
 
 /** Runs `rehome operator`. Resolves after SIGTERM or SIGINT; rejects if it cannot run. */
@@ -105,7 +108,10 @@ function keepRunning(log: Logger): void {
   });
 }
 
-/** Access to the API server in the options, or to the one that is found. Rejects with KubeconfigError if there is none. */
+/**
+ * Access to the API server that the options name, or else to the one in a kubeconfig or ServiceAccount. Rejects with
+ * KubeconfigError if there is none.
+ */
 async function operatorAccess(options: OperatorOptions): Promise<ApiAccess> {
   const { apiServer: server, tokenFile, caFile, kubeconfig, context } = options;
   if (server !== '')

@@ -133,7 +133,7 @@ export class ManagedCluster {
     );
   }
 
-  /** Leaves the cluster as it is. */
+  /** Stops managing the cluster, without changing it. */
   async stop(): Promise<void> {
     this.links.stop();
     await this.witness.stop();
@@ -225,7 +225,10 @@ export class ManagedCluster {
     }
   }
 
-  /** Kubernetes deletes everything, and the pods shut down by themselves. */
+  /**
+   * Stops managing a cluster whose namespace is being deleted. Kubernetes deletes all its objects, and the pods shut
+   * down by themselves.
+   */
   #end(): number {
     this.#isEnding = true;
     this.#parts.log.info('namespace is being deleted; no longer managing the cluster');
@@ -267,7 +270,10 @@ function rejectedObjects(failed: readonly FailedStep[]): NonNullable<Observed['r
   });
 }
 
-/** The admission plugin NamespaceLifecycle rejects new objects in such a namespace. */
+/**
+ * Whether an error says that the namespace is being deleted. The admission plugin NamespaceLifecycle then rejects new
+ * objects.
+ */
 function isNamespaceTerminating(error: unknown): boolean {
   return (
     error instanceof KubeError && error.reason === 'Forbidden' && NAMESPACE_TERMINATING.test(error.message)

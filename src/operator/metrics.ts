@@ -3,7 +3,10 @@ import { MetricSet } from '../runtime/metric-set.ts';
 
 const PLAN_BUCKETS_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5];
 
-/** The labels that name a SipCluster. Prometheus sets `namespace` to that of the operator. */
+/**
+ * The labels that name a SipCluster. They cannot use `namespace`, which Prometheus sets to the operator's own
+ * namespace.
+ */
 const OF_CLUSTER = ['sipcluster_namespace', 'sipcluster'] as const;
 type ClusterLabel = (typeof OF_CLUSTER)[number];
 

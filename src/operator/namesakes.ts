@@ -13,15 +13,16 @@ const CHECK_INTERVAL_MS = 5000;
 
 /** The result of looking up the names of new objects. */
 export interface NameCheck {
-  /** An object was found of which the plan did not know, so that it must not be performed. */
+  /** Set if an object was found that the plan did not know, so that the plan must not be performed. */
   isOutdated: boolean;
   /** The steps that must not be performed, because a name may be taken. */
   failed: FailedStep[];
 }
 
 /**
- * Objects that have a name which the operator wants for a cluster, but not its label, so that the caches do not have them. A name is looked
- * up before an object is created, because server-side apply would take over an existing one.
+ * Tracks namesakes: objects that have a name which the operator wants for a cluster, but lack the cluster's label, and
+ * so are not in the caches. A name is looked up before an object is created, because server-side apply would take over
+ * an existing one.
  */
 export class Namesakes {
   readonly #api: KubeApi;
@@ -91,7 +92,10 @@ export class Namesakes {
   }
 }
 
-/** New pods would mount a ConfigMap whose owner is unknown. */
+/**
+ * If the lookup of the ConfigMap failed, the creation of pods fails too: they would mount a ConfigMap whose owner is
+ * unknown.
+ */
 function withDependants(failed: FailedStep[], steps: readonly Step[]): FailedStep[] {
   const config = failed.find(({ step }) => step.type === 'applyObject' && step.object.kind === 'ConfigMap');
   if (config === undefined) return failed;

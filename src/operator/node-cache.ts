@@ -59,7 +59,10 @@ export class NodeCache {
     return plural === LEASES.plural || (plural === NODES.plural && this.#refusal !== undefined);
   }
 
-  /** Cached nodes are outdated once the operator has lost the permission to read them. */
+  /**
+   * The nodes that a plan may use. There are none once the operator has lost the permission to read them, since the
+   * cache is then outdated.
+   */
   visible(): Pick<ClusterObjects, 'nodes' | 'nodesHidden' | 'nodesRenewedAtMs'> {
     if (this.#refusal !== undefined) return { nodes: [], nodesHidden: this.#refusal };
     const nodes = this.#nodes.list();

@@ -1,3 +1,5 @@
+// Converts the cached Kubernetes objects and the reports of the pods into `Observed`, the input of a plan.
+
 import { defined } from '../common/defined.ts';
 import { timeOf } from '../reconcile/views/pod-view.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
@@ -106,7 +108,10 @@ export function observe(
   });
 }
 
-/** Kubernetes gives each port of a pod with `hostNetwork` a `hostPort`. */
+/**
+ * The UDP host ports that these pods bind on all addresses. This covers `hostNetwork`, where Kubernetes gives each port
+ * a `hostPort`.
+ */
 function udpHostPortsOf(pods: readonly Pod[]): number[] {
   const ports = pods
     .flatMap(({ spec }) => spec.containers)
@@ -221,7 +226,10 @@ export function isCordoned(pod: Pod): boolean {
   return pod.metadata.annotations?.[ANNOTATIONS.cordon.key] !== undefined;
 }
 
-/** Kubernetes restarts terminated containers, unless the pod has ended or is being deleted. */
+/**
+ * Whether all containers of a pod have ended for good. Kubernetes restarts terminated containers, unless the pod has
+ * ended or is being deleted.
+ */
 function hasEnded(
   { deletionTimestamp }: ObjectMeta,
   { phase, containerStatuses = [] }: NonNullable<Pod['status']> = {},

@@ -166,7 +166,8 @@ export class Operator {
   #follow(): void {
     if (this.#follower !== undefined) return;
     const { api, leaseNamespace: namespace, wallMs } = this.#parts;
-    // With keys of its own, a late response cannot replace those that a leader has just rotated.
+    // The follower gets its own `SigningKeys`, so that a late response to it cannot replace the keys that a leader has
+    // just rotated.
     const signing = new SigningKeys({ api, namespace, wallMs });
     this.#follower = new Follower({ ...this.#parts, caches: this.#caches, signing });
     this.#follower.start();

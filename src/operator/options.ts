@@ -13,13 +13,13 @@ export interface OperatorOptions {
   /** Files with a bearer token and the CA of the API; empty for none. */
   tokenFile: string;
   caFile: string;
-  /** Empty for the one in the environment. */
+  /** The path of the kubeconfig; empty for the one that the environment names. */
   kubeconfig: string;
   /** Context of the kubeconfig; empty for the current one. */
   context: string;
   /** The namespace to watch; empty for all namespaces. */
   namespace: string;
-  /** Namespace of the Lease; empty for that of the credentials. */
+  /** The namespace of the Lease; empty for the default namespace of the credentials. */
   leaseNamespace: string;
   /**
    * Identity in the leader election; empty for a random one. A process with the identity of its predecessor takes over the Lease at once, so
@@ -69,12 +69,15 @@ export function operatorOptions(given: GivenOption, environment: Environment): O
   };
 }
 
-/** Consecutive processes of a pod have the same identity, and no other pod has its uid. */
+/**
+ * The identity for the leader election, from the pod's name and uid; empty outside a pod. It stays the same when the
+ * container restarts, and no other pod has it.
+ */
 function podIdentity({ POD_NAME: name, POD_UID: uid }: Environment): string {
   return name === undefined || uid === undefined ? '' : `${name}_${uid}`;
 }
 
-/** Throws UsageError. */
+/** Parses the value of `--policy`. Throws UsageError. */
 function policyIn(json: string): ClusterPolicy {
   const document = jsonIn(json);
   if (document === undefined) throw new UsageError('--policy must be JSON');

@@ -11,7 +11,7 @@ export class OwnerCounts {
   /** By the uid of the pod. */
   #reports = new Map<string, ControlReport>();
 
-  /** Must be called before the links of pods that are gone are closed. */
+  /** Remembers the latest reports of the owners. It must be called before the links to deleted pods are closed. */
   update({ shards }: ClusterObjects, linkOf: (podUid: string) => LinkView | undefined): void {
     const before = this.#reports;
     this.#reports = new Map();
@@ -21,7 +21,7 @@ export class OwnerCounts {
     }
   }
 
-  /** The shards, with the last count of each whose owner has no report any more. */
+  /** The observed shards, with `formerOwnerDialogs` added to each whose owner no longer has a report. */
   shardsOf({ shards, pods }: Observed): Observed['shards'] {
     const reporting = new Set(
       pods.filter(({ report }) => report !== undefined).map(({ metadata }) => metadata.uid),
@@ -35,7 +35,7 @@ export class OwnerCounts {
   }
 }
 
-/** Undefined if the pod did not own the shard. */
+/** The number of dialogs in a shard according to a pod's report; undefined if the pod did not own the shard. */
 function countIn(report: ControlReport | undefined, shard: string): number | undefined {
   const isOwner = report?.status.shards.some((each) => each.shard === shard && each.role === 'owner');
   return isOwner === true ? (report?.dialogs[shard] ?? 0) : undefined;

@@ -1,7 +1,7 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts';
 import type { ObservedPod } from '../reconcile/views/observed.ts';
 
-/** A message of the scheduler may list all nodes. */
+/** The most characters of a message. A message of the scheduler may list all nodes. */
 const MAX_LENGTH = 300;
 
 /** Reasons of a kubelet that cannot pull an image. They alternate while it retries. */

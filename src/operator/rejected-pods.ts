@@ -4,10 +4,13 @@ import type { Step } from '../reconcile/step.ts';
 import type { FailedStep } from './steps/perform.ts';
 
 const FIRST_PAUSE_MS = 1_000;
-/** Maximum pause, after which a raised quota or a changed policy takes effect. */
+/** The longest back-off, and so the longest time until a raised quota or a changed policy takes effect. */
 const LONGEST_PAUSE_MS = 60_000;
 
-/** A quota has room again as soon as any pod of the namespace is gone, which the operator may not see. */
+/**
+ * The longest back-off after a quota rejected a pod. It is short: the quota has room again as soon as any pod of the
+ * namespace is gone, which the operator may not see.
+ */
 const QUOTA_PAUSE_MS = 2_000;
 
 /** A pod that the API server rejected. */
@@ -73,7 +76,10 @@ export class RejectedPods {
   }
 }
 
-/** `BadRequest`: a created object has an unknown field. `InternalError`: an applied one has, or an admission webhook does not answer. */
+/**
+ * The errors that count as a rejection. An unknown field gives `BadRequest` on create, and `InternalError` on apply. An
+ * admission webhook that does not answer also gives `InternalError`.
+ */
 const REJECTIONS: readonly KubeErrorReason[] = ['Forbidden', 'Invalid', 'BadRequest', 'InternalError'];
 
 /** Whether the API server rejected the object itself, rather than failed. */

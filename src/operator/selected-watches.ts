@@ -20,7 +20,7 @@ export interface Watched<T extends KubeObject> {
 
 interface Watch<T extends KubeObject> {
   informer: Informer<T>;
-  /** As JSON. */
+  /** The `Selection` as JSON, to notice a change. */
   selection: string;
   failure: string | undefined;
 }

@@ -5,7 +5,7 @@ import { isPendingLoadBalancer } from '../reconcile/status/load-balancers.ts';
 import { timeOf } from '../reconcile/views/pod-view.ts';
 import { SelectedWatches } from './selected-watches.ts';
 
-/** The message of a provider may have a whole response of its API. */
+/** The most characters of a warning. A provider may quote a whole response of its API. */
 const MAX_LENGTH = 300;
 
 /** What providers say about load balancers. The Events of a Service are watched only while its load balancer does not work. */
@@ -17,7 +17,7 @@ export class ServiceWarnings {
     this.#watches = new SelectedWatches({ ...parts, kind: EVENTS, trim: (event) => event, onChange });
   }
 
-  /** Takes all Services of all clusters. */
+  /** Watches the Events of the pending load balancers among `services`, which must be all Services of all clusters. */
   follow(services: readonly Service[]): void {
     const selections = services.filter(isPendingLoadBalancer).map(({ metadata }) => {
       const { name, namespace = '', uid = '' } = metadata;

@@ -13,9 +13,9 @@ export interface SiteSecret extends Watched<Secret> {
   name: string;
 }
 
-/** The Secret of the spec in force, as `namespace/name`; none without sites. */
+/** The Secret with the sites' keys that the spec in force names, as `namespace/name`; empty without sites. */
 export function siteSecrets({ metadata, status }: SipCluster): ReadonlySet<string> {
-  // Most specs need not be parsed.
+  // This search of the text avoids parsing the many specs that have no sites.
   const hasSites = status?.specInForce?.json.includes('"sites"') === true;
   const name = hasSites ? parsedSpecInForce(status)?.sites?.keysSecretName : undefined;
   return new Set(name === undefined ? [] : [`${metadata.namespace ?? ''}/${name}`]);

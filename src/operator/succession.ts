@@ -15,7 +15,7 @@ export interface SuccessionParts {
   readonly identity: string;
   readonly lease: ObjectRef;
   readonly log: Logger;
-  /** The number of ready pods that the leader has long been unable to reach. */
+  /** The number of ready pods that the leader has been unable to reach for a long time. */
   readonly missedAsLeader: () => number;
   /** Tries all ready pods now, and resolves to the number of those that do not answer. */
   readonly missedAsFollower: () => Promise<number>;
@@ -36,7 +36,10 @@ export class Succession {
     this.#parts = parts;
   }
 
-  /** The election has read or renewed the Lease. `term` is that of this operator, if it leads. */
+  /**
+   * Called whenever the election has read or renewed the Lease. `term` is this operator's term; undefined if it does
+   * not lead.
+   */
   seen(lease: KubeLease, term: number | undefined): void {
     if (this.#isBusy) return;
     this.#isBusy = true;
@@ -79,7 +82,7 @@ export class Succession {
   }
 }
 
-/** Undefined if there is no annotation, or only that of an earlier leader. */
+/** Parses the annotation of the Lease about missed pods; undefined if there is none, or if an earlier leader wrote it. */
 function noteIn({
   metadata,
   spec,

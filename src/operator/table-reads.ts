@@ -3,7 +3,7 @@ import { filesIn, NO_MEMORY, type FileMap } from '../numbers/table-files.ts';
 import { spareBytes, type MemoryGauge } from '../runtime/resident-memory.ts';
 import { tableParts, orderOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
 
-/** Of the spare memory. The rest is for managing clusters. */
+/** The share of the spare memory that reading tables may use. The rest is for managing clusters. */
 const SHARE = 0.75;
 
 /** Reads the number tables of all clusters, as many at a time as the memory allows. */
@@ -16,7 +16,10 @@ export class TableReads {
     this.#memory = memory;
   }
 
-  /** `parts` has the ConfigMap of each part of the table, or why there is none. `isPostponed` says that the table does not fit even alone. */
+  /**
+   * Reads a table as soon as there is memory for it. `parts` has the ConfigMap of each part of the table, or why there
+   * is none. `isPostponed` is set if the table does not fit even while no other is being read.
+   */
   async read(
     table: NumbersConfig,
     parts: readonly (FileMap | string | undefined)[],

@@ -9,7 +9,10 @@ interface Services {
   relays: ReadonlySet<string>;
 }
 
-/** Cached results. The caches replace objects and never change them. */
+/**
+ * Memoises `readServices` by the identity of the SipCluster. That is safe, because the caches replace objects and never
+ * change them.
+ */
 const servicesOf = memoised(readServices);
 
 /** Services of the targets in the current spec and in the last valid one, as `namespace/name`. */
@@ -17,7 +20,7 @@ export function targetServices(cluster: SipCluster): ReadonlySet<string> {
   return servicesOf(cluster).all;
 }
 
-/** Those of them whose endpoints are media relays. */
+/** The Services of targets whose endpoints are media relays. */
 export function relayServices(cluster: SipCluster): ReadonlySet<string> {
   return servicesOf(cluster).relays;
 }

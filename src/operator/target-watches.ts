@@ -25,7 +25,10 @@ export class TargetWatches {
   readonly #namespace: string;
   readonly #services: SelectedWatches<Service>;
   readonly #slices: SelectedWatches<EndpointSlice>;
-  /** A key is that of a Service, or that and the name of a pod with a space in between. */
+  /**
+   * The pods of media relays. The key is `namespace/service`, or `namespace/service pod` if the Service has no
+   * selector.
+   */
   readonly #relayPods: SelectedWatches<Pod>;
   #relays: ReadonlySet<string> = new Set();
   #isStopped = false;
@@ -58,7 +61,7 @@ export class TargetWatches {
     this.#followRelayPods();
   }
 
-  /** `from`: the namespace of the SipCluster. */
+  /** The cached objects of the Service `key`, as a SipCluster in the namespace `from` may see them. */
   of(key: string, from: string): ServiceObjects {
     const [namespace = ''] = key.split('/');
     const isWatched = this.#isWatched(key);
@@ -96,7 +99,10 @@ export class TargetWatches {
     this.#relayPods.follow(new Map([...this.#relays].flatMap((key) => this.#relayPodsOf(key))));
   }
 
-  /** The pods behind a Service of media relays: those of its selector, or else those that its endpoints name. */
+  /**
+   * The selections for the pods behind a Service of media relays: its selector, or else each pod that its endpoints
+   * name.
+   */
   #relayPodsOf(key: string): [key: string, selection: Selection][] {
     if (!this.#relays.has(key) || !this.#isWatched(key)) return [];
     const [namespace = ''] = key.split('/');
@@ -122,7 +128,10 @@ function slicesOf(service: string): Selection {
   return { namespace, labels: { [SERVICE_LABEL]: name } };
 }
 
-/** Nothing validates the name in an endpoint, and one that no pod can have would make a selector invalid. */
+/**
+ * The pods that an EndpointSlice names. Invalid names are dropped: Kubernetes does not validate them, and they would
+ * make a field selector invalid.
+ */
 function podNamesIn({ endpoints }: EndpointSlice): string[] {
   return (endpoints ?? [])
     .map(({ targetRef }) => (targetRef?.kind === 'Pod' ? (targetRef.name ?? '') : ''))

@@ -2,9 +2,10 @@ import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
 import type { KubeLease, Node, Pod, Service } from '../kube/objects.ts';
 
-// What the operator keeps of objects. Those of others are reduced to the fields that a plan reads, so that their size does not matter.
+// What the operator's caches keep of objects. Objects that it does not own are reduced to the fields that a plan reads,
+// so that their size does not matter.
 
-/** An object of the operator, without the record of who has set which field, which is often its larger half. */
+/** Drops `managedFields` from an object of the operator. That record is often more than half of the object. */
 export function trimOwn<T extends KubeObject>(object: T): T {
   const metadata: ObjectMeta & { managedFields?: unknown } = { ...object.metadata };
   delete metadata.managedFields;
@@ -46,7 +47,10 @@ export function trimService({ apiVersion, kind, metadata, spec }: Service): Serv
   };
 }
 
-/** Keeps the content of an EndpointSlice or a ConfigMap. An annotation of kubectl may have it once more. */
+/**
+ * Keeps the content of an EndpointSlice or a ConfigMap, but no labels or annotations. An annotation of kubectl may
+ * repeat the whole content.
+ */
 export function trimMetadata<T extends KubeObject>(object: T): T {
   return { ...object, metadata: identityOf(object.metadata) };
 }

@@ -3,7 +3,10 @@ import type { DesiredTable, TableStatus } from '../schema/routing/number-setting
 
 // Pods read a table on a volume themselves. The operator never sees its files, and knows only what the pods report.
 
-/** A table on a volume. It has a digest only while a pod refuses the files and has no earlier content: that pod is to get the content of another. */
+/**
+ * The desired state of a table on a volume. It has a digest only if some pod refuses the files and has no earlier
+ * content. That pod then gets the content that another pod has.
+ */
 export function volumeTable(source: string, pods: readonly ObservedPod[]): DesiredTable {
   const statuses = statusesOf(source, pods);
   const isNeeded = statuses.some(({ digest, problem }) => digest === '' && problem !== undefined);

@@ -10,9 +10,9 @@ import {
 import { clientSettings } from '../../mesh/node/tls-settings.ts';
 import type { KeyRing } from '../../mesh/node/key-ring.ts';
 
-/** A poll, a new state and a number table can be sent at the same time. */
+/** The connections to one pod: a poll, a new state and a number table can be sent at the same time. */
 const MAX_SOCKETS = 3;
-/** More than the largest number table. */
+/** The limit on a response, which exceeds the largest number table. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 const ANSWER_LIMIT_MS = 3_000;
 const TABLE_LIMIT_MS = 10_000;
@@ -53,7 +53,8 @@ export class ControlClient {
   constructor(pod: string, address: AddressAndPort, { ring, signing }: ControlIdentity) {
     this.#pod = pod;
     this.#signing = signing;
-    // Node reuses no connection whose `checkServerIdentity` came with the request. A resumed session would skip the check of the key.
+    // The TLS settings belong to the agent, because Node reuses no connection whose `checkServerIdentity` came with the
+    // request. Sessions are not cached, because a resumed session would skip the check of the key.
     this.#agent = new Agent({
       ...clientSettings(ring),
       keepAlive: true,
@@ -130,7 +131,10 @@ export class ControlClient {
     });
   }
 
-  /** The signature covers the connection, so it can be made only after the handshake. */
+  /**
+   * Calls `act` once the TLS handshake is done. A request's signature covers the connection, so it cannot be made
+   * earlier.
+   */
   #whenSecure(connection: TLSSocket, act: () => void): void {
     if (this.#secure.has(connection)) {
       act();

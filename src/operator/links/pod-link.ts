@@ -18,9 +18,12 @@ const REFUSED_PAUSE_MS = 2_000;
  * that outrank each other would undo each other's moves.
  */
 const STALE_PAUSE_MS = { first: 100, factor: 4, longest: 30_000 } as const;
-/** After this time without a higher term, the pauses start again with the first one. */
+/** After this time without a refusal for a stale term, `STALE_PAUSE_MS` starts again with its first pause. */
 const RIVAL_TIMEOUT_MS = 120_000;
-/** A new leader is outranked once or twice. More often means that there is a second leader. */
+/**
+ * After this many refusals for a stale term, the operator warns of a second leader. A new leader is refused only once
+ * or twice.
+ */
 const RIVAL_THRESHOLD = 5;
 
 /** Input for the plan. */
@@ -59,11 +62,14 @@ export class PodLink {
   #desired: { state: StateForPod; digest: string } | undefined;
   #sending = false;
   #revision = 0;
-  /** Higher than that of the leadership if the pod already had a higher one: someone deleted the Lease, which counts the leaders. */
+  /**
+   * The least term to send. It exceeds the leader's own term if the pod has seen a higher one, which happens when
+   * someone deletes the Lease that counts the terms.
+   */
   #lowestTerm = 0;
   #acknowledged = { term: 0, revision: 0, digest: '', boot: '' };
   readonly #ended = new AbortController();
-  /** Number of consecutive higher terms, and the time of the last one. */
+  /** How often in a row the pod has refused a state for a stale term, and when it last did. */
   #outranked = { times: 0, atMs: -Infinity };
   #isTried = false;
 
@@ -209,7 +215,7 @@ export class PodLink {
     return !this.#isStopped() && this.#isTried && this.#view.unreachableSinceMs === undefined;
   }
 
-  /** Ends early when the link is stopped. */
+  /** Waits for `ms`, or until the link is stopped. */
   async #pause(ms: number): Promise<void> {
     await setTimeout(ms, undefined, { signal: this.#ended.signal, ref: false }).catch(() => undefined);
   }

@@ -44,7 +44,7 @@ interface Entry {
 export class PodLinks {
   readonly #parts: PodLinksParts;
   readonly #entries = new Map<string, Entry>();
-  /** Shared by all links. Existing connections survive a change of keys. */
+  /** The mesh keys, which all links share. Existing connections survive a change of keys. */
   #ring: KeyRing | undefined;
   #ready: readonly LinkedPod[] = [];
 

@@ -14,7 +14,10 @@ import { OPERATOR_LABELS } from '../../schema/resources/recommended-labels.ts';
 /** Name of the Secret in the namespace of the operator, and the entry with one "id key" per line, the newest first. */
 const SECRET_NAME = 'rehome-operator';
 const ENTRY = 'control';
-/** Pods learn a new key within minutes, and accept the previous one until the next rotation. */
+/**
+ * The age at which a signing key is rotated. Pods learn a new key within minutes, and accept the previous one until the
+ * next rotation.
+ */
 const ROTATE_AFTER_MS = 30 * 24 * 3_600_000;
 
 export interface SigningKeysParts {
@@ -103,7 +106,7 @@ function textIn({ data }: Secret): string {
   return Buffer.from(data?.[ENTRY] ?? '', 'base64').toString();
 }
 
-/** Empty if the text is malformed: the keys are then replaced. */
+/** Parses the signing keys. Empty if the text is malformed, so that the keys are then replaced. */
 function linesOf(text: string): readonly MeshKey[] {
   const parsed = parseKeyFile(text);
   return parsed.ok && parsed.value.every(({ secret }) => isPrivateKey(secret)) ? parsed.value : [];

@@ -4,7 +4,7 @@ import type { ClusterTables } from '../cluster-tables.ts';
 import type { OperatorRuntime } from '../runtime.ts';
 import type { ControlClient } from './control-client.ts';
 
-/** A transfer is not repeated within this time: it has failed, or the report of the pod has yet to show it. */
+/** The pause before a transfer is repeated. Either it has failed, or the pod's report has yet to show the table. */
 const PAUSE_MS = 1_000;
 
 type TableClient = Pick<ControlClient, 'getTable' | 'putTable'>;
@@ -41,7 +41,10 @@ export class TableTransfers {
     else this.#relay(pod, digest, pods);
   }
 
-  /** Only pods have a table that is on a volume. One such table at a time passes through the operator, which bounds its memory. */
+  /**
+   * Copies a table from a pod that has it to one that wants it, since only pods have a table that is on a volume. Only
+   * one such table at a time passes through the operator, to limit its memory.
+   */
   #relay(pod: ObservedPod, digest: string, pods: readonly ObservedPod[]): void {
     const holder = pods.find(({ report }) =>
       report?.status.numberTables?.some((each) => each.digest === digest),

@@ -14,9 +14,12 @@ import { proxyLabels } from '../../schema/resources/recommended-labels.ts';
 
 const SECRET_BYTES = 32;
 
-/** More than the number of steps that run in parallel, each of which can win once. */
+/**
+ * The limit on attempts to write the shared Secret. It exceeds the number of steps that run in parallel, each of which
+ * may win one conflict.
+ */
 const MAX_ATTEMPTS = 100;
-/** Someone else has written, created or deleted the Secret since it was read. */
+/** The errors that mean that someone else has written, created or deleted the Secret since it was read. */
 const OUTDATED: readonly KubeErrorReason[] = ['Conflict', 'AlreadyExists', 'NotFound'];
 
 type Data = NonNullable<Secret['data']>;
@@ -84,7 +87,10 @@ async function changeData(context: StepContext, change: (data: Data) => Data | u
     }
 }
 
-/** Kubernetes deletes the Secret with the last cluster that has written keys. */
+/**
+ * Creates or updates the Secret, and adds the cluster to its owners. So Kubernetes deletes it with the last cluster
+ * that has written keys.
+ */
 function writeSecret(
   { api, namespace, cluster }: StepContext,
   secret: Secret | undefined,

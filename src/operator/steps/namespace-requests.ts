@@ -6,8 +6,9 @@ import type { Pod } from '../../kube/objects.ts';
 const REFUSALS: readonly KubeErrorReason[] = ['Forbidden', 'Invalid', 'BadRequest'];
 
 /**
- * The pod without those of its `defaulted` requests that a LimitRange or a webhook fills in. The operator's own might be lower than
- * these, or exceed a default limit. A dry run tells which they are, and needs no further permission.
+ * Removes from a pod the operator's default requests (`defaulted`) for which a LimitRange or a webhook of the namespace
+ * fills in a value. The operator's value might be lower than that, or exceed a default limit. A dry run shows which
+ * requests are filled in, and needs no further permission.
  */
 export async function yieldingToNamespace(
   api: KubeApi,

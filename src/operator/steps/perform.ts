@@ -53,8 +53,8 @@ export interface FailedStep {
 }
 
 /**
- * Performs the steps of a plan in order, and neighbours of one type in parallel. A failed step does not stop the others, except for a failed
- * write of the roster. The steps in `refused` count as failed without an attempt.
+ * Performs the steps of a plan in order, and consecutive steps of one type in parallel. A failed step does not stop the
+ * others, except for a failed write of the roster. The steps in `refused` count as failed without an attempt.
  */
 export async function perform(
   steps: readonly Step[],
@@ -75,13 +75,13 @@ export async function perform(
   return failed;
 }
 
-/** Whether an Event reports the creation of a pod that failed. */
+/** Whether a step is the Event for a pod whose creation has failed. */
 function isObsolete(step: Step, failed: readonly FailedStep[]): boolean {
   if (step.type !== 'event' || step.creationOf === undefined) return false;
   return failed.some((each) => each.step.type === 'createPod' && each.step.name === step.creationOf);
 }
 
-/** Groups neighbours of the same type; they do not depend on each other. */
+/** Groups consecutive steps of the same type; they do not depend on each other. */
 function batchesOf(steps: readonly Step[]): Step[][] {
   const batches: Step[][] = [];
   for (const step of steps) {

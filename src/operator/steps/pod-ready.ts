@@ -7,7 +7,10 @@ import type { StepContext } from './step-context.ts';
 
 type PodReadyContext = Pick<StepContext, 'api' | 'namespace' | 'wallMs' | 'writes' | 'event'>;
 
-/** Services follow Ready. The AWS Load Balancer Controller keeps an unready pod as a target while it has ContainersReady. */
+/**
+ * The conditions that are written. Services follow Ready, but the AWS Load Balancer Controller keeps an unready pod as
+ * a target while it has ContainersReady.
+ */
 const TYPES: readonly string[] = ['Ready', 'ContainersReady'];
 
 /**

@@ -26,7 +26,10 @@ export async function storeRoster(
   );
 }
 
-/** Without a previous number to compare, the whole object must be unchanged. */
+/**
+ * The patch that stores the first roster. There is no previous number to compare, so it requires the whole object to be
+ * unchanged.
+ */
 function firstRoster(cluster: SipCluster, roster: RosterStatus): JsonPatchOperation[] {
   const { status } = cluster;
   if (isWhole(status?.roster)) return nextRoster(roster, 0);
@@ -34,7 +37,7 @@ function firstRoster(cluster: SipCluster, roster: RosterStatus): JsonPatchOperat
   return [unchanged(cluster), { op: 'add', path: '/status', value: { roster } }];
 }
 
-/** A roster without number or members does not count, neither here nor in the plan. */
+/** Whether a stored roster has a number and members. Any other counts as absent, here and in the plan. */
 function isWhole({ number, members }: Partial<RosterStatus> = {}): boolean {
   return (number ?? 0) > 0 && (members ?? []).length > 0;
 }

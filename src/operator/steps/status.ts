@@ -11,8 +11,8 @@ type StatusObject = KubeObject & { status?: Record<string, unknown> };
 const SEPARATE_FIELDS: readonly string[] = ['roster', 'vote'];
 
 /**
- * Writes a status except for its separate fields. With `uid`, a new object with the same name does not keep it: the spec of a new cluster
- * would be compared with that of the old one.
+ * Writes a status, except for `SEPARATE_FIELDS`. If `uid` is given and the object has another, the status is removed
+ * again: otherwise the spec of a new cluster with the same name would be compared with that of the old one.
  */
 export async function applyStatus(
   { api, namespace, writes }: StepContext,
@@ -42,8 +42,8 @@ export async function applyStatus(
 }
 
 /**
- * Corrects a status after it was applied. Server-side apply keeps fields that others wrote, for example with `kubectl edit`, and the operator
- * would apply the status again and again.
+ * The patch that corrects an applied status by removing or replacing fields that others wrote, for example with
+ * `kubectl edit`. Server-side apply keeps such fields, so the operator would apply the status again and again.
  */
 function strayOperations(applied: StatusObject, meant: object): JsonPatchOperation[] {
   const { status = {} } = applied;

@@ -1,6 +1,6 @@
 import type { AddressAndPort } from '../../schema/base/address.ts';
 
-/** Assigns a port to each cluster in which the operator may be a voter, starting with the first one. */
+/** Assigns a mesh port to each cluster in which the operator may be a voter, counting up from the port in `first`. */
 export class MeshPorts {
   readonly #first: AddressAndPort;
   readonly #taken = new Map<string, number>();

@@ -27,7 +27,7 @@ export class VoteConflict extends Error {
   }
 }
 
-/** What a cluster's votes are kept with. */
+/** What `ShardVotes` needs to store the votes of one cluster. */
 export interface ShardVotesParts {
   readonly api: KubeApi;
   readonly namespace: string;
@@ -37,7 +37,7 @@ export interface ShardVotesParts {
   readonly mayVote: () => boolean;
   /** Highest epochs that pods and roster report. */
   readonly knownEpochs: () => Readonly<Record<string, number>>;
-  /** Called once; all later writes are rejected. */
+  /** Called at the first conflict. All later writes are rejected. */
   readonly onConflict: (conflict: VoteConflict) => void;
 }
 
@@ -73,7 +73,10 @@ export class ShardVotes implements VoterStore {
     return Object.fromEntries([...this.#stored].map(([shard, { vote }]) => [shard, vote?.epoch ?? 0]));
   }
 
-  /** Undefined if the ConfigMap is missing or malformed: without it, the operator is a new voter. */
+  /**
+   * Assembles the voter file from the stored objects. Undefined if the ConfigMap is missing or malformed: the operator
+   * is then a new voter.
+   */
   async read(): Promise<Uint8Array | undefined> {
     const shards = await this.#readShards();
     const stored = await this.#readConfigMap();
@@ -156,7 +159,10 @@ export class ShardVotes implements VoterStore {
     ]);
   }
 
-  /** Without its DialogShard, a shard gets no vote, because it could not be stored. */
+  /**
+   * Stores the vote for a shard. Throws VoteConflict if the shard has no DialogShard, since a vote that cannot be
+   * stored must not be sent.
+   */
   async #writeVote(shard: string, vote: ShardVote): Promise<void> {
     const place = this.#stored.get(shard);
     if (place === undefined) throw new VoteConflict(`shard ${shard} has no known DialogShard`);
@@ -166,7 +172,7 @@ export class ShardVotes implements VoterStore {
     place.vote = vote;
   }
 
-  /** Replaces only the known vote, in the known object. */
+  /** Compare-and-swap of a vote: it succeeds only if the DialogShard has the known uid and the known vote. */
   async #swapVote(place: StoredVote, vote: ShardVote): Promise<void> {
     const { api, namespace } = this.#parts;
     const ref = { namespace, name: place.name };

@@ -5,7 +5,10 @@ import type { VoterState } from '../../mesh/protocol/index.ts';
 import { decodeVoterFile, encodeVoterFile } from '../../mesh/protocol/index.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 
-/** Distance above all known epochs after a DialogShard with a vote was deleted (protocol §7). */
+/**
+ * If a DialogShard with a vote was deleted, the floor of its shard is raised this far above all known epochs (protocol
+ * §7).
+ */
 const LOST_VOTE_MARGIN = 1000;
 
 const VOTER_KEY = 'voter';

@@ -81,7 +81,7 @@ function asWitness(node: MeshNode, store: ShardVotes, ring: KeyRing): WitnessNod
   };
 }
 
-/** The roster comes later, by `adoptRoster`. */
+/** The config of the witness's mesh node. Its roster is empty, and is set later by `adoptRoster`. */
 function configOf({ cluster, member, bind }: WitnessNodeParts, state: WitnessState): MeshConfig {
   const { keys, failover, shards } = state;
   return {

@@ -15,7 +15,7 @@ export interface WitnessNode {
   start(): Promise<void>;
   stop(): Promise<void>;
   adoptRoster(roster: ControlRoster): void;
-  /** Existing connections are kept. */
+  /** Replaces the mesh keys. Existing connections are kept. */
   setKeys(keys: readonly MeshKey[]): void;
   setPeers(peers: readonly ControlPeer[]): void;
   setShards(shards: readonly ControlShard[]): void;
@@ -29,7 +29,7 @@ export interface WitnessState {
   peers: ControlPeer[];
   shards: ControlShard[];
   keys: readonly MeshKey[];
-  /** A change of these settings needs a new node. */
+  /** A change of these settings reopens the mesh node. */
   failover: ProxyConfig['failover'];
 }
 
