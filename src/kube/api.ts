@@ -64,7 +64,10 @@ export interface KubeApi {
     options: Selection & { resourceVersion: string; signal: AbortSignal },
     onEvent: (event: WatchEvent<T>) => void,
   ): Promise<void>;
-  /** Rejects with `AlreadyExists` (409) if the name is taken, and with `BadRequest` if the object has unknown fields and `isStrict` is set. */
+  /**
+   * Creates an object. Rejects with `AlreadyExists` (409) if the name is taken, and with `BadRequest` if the object has
+   * unknown fields and `isStrict` is set.
+   */
   create<T extends KubeObject>(
     kind: ResourceKind<T>,
     object: T,

@@ -54,7 +54,7 @@ interface Series {
 export class EventRecorder {
   private readonly options: EventRecorderOptions;
   private readonly series = new Map<string, Series>();
-  /** Remaining events by uid, as of `atMs`. */
+  /** The token bucket of each object, by uid: how many events it had left at `atMs`. */
   private readonly allowances = new Map<string, { left: number; atMs: number }>();
   private created = 0;
 
@@ -119,7 +119,7 @@ export class EventRecorder {
     return {
       apiVersion: 'events.k8s.io/v1',
       kind: 'Event',
-      // The namespace of events about cluster-scoped objects.
+      // Events about cluster-scoped objects go into the namespace `default`.
       metadata: { name: `${name}.${serial}`, namespace: namespace ?? 'default' },
       eventTime: microTime(nowMs),
       type,

@@ -16,11 +16,11 @@ const REQUEST_TIMEOUT_MS = 30_000;
 const STREAM_START_TIMEOUT_MS = 10_000;
 /** Time for a connection to be established, with its TLS handshake. */
 const CONNECT_TIMEOUT_MS = 10_000;
-/** If the server requests a longer pause, the caller gets the error and decides. */
+/** The longest Retry-After that is waited for. With a longer one, the caller gets the error and decides. */
 const MAX_PAUSE_MS = 5_000;
 const MAX_ATTEMPTS = 4;
 const HTTP_UNAUTHORIZED = 401;
-/** Appears in the audit log of the server and as the manager of patched fields. */
+/** The User-Agent. It appears in the server's audit log, and as the manager of patched fields. */
 const USER_AGENT = 'rehome';
 /** Pauses are prolonged randomly by up to this fraction, so that clients do not return all at once. */
 const JITTER = 0.5;
@@ -146,7 +146,10 @@ export class HttpTransport {
     return response;
   }
 
-  /** A server may close an idle connection just when it is reused. A GET is then repeated on another one (RFC 9112 §9.3.1). */
+  /**
+   * Sends one HTTP request. A server may close an idle connection just when it is reused; a GET is then repeated on
+   * another connection (RFC 9112 §9.3.1).
+   */
   #exchange(url: URL, options: https.RequestOptions, payload?: Buffer): Promise<http.IncomingMessage> {
     return new Promise((resolve, reject) => {
       let isAnswered = false;

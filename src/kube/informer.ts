@@ -173,7 +173,7 @@ export class Informer<T extends KubeObject> {
     const known = error instanceof KubeError ? error : undefined;
     const reason = known?.reason ?? 'InternalError';
     this.pauseMs = Math.min(known?.retryAfterMs ?? 0, MAX_PAUSE_MS);
-    // Versions expire normally, but not directly after the list.
+    // An expired resource version is normal and causes no back-off, unless it expires directly after the list.
     const wasJustListed = clock.nowMs() - this.listedMs < SHORT_WATCH_MS;
     if (reason !== 'Expired' || this.version === undefined || wasJustListed) this.failures++;
     if (KEEP_VERSION.includes(reason)) return;

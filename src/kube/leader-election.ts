@@ -13,15 +13,18 @@ const JITTER = 1.2;
 export interface LeaderElectionOptions {
   api: KubeApi;
   lease: ObjectRef;
-  /** Unique to this process. A successor may reuse it to take over the lease at once, if this process has ended for certain. */
+  /**
+   * The identity in the lease, unique to this process. A successor may reuse it to take over the lease at once, if this
+   * process has ended for certain.
+   */
   identity: string;
-  /** Decides when the lease expires. Timestamps of other processes are never used for that. */
+  /** The clock by which the lease expires. Timestamps of other processes are never used for that. */
   clock: Clock;
   /** Returns milliseconds since 1970, for the timestamps in the lease. */
   wallMs: () => number;
   /** Returns a number in [0, 1). */
   random: () => number;
-  /** `term` is higher than in every earlier leadership. */
+  /** Called when this process becomes the leader. `term` is higher than in every earlier leadership. */
   onStarted: (term: number) => void;
   onStopped: (reason: string) => void;
   /** Called with the lease whenever this process has renewed it, or has found that another one holds it. */
@@ -168,7 +171,7 @@ export class LeaderElection {
     return this.leadingTerm === undefined ? now : (found?.spec.acquireTime ?? now);
   }
 
-  /** Without a successor, any process may take the lease at once. */
+  /** Gives the lease to `successor`. Without one, any process may take it at once. */
   private async release(successor = ''): Promise<void> {
     const found = await this.findLease();
     if (found?.spec.holderIdentity === this.options.identity) {
@@ -178,7 +181,10 @@ export class LeaderElection {
     this.successor = undefined;
   }
 
-  /** Rejects with KubeError if another process has written or created the lease since it was read. */
+  /**
+   * Creates or updates the lease. Rejects with KubeError if another process has written or created it since it was
+   * read.
+   */
   private async write(found: KubeLease | undefined, spec: KubeLease['spec']): Promise<KubeLease> {
     const { api, lease } = this.options;
     const stored =

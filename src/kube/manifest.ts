@@ -62,7 +62,10 @@ export function parseDocuments(text: string, file: string): YamlDocument[] {
   return documents;
 }
 
-/** The Kubernetes object in a document, or the items of a List; Rehome's in their clean spelling. Throws ManifestError. */
+/**
+ * The Kubernetes object in a document, or the items of a List. The specs of Rehome's kinds pass through
+ * `cleanSpelling`. Throws ManifestError.
+ */
 export function objectsIn(document: YamlDocument, file: string): WrittenObject[] {
   const { value, typed, lineOf } = document;
   const fields = isPlainObject(value) ? value : {};

@@ -28,7 +28,7 @@ export type ConfigMap = Resource<'ConfigMap', V1ConfigMap>;
 /** The values in `data` are in base64. */
 export type Secret = Resource<'Secret', V1Secret>;
 export type KubeLease = Resource<'Lease', V1Lease, 'spec'>;
-/** events.k8s.io/v1; the API for events of core/v1 sets the fields `deprecated…`. */
+/** An Event of events.k8s.io/v1. Its fields `deprecated…` are set if it was written through the core/v1 API. */
 export type KubeEvent = Resource<'Event', EventsV1Event, 'regarding' | 'type' | 'reason' | 'note'>;
 export type PodDisruptionBudget = Resource<'PodDisruptionBudget', V1PodDisruptionBudget, 'spec'>;
 export type Service = Resource<'Service', V1Service, 'spec'>;

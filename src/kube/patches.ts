@@ -11,7 +11,7 @@ export function unchanged({ metadata }: KubeObject): JsonPatchOperation {
   return { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion };
 }
 
-/** The patch that sets an annotation of an object, or removes it without a value. */
+/** The patch that sets an annotation of an object, or removes it if `value` is undefined. */
 export function annotationPatch(
   { metadata }: KubeObject,
   key: string,

@@ -213,7 +213,7 @@ interface ListPage<T> {
   items: T[] | null;
 }
 
-/** JSON leaves out what is undefined. */
+/** The body of a deletion. An undefined grace period is left out of the JSON, so that the object's own applies. */
 function deleteOptions(gracePeriodSeconds: number | undefined): Record<string, unknown> {
   return { apiVersion: 'v1', kind: 'DeleteOptions', gracePeriodSeconds };
 }

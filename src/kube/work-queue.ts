@@ -21,7 +21,7 @@ export interface WorkQueueOptions {
  */
 export class WorkQueue {
   private readonly options: WorkQueueOptions;
-  /** In order of arrival. */
+  /** The keys that wait for a worker, in order of arrival. */
   private readonly waiting = new Set<string>();
   private readonly working = new Set<string>();
   /** Keys that were added while they were being processed. */

@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { TextSource } from './access.ts';
 
-/** Short enough for tokens and certificates, which are renewed well before they expire. */
+/**
+ * How often a file is read again. That is often enough for tokens and certificates, which are renewed well before they
+ * expire.
+ */
 const REREAD_MS = 60_000;
 
 /** A string, possibly in a file, which is read again every minute. */
@@ -14,7 +17,7 @@ export class CurrentText {
     this.#source = source;
   }
 
-  /** Throws if the file has never been readable. Later errors are ignored, and the last text remains valid. */
+  /** The current text. Throws if the file has never been readable; after later errors, the last text is returned. */
   get(): string {
     if ('text' in this.#source) return this.#source.text;
     const nowMs = performance.now();

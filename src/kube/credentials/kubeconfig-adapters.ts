@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-// What kubectl does with a kubeconfig and @kubernetes/client-node 2.0.2 does not.
+// Adapts a kubeconfig for @kubernetes/client-node 2.0.2, to add what kubectl does with it and the library does not.
 
 type Fields = Record<string, unknown>;
 
@@ -30,7 +30,9 @@ export function adaptCluster(cluster: Cluster = {}): Cluster {
   return protocol === 'http:' ? { ...cluster, 'insecure-skip-tls-verify': true } : cluster;
 }
 
-/** The library ignores these fields, so that requests would have the rights of another user. */
+/**
+ * Fields of a user that are refused. The library ignores them, so that requests would have the rights of another user.
+ */
 const UNSUPPORTED = ['as-groups', 'as-uid', 'as-user-extra'];
 
 /** Describes the cluster to a credential plugin, in the variable that the plugin interface requires. */

@@ -19,7 +19,7 @@ export class KubeconfigConnections implements ApiConnections {
     this.#config = config;
   }
 
-  /** Rejects with a message of one line if there are no credentials. */
+  /** The options of a request. Rejects with a message of one line if there are no credentials. */
   optionsFor(): Promise<ConnectionOptions> {
     const nowMs = performance.now();
     if (this.#options === undefined || nowMs - this.#appliedAtMs > RENEWAL_MS) {
@@ -48,7 +48,8 @@ export class KubeconfigConnections implements ApiConnections {
       throw new Error(`credentials: ${line}`, { cause: error });
     }
     const { ca, cert, key } = options;
-    // The library makes one agent, which closes each connection after its request and would keep the first certificates.
+    // The library's agent would close each connection after its request, and would keep the first certificates. So it
+    // is given keep-alive and the current certificates.
     const agent = options.agent as Agent;
     Object.assign(agent, { keepAlive: true });
     Object.assign(agent.options, { ca, cert, key, ...KEEP_ALIVE });

@@ -56,7 +56,8 @@ interface Selected {
 }
 
 async function accessOf({ cluster, user, namespace }: Selected): Promise<ApiAccess> {
-  // Loading the library takes half a second of CPU and 90 MB. The operator in a cluster never does.
+  // The library is loaded only here, because that takes half a second of CPU and 90 MB. An operator that runs in a
+  // cluster never needs it.
   const { KubeConfig } = await import('./kube-config-class.ts');
   const kubeconfig = new KubeConfig();
   const name = 'selected';

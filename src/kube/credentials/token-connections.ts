@@ -3,7 +3,7 @@ import * as https from 'node:https';
 import { KEEP_ALIVE, type ApiAccess, type ConnectionOptions, type ApiConnections } from './access.ts';
 import { CurrentText } from './current-text.ts';
 
-/** Concurrent requests, without watches. */
+/** The most concurrent requests, not counting watches. */
 const MAX_CONNECTIONS = 32;
 
 interface Agents {
@@ -24,7 +24,7 @@ export class TokenConnections implements ApiConnections {
     this.#ca = ca && new CurrentText(ca);
   }
 
-  /** Throws the error of `readFileSync` if a file has never been readable. */
+  /** The options of a request. Throws the error of `readFileSync` if a file has never been readable. */
   optionsFor(purpose: keyof Agents): ConnectionOptions {
     const token = this.#token?.get();
     return {
