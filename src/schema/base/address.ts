@@ -48,7 +48,10 @@ export function parseAdvertised(text: string): { address: string; port?: number 
   return at?.port === NO_PORT ? { address: at.address } : at;
 }
 
-/** Reads an address to send to: as `parseHostPort`, but port 0 is malformed, and the host is spelt as the source of its messages. */
+/**
+ * Reads an address to send to. Unlike `parseHostPort`, it refuses port 0, and returns the host in canonical form, so
+ * that it equals the source address of the peer's messages.
+ */
 export function parsePeer(text: string, defaultPort: number): AddressAndPort | undefined {
   const peer = PEER_PATTERN.test(text) ? parseHostPort(text, defaultPort) : undefined;
   return peer && { address: canonicalHost(peer.address), port: peer.port };

@@ -2,10 +2,13 @@ import type { JsonSchema } from './json-schema.ts';
 
 const RULE = 'self.upperAscii() in ';
 const MESSAGE = 'must be one of ';
-/** The API server needs a bound to estimate the cost of the rule. */
+/** The longest word. The API server needs a bound to estimate the cost of the rule. */
 const MAX_WORD_LENGTH = 32;
 
-/** What a CustomResourceDefinition has instead of `enum`, which knows one spelling of each word. */
+/**
+ * A CEL rule that accepts these words in any letter case. A CustomResourceDefinition has it instead of `enum`, which
+ * accepts only one spelling of each word.
+ */
 export function inAnyCase(
   words: readonly string[],
 ): Pick<JsonSchema, 'maxLength' | 'x-kubernetes-validations'> {

@@ -8,9 +8,9 @@ const FLAGS: ReadonlyMap<string, boolean> = new Map([
 const WHOLE_NUMBER = /^\+?\d+(?:_\d+)*$/;
 
 /**
- * Gives the values of a file the types that the schema asks for: text stays as it was typed, quoted numbers and flags lose their quotes,
- * and a single value becomes a list. `typed` is the same document with the text of each number and flag. What fits no type stays, and is
- * reported when the document is read.
+ * Gives the values of a YAML file the types that the schema asks for: text stays as it was typed, quoted numbers and
+ * flags lose their quotes, and a single value becomes a list. `typed` is the same document with each number and flag as
+ * the text that the user typed. A value that fits no type is left as it is, and is reported when the document is read.
  */
 export function cleanSpelling(given: unknown, typed: unknown, json: JsonSchema): unknown {
   if (given === null || given === undefined) return given;
@@ -25,7 +25,7 @@ export function cleanSpelling(given: unknown, typed: unknown, json: JsonSchema):
   }
 }
 
-/** Of several types, the one that a value has, or else the first. */
+/** Chooses among the `oneOf` of a schema: the alternative with the type of the value, or else the first. */
 function alternativeFor(given: unknown, json: JsonSchema): JsonSchema {
   return json.oneOf?.find(({ type }) => hasType(given, type)) ?? json.oneOf?.[0] ?? json;
 }

@@ -1,9 +1,12 @@
 import type { Parsed, Problem, ProblemCode } from './problem.ts';
 
-/** Further problems of a document are dropped: they would take far more memory than its text. */
+/** The most problems of one document. Further ones are dropped: they could take far more memory than its text. */
 const MAX_PROBLEMS = 10_000;
 
-/** The paths of a list of problems and of the values around them, as far as the list has been read. */
+/**
+ * A cache for `hasProblem`. For each list of problems, it has their paths and all parents of those, and how many of the
+ * problems it covers (`read`).
+ */
 const TROUBLED = new WeakMap<readonly Problem[], { read: number; paths: Set<string> }>();
 
 /** A position in a document, and the problems found in the document so far. */
@@ -68,15 +71,19 @@ export class DocumentPosition {
   }
 
   /**
-   * Reports a mistake that a release has accepted, so the pod must be able to run with it. It is a warning in a config file, and a SipCluster
-   * may keep it; anywhere else it is a problem like others. `subject` tells apart entries that get the same message.
+   * Reports a mistake that an earlier release accepted, so that a pod must still be able to run with it. It is only a
+   * warning in a config file, and a SipCluster that already has it may keep it; anywhere else it is a normal problem.
+   * `subject` tells apart entries that get the same message.
    */
   tolerate(code: ProblemCode, message: string, subject = ''): void {
     const tolerated = [this.path.replaceAll(/\[\d+\]/g, ''), subject, message].join(' ');
     if (!this.#isFull) this.problems.push({ path: this.path, code, message, tolerated });
   }
 
-  /** Tolerated problems must not crowd out the one that makes a document invalid. */
+  /**
+   * Whether further problems are dropped. The list is not full while it ends with a tolerated problem, so that those
+   * cannot crowd out one that makes the document invalid.
+   */
   get #isFull(): boolean {
     return this.problems.length >= MAX_PROBLEMS && this.problems.at(-1)?.tolerated === undefined;
   }

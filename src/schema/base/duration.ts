@@ -7,7 +7,7 @@ const UNITS_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS } as const;
 const SPELLINGS: readonly (readonly [RegExp, number])[] = [
   [/^(?:ms|msecs?|milliseconds?)$/i, UNITS_MS.ms],
   [/^(?:s|secs?|seconds?)$/i, UNITS_MS.s],
-  // `M` may as well mean months.
+  // Only a lower-case `m` is accepted, since `M` might mean months.
   [/^m$/, UNITS_MS.m],
   [/^(?:mins?|minutes?)$/i, UNITS_MS.m],
   [/^(?:h|hrs?|hours?)$/i, UNITS_MS.h],

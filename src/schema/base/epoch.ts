@@ -1,4 +1,7 @@
-/** Ownership changes that may have gone unnoticed: far more than ever happen, and few enough for CSeq numbers. */
+/**
+ * The most changes of a shard's owner that may have gone unnoticed: far more than ever happen, and few enough for CSeq
+ * numbers.
+ */
 const MAX_UNSEEN = 10_000;
 
 /**

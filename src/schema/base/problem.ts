@@ -22,7 +22,10 @@ export interface Problem {
   message: string;
   /** Line in the file, for a problem that has no path. */
   line?: number;
-  /** Set for a mistake that a release has accepted. It identifies the mistake, wherever its entry stands in a list. */
+  /**
+   * Set for a mistake that an earlier release accepted. The text identifies the mistake, regardless of its entry's
+   * position in a list.
+   */
   tolerated?: string;
 }
 

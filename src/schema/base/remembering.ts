@@ -2,8 +2,8 @@ import { memoised } from '../../common/memoised.ts';
 import type { Draft, Schema } from './schema.ts';
 
 /**
- * The schema of a large value that is sent again and again, and seldom changes. Reading the same text as last time returns the same object
- * without a check, so that later comparisons cost nothing either.
+ * Wraps the schema of a large value that is sent again and again and seldom changes, and caches the last result. The
+ * same JSON as last time gives the same object without validation, so that later comparisons are cheap too.
  */
 export function remembering<T extends object>(schema: Schema<T>): Schema<T> {
   let last: { given: unknown; text: string; value: Draft<T> | undefined } | undefined;

@@ -54,21 +54,27 @@ export function matching(expected: string, pattern: string, maxLength: number): 
   return text({ expected, parse, json: { pattern, maxLength } });
 }
 
-/** The same text for a field that may occur so often that rules would exceed the cost limit: the API server checks its pattern itself. */
+/**
+ * Removes the CEL rules from a schema, for a field that may occur so often that they would exceed the cost limit. The
+ * API server still checks the `pattern`.
+ */
 export function withoutRule<T>(schema: Schema<T>): Schema<T> {
   const json = { ...schema.json };
   delete json['x-kubernetes-validations'];
   return { ...schema, json };
 }
 
-/** The rule of a text that YAML may have taken for a number. */
+/** The CEL rule that asks for quotes around a text that YAML has taken for a number. */
 export const NEEDS_QUOTES: ValidationRule = {
   // With `==`, Kubernetes up to 1.33 estimates the cost of comparing two strings of any length.
   rule: 'type(self) in [string]',
   message: 'must be in quotes: without them, YAML reads a number and drops a + or leading zeros',
 };
 
-/** Text that often looks like a number. The API server lets a number reach a rule, which says how to write it. */
+/**
+ * Marks text that often looks like a number. The API server then does not refuse a number for its type, but through
+ * `NEEDS_QUOTES`, which says how to write it.
+ */
 export function numberLike(schema: Schema<string>): Schema<string> {
   return {
     ...schema,
@@ -129,7 +135,10 @@ export const objectName: Schema<string> = matching(
 
 const MIN_SECRET_LENGTH = 16;
 
-/** A shared secret. Probes show everyone on the path a signature made with it, so that a short one could be guessed offline. */
+/**
+ * A shared secret. It needs a minimum length: mesh probes show a signature made with it to everyone on the path, so a
+ * short secret could be guessed offline.
+ */
 export const secret: Schema<string> = value({ type: 'string', minLength: MIN_SECRET_LENGTH }, (given) => {
   // The messages must not quote the secret.
   if (typeof given !== 'string') return new Invalid('CONFIG_TYPE', `must be a string, is ${typeName(given)}`);
@@ -171,7 +180,7 @@ export const origin: Schema<string> = text({
   json: { pattern: '^[Hh][Tt][Tt][Pp][Ss]?://[A-Za-z0-9.:\\[\\]-]+/?$', maxLength: 300 },
 });
 
-/** What could be a host name, but is meant as `any`, as nobody or as a range of addresses. */
+/** Words that are valid host names, but by which a user probably means `any`, nobody, or a range of addresses. */
 const NO_HOST = /^(?:all|any(?:one|body|where)|every(?:one|body)|none|\d+\.[-\dx.]+)$/;
 
 /** A network, an address, a host name, or `any`. */

@@ -1,3 +1,6 @@
+// A small schema library. One description of a setting serves to read and validate it, to write it, and to generate its
+// JSON Schema and its documentation.
+
 import { isPlainObject } from '../../common/plain-object.ts';
 import { IGNORED_IF_EMPTY } from '../../compat/stored/empty-sections.ts';
 import { didYouMean } from './did-you-mean.ts';
@@ -7,7 +10,7 @@ import type { ProblemCode } from './problem.ts';
 
 /** Longest list or map in a spec. The API server needs a bound to estimate the cost of CEL rules. */
 export const MAX_ENTRIES = 64;
-/** The same for lists that have an entry for each customer or destination. No rule in CEL may walk over these. */
+/** The limit for lists that have an entry for each customer or destination. No CEL rule may iterate over them. */
 export const MAX_TABLE_ENTRIES = 10_000;
 
 /** A `T` read from a document that may have problems: what could not be read is undefined. */
@@ -24,7 +27,7 @@ export interface Schema<T> {
   readonly members?: readonly ObjectMember[];
   /** Unit at the end of a field's name in the program, which the document leaves out: `delayMs` is written as `delay: 5s`. */
   readonly unit?: 'Ms';
-  /** Reports what is malformed as problems of the location. */
+  /** Reads and validates a value. Whatever is malformed is reported as a problem at `at`. */
   read(given: unknown, at: DocumentPosition): Draft<T> | undefined;
   /** Reads the entries of lists one step at a time, so that a `read` of the same value afterwards is quick. `at` only collects problems. */
   readAhead?(given: unknown, at: DocumentPosition): Iterable<void>;
@@ -45,18 +48,24 @@ export interface Field<T = unknown> {
   readonly schema: Schema<T>;
   /** For reference pages and `kubectl explain`: one sentence or more. */
   readonly doc: string;
-  /** Written as in the document. */
+  /** The default, written as a user would write it in the document. */
   readonly default?: unknown;
-  /** It may be left out, and has no default. */
+  /** Set if the field may be left out, and has no default. */
   readonly optional?: true;
-  /** For an optional section that turns nothing on by being there: if it is empty, it counts as left out. Others must not be empty. */
+  /**
+   * Set for an optional section whose mere presence turns nothing on. If it is empty, it counts as left out; other
+   * optional sections must not be empty.
+   */
   readonly mayBeEmpty?: true;
   /**
    * Why a change of this field, or of anything in it, takes a restart; in a SipCluster, why it replaces the pods. One sentence. Running pods
    * take all fields without this mark.
    */
   readonly restart?: string;
-  /** The kind of object that this field of a SipCluster names, and that pods mount. A change of the set of mounts replaces them. */
+  /**
+   * The kind of object that this field of a SipCluster names, and that pods mount. A change of the set of mounts
+   * replaces the pods.
+   */
   readonly mount?: 'Secret' | 'ConfigMap' | 'PersistentVolumeClaim';
 }
 
@@ -164,10 +173,13 @@ export function object<const F extends Fields>(fields: F): Schema<ObjectOf<F>> {
   };
 }
 
-/** What to write instead of a bare value, which is usually meant for the only required setting, or else for the only one that takes it. */
+/**
+ * Advice for a bare value where an object is expected. The value is usually meant for the only required setting, or
+ * else for the only setting that accepts it.
+ */
 function adviceFor(given: unknown, members: readonly ObjectMember[]): string {
   const required = members.filter(({ field }) => field.default === undefined && field.optional !== true);
-  // A claim alone names no file.
+  // A PersistentVolumeClaim is not suggested, since it names no file by itself.
   const sufficient = members.filter(({ field }) => field.mount !== 'PersistentVolumeClaim');
   const [meant, another] =
     required.length > 0

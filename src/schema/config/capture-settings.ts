@@ -6,7 +6,10 @@ import { choice, flag, host, line, matching, text } from '../base/schema-value.t
 const HEP_PORT = 9060;
 const MAX_CA_LENGTH = 32_768;
 
-/** It stays text, because the operator sends the value to pods, which read it with this schema again. */
+/**
+ * The address of the HEP collector. It stays text, because the operator sends it to pods, which read it with this
+ * schema again.
+ */
 const collectorAddress: Schema<string> = text({
   expected: 'host or host:port such as homer.monitoring:9060',
   parse: (given) => parsePeer(given, HEP_PORT) && given,

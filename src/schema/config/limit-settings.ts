@@ -35,7 +35,7 @@ export const targetLimits = {
   },
 } as const;
 
-/** What a pod keeps at most. */
+/** The section `limits`, which protects a pod from overload. */
 export const limits = {
   schema: object({
     maxDialogs: {

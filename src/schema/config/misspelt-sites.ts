@@ -3,7 +3,10 @@ import type { MemberConfig } from './proxy-config-schema.ts';
 
 type Member = Pick<MemberConfig, 'pod' | 'site'>;
 
-/** One line for each member that is alone in its site, and seems to belong to another one. A member that is named after its site is right. */
+/**
+ * A warning for each member that is alone in its site and seems to belong to another one. A member that is named after
+ * its own site is never reported.
+ */
 export function misspeltSites(members: readonly Member[]): string[] {
   const sites = members.flatMap(({ site }) => site ?? []);
   const reported = new Set<string>();
@@ -24,7 +27,10 @@ function isNamedAfter(pod: string, site: string): boolean {
   return `-${pod}-`.includes(`-${site}-`);
 }
 
-/** Such as dc1 and dc2, nyc and nyc2, or site-a and site-b. */
+/**
+ * Whether two site names differ only in a number or a single letter, such as dc1 and dc2, nyc and nyc2, or site-a and
+ * site-b.
+ */
 function areOfOneSeries(one: string, other: string): boolean {
   const stem = (site: string): string => site.replaceAll(/\d(?:[a-z]\b)?|\b[a-z]\b/g, '');
   return stem(one) === stem(other);

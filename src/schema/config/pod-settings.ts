@@ -6,7 +6,10 @@ import { name } from '../base/schema-value.ts';
 import { liveListenerFields, sharedSettings } from './shared-settings.ts';
 import { siteFields } from './site-settings.ts';
 
-/** What a SipCluster sets in the config of its pods, apart from sockets and from what the desired state has in fields of its own. */
+/**
+ * The settings that an operator sends to running pods, except for sockets and for those that have fields of their own
+ * in the desired state.
+ */
 export const podSettings = object({
   ...without(sharedSettings, 'capture', 'rehoming'),
   cdr,

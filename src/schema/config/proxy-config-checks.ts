@@ -1,3 +1,5 @@
+// The checks of a proxy's config file that involve more than one setting: roster, shards, mesh, listeners and routing.
+
 import { byName } from '../../common/by-name.ts';
 import { MAX_PORT } from '../../common/host-port.ts';
 import { MAX_LEASE_SHARE } from '../../common/mesh-limits.ts';
@@ -41,7 +43,8 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   checkRequestUriPatterns(document.routes, root);
   checkCdr(document.cdr, root.key('cdr'));
   checkRehoming(document.rehoming, root.key('rehoming'));
-  // The operator reports this itself: the endpoints of a Service must not keep a pod from starting.
+  // For managed pods, the operator reports missing transports: the endpoints of a Service must not keep a pod from
+  // starting.
   if (document.managed !== true) checkTransports(document, root);
   checkFamilies(document, root);
   checkSitesOfTargets(document, root.key('targets'));
@@ -53,7 +56,10 @@ function checkAddresses({ targets }: DraftDocument, list: DocumentPosition): voi
       at.key('addresses').missing('a target needs addresses or an account');
 }
 
-/** A managed pod knows only its own site; the operator checks its targets. */
+/**
+ * Checks that the sites of the targets are in the roster. A managed pod knows only its own site, so the operator checks
+ * its targets.
+ */
 function checkSitesOfTargets({ managed, roster, targets }: DraftDocument, at: DocumentPosition): void {
   if (managed === true || roster?.members === undefined) return;
   const sites = new Set(roster.members.flatMap((member) => member?.site ?? []));
@@ -95,7 +101,7 @@ function meshAddress(member: Draft<MemberConfig> | undefined): string | undefine
   return address === undefined || port === undefined ? undefined : `${address} port ${port}`;
 }
 
-/** The operator must be able to reach a managed pod. */
+/** Checks that a managed pod has `mesh.bind` and `control`, without which the operator cannot reach it. */
 function checkManaged({ managed, mesh, control }: DraftDocument, root: DocumentPosition): void {
   if (managed !== true) return;
   const bind = root.key('mesh.bind');
@@ -223,7 +229,8 @@ export function checkFamilies(
   { managed, listeners, routes, targets }: DraftRouting & Pick<DraftDocument, 'managed'>,
   root: DocumentPosition,
 ): void {
-  // The author of a SipCluster cannot know the IP family of the pods, and one useless route must not stop them.
+  // Managed pods skip this check: the author of a SipCluster cannot know their IP family, and one useless route must
+  // not stop them.
   if (managed === true) return;
   const listenersByName = byName(listeners);
   const families = new Map([...byName(targets)].map(([name, target]) => [name, familiesOf(target)]));
@@ -242,7 +249,10 @@ function familiesOf({ addresses = [] }: DraftTarget): Set<number> {
   return new Set(addresses.map((each) => ipFamily(each?.address ?? '')));
 }
 
-/** A socket can send only to addresses of its own IP family; one such address is enough. */
+/**
+ * Whether a socket of this IP family can send to a target with these families. One matching address is enough; 0 stands
+ * for a name or an unknown family.
+ */
 function reaches(family: number, families: ReadonlySet<number> = new Set()): boolean {
   return family === 0 || families.size === 0 || families.has(0) || families.has(family);
 }

@@ -20,8 +20,8 @@ export function keyFileOf(document: unknown, name: KeySection): string | undefin
 }
 
 /**
- * Reads a key file: one "id secret" per line, empty lines and lines that start with # ignored. In that of `control`, the second word is a
- * public key.
+ * Reads a key file: one "id secret" per line; empty lines and lines that start with # are ignored. In the key file of
+ * `control`, the second word is a public key.
  */
 export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed<readonly MeshKey[]> {
   const file = new DocumentPosition(`${section}.keyFile`);

@@ -1,3 +1,5 @@
+// The schema of the config file of one proxy. The settings that a SipCluster has too are defined in other files.
+
 import { MAX_RESETS } from '../../common/epoch.ts';
 import { HOUR_MS, MINUTE_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
@@ -367,7 +369,7 @@ export const proxySchema = object({
   cdr,
 });
 
-/** A config file with its defaults, but those that depend on other settings. */
+/** A config file with its defaults, except for those that depend on other settings. */
 export type ProxyDocument = ValueOf<typeof proxySchema>;
 /** A listener of a config file. */
 export type ListenerDocument = ValueOf<typeof listener>;

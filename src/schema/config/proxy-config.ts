@@ -58,7 +58,7 @@ export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
   siteMap?: SiteMap | undefined;
   /** One line for each deprecated setting of the document. */
   deprecations?: readonly string[];
-  /** The tolerated problems of the document. */
+  /** The mistakes in the document that are tolerated, because an earlier release accepted them. */
   mistakes?: readonly Problem[];
   mesh: Omit<ProxyDocument['mesh'], 'bind' | 'keys'> & { bind: AddressAndPort; keys: readonly MeshKey[] };
   listeners: readonly ListenerConfig[];

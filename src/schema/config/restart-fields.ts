@@ -9,7 +9,10 @@ export interface RestartChange {
   readonly why: string;
 }
 
-/** A change of a document, divided by the mark `restart` of its fields. */
+/**
+ * A change of a document, split into what a running pod takes and what waits for a restart, according to `restart` of
+ * each field.
+ */
 export interface SplitChange<T> {
   /** The wanted document, with the running values in all marked fields. */
   readonly live: T;
@@ -20,8 +23,8 @@ type Shape = Pick<Schema<unknown>, 'json' | 'members'>;
 type Entry = Readonly<Record<string, unknown>>;
 
 /**
- * Divides a change into what a running pod takes, and what waits for its restart. Entries of lists are paired by their key. If the key is
- * marked, as the name of a listener is, entries cannot come or go either.
+ * Splits a change into what a running pod takes, and what waits for its restart. Entries of lists are paired by their
+ * key. If the key itself needs a restart, as the name of a listener does, so does adding or removing an entry.
  */
 export function splitChange<T extends object>(schema: Shape, running: T, wanted: T): SplitChange<T> {
   const splitter = new Splitter();
@@ -53,7 +56,7 @@ class Splitter {
     const { members = [] } = schema;
     if (isPlainObject(running) && isPlainObject(wanted))
       return this.object(members, running, wanted, `${path}.`);
-    // A section that comes or goes changes the fields that it must have.
+    // Adding or removing a section needs a restart if one of its required fields does.
     const why = members.find((each) => each.field.restart && !each.field.optional)?.field.restart;
     if (why === undefined || running === wanted) return wanted;
     this.waiting.push({ path, why });

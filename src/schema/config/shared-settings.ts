@@ -37,9 +37,9 @@ import { listenerTls } from './tls-settings.ts';
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
 
 const MONTH_MS = 720 * HOUR_MS;
-/** A transaction gives up by itself after 64 x T1, 32 s (RFC 3261 §17.1.2.2). */
+/** The longest timeout of a probe. Its transaction gives up by itself after 64 x T1, 32 s (RFC 3261 §17.1.2.2). */
 const MAX_PROBE_TIMEOUT_SECONDS = 30;
-/** Low enough for the API server to check every flag of every target. */
+/** The most relay flags in one list: few enough for the API server to check every flag of every target. */
 const MAX_RELAY_FLAGS = 16;
 const MAX_DNS_NAMES = 256;
 
@@ -428,7 +428,7 @@ export const targetFields = {
   ...targetLimits,
 } as const;
 
-/** The challenges that credentials answer. */
+/** The sentence for the manual that says which digest challenges the credentials of a target can answer. */
 export const digestVariantsDoc =
   'Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760).';
 

@@ -1,7 +1,10 @@
 import type { ProxyConfig } from './proxy-config.ts';
 import { misspeltSites } from './misspelt-sites.ts';
 
-/** From this on, the last heartbeat of an owner may have expired when its death is noticed (protocol §6). */
+/**
+ * With a `suspectAfter` this long or longer, the last heartbeat of an owner may have expired by the time its death is
+ * noticed (protocol §6).
+ */
 const LATE_SUSPICION_MS = 2500;
 
 /** One line for each setting that prevents or delays a failover between sites. */

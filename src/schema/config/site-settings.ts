@@ -36,9 +36,9 @@ export const siteFields = {
   },
 } as const;
 
-/** Where the pods and shards of a cluster belong. What has no site is left out. */
+/** The sites of a cluster's pods and shards. Those without a site are left out. */
 export interface SiteMap {
-  /** By member id. */
+  /** The site of each pod, by member id. */
   readonly pods: Readonly<Record<string, string>>;
   /** The home site of each shard, to which it returns after a failover or a drain. */
   readonly shards: Readonly<Record<string, string>>;

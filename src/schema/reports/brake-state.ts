@@ -7,7 +7,10 @@ export const brakeStateSchema = choice('Trying', 'Holding');
 /** `Trying`: a planned move waits for its trial calls. `Holding`: the calls stay, because a peer does not follow. */
 export type BrakeState = ValueOf<typeof brakeStateSchema>;
 
-/** How the reason begins in each state. Operators and commands of 0.6 recognise the state by these words, so they must not change. */
+/**
+ * The first words of the reason for a delayed move, in each state of the brake. Operators and commands of 0.6 recognise
+ * the state by these words, so they must not change.
+ */
 export const BRAKE_TEXTS: Readonly<Record<BrakeState, string>> = {
   Trying: 'a few calls move first',
   Holding: 'calls stay at their pod',
@@ -22,7 +25,10 @@ export const brakeStateField = {
   optional: true,
 } as const;
 
-/** Makes the schema of an object with `brakeState` fill that field for release 0.6, which has only the reason in `textField`. */
+/**
+ * Wraps the schema of an object with `brakeState`, so that it derives that field from the reason in `textField`.
+ * Release 0.6 reports only the reason.
+ */
 export function fillingBrakeState<T>(textField: string, schema: Schema<T>): Schema<T> {
   return { ...schema, sanitise: (given) => schema.sanitise(withBrakeState(given, textField)) };
 }

@@ -1,3 +1,5 @@
+// The call detail record (CDR): its fields, and the causes for which a call ends.
+
 import { record, list, object, type ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';

@@ -14,7 +14,7 @@ export type ContactState = (typeof CONTACT_STATES)[number];
 /** A lasting Contact that endpoints get over one transport. */
 export interface ContactReport {
   listener: string;
-  /** Present if only the servers of this target get it. */
+  /** Present if only the servers of this target get the Contact. */
   target?: string;
   /** host:port, as in the settings. */
   address: string;

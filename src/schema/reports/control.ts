@@ -1,3 +1,6 @@
+// The messages of the control API: the desired state that the operator sends to a pod, and the report that the pod
+// returns.
+
 import { MAX_KNOWN_SHARDS } from '../../common/mesh-limits.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
 import { parseHostPort } from '../base/address.ts';
@@ -34,7 +37,7 @@ import { targetTls } from '../config/tls-settings.ts';
 
 export type { CallMoveReport, StartedCallMove } from './call-move.ts';
 
-// Far above the needs of the largest cluster: a body with more is a mistake.
+// These limits are far above the needs of the largest cluster: a body that exceeds them is a mistake.
 const MAX_PODS = 200;
 const MAX_SENT_ADDRESSES = 1024;
 /** The most calls that a report or a status lists as not moved. */
@@ -387,7 +390,10 @@ export function parseControlState(body: unknown): Parsed<ControlState> {
   return root.result(draft);
 }
 
-/** The steps that make `parseControlState` quick for this body, however long its lists are. */
+/**
+ * Parses the lists of a body in small steps, between which the caller can yield. `parseControlState` is then quick for
+ * this body, however long its lists are.
+ */
 export function readControlStateAhead(body: unknown): Iterable<void> {
   return controlStateSchema.readAhead?.(body, new DocumentPosition('', [], true)) ?? [];
 }

@@ -1,4 +1,9 @@
-/** The steps at which a call can fail, and the calls that get as far as each one. A fault is weighed only against those. */
+// The catalogue of diagnoses. Each call gets one, which says how it went and, for a fault, what the likely cause is.
+
+/**
+ * The steps at which a call can fail, each with a description of the calls that reach it. The share of a fault is
+ * computed among those calls only.
+ */
 export const CALL_STEPS = {
   admission: 'calls',
   setup: 'calls',
@@ -14,17 +19,20 @@ export const CALL_STEPS = {
 
 export type CallStep = keyof typeof CALL_STEPS;
 
-/** A diagnosis that says something about a peer. */
+/** The details of a diagnosis that points to a fault of a peer. */
 export interface Fault {
   readonly step: CallStep;
-  /** `most`: it is a problem if most calls have it. `all`: sound traffic may have any share of it, so no call may get through. */
+  /**
+   * When the fault is listed as a problem. `most`: if most calls have it. `all`: only if no call gets through, because
+   * healthy traffic may have any share of it.
+   */
   readonly namedAt: 'most' | 'all';
   /** Its likely cause, and what to check. */
   readonly cause: string;
 }
 
 interface KindOfDiagnosis {
-  /** "The endpoint" is the suspect. */
+  /** What the diagnosis means. "The endpoint" in the text stands for the suspect. */
   readonly meaning: string;
   readonly fault?: Fault;
 }
@@ -290,7 +298,7 @@ export type Suspect = 'caller' | 'callee' | '';
 
 const KINDS: ReadonlyMap<string, KindOfDiagnosis> = new Map(Object.entries(DIAGNOSES));
 
-/** Undefined for a harmless diagnosis, and for one of a later release. */
+/** The fault behind a diagnosis; undefined for a harmless diagnosis, and for one of a later release. */
 export function faultOf(diagnosis: string): Fault | undefined {
   return KINDS.get(diagnosis)?.fault;
 }
@@ -311,7 +319,7 @@ export function diagnosisText(diagnosis: string, suspect: string): string {
   return `${diagnosis}: ${meaningOf(diagnosis, `the ${suspect || 'endpoint'}`)}`;
 }
 
-/** The diagnosis in such a text. */
+/** Extracts the diagnosis from a result of `diagnosisText`. */
 export function diagnosisIn(text: string): string {
   return text.slice(0, text.indexOf(':'));
 }

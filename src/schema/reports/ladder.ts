@@ -9,7 +9,7 @@ export interface LadderColumn {
   name: string;
   /** host:port at which the ladder first has the party; empty for a pod without messages. */
   address: string;
-  /** Left out for a pod. */
+  /** The transport of an endpoint; absent for a pod. */
   transport?: Transport;
 }
 
@@ -24,7 +24,7 @@ export interface LadderMessage {
   to: number;
   /** The method, or the status code and reason phrase. */
   label: string;
-  /** 0 for a request. */
+  /** The status code; 0 for a request. */
   status: number;
   /** Number and method, such as "1 INVITE". */
   cseq: string;
@@ -54,7 +54,7 @@ export interface LadderDecision {
   text: string;
 }
 
-/** Messages are missing here; the text says why. */
+/** A place in a ladder where messages are missing; the text says why. */
 export interface LadderGap {
   kind: 'gap';
   atMs: number;
@@ -72,7 +72,7 @@ export interface LadderOutcome {
   text: string;
   /** Present if the call is open or an endpoint has hung up, but it has a fault. */
   hasFault?: true;
-  /** As in the CDR; absent if the call is open or was normal, or if a pod before 0.7 has ended it. */
+  /** The diagnosis, as in the CDR; absent if the call is open or was normal, or if a pod before 0.7 has ended it. */
   diagnosis?: string;
   /** What may be wrong although no message says so; absent if nothing is. */
   hints?: string[];

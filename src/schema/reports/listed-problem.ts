@@ -24,16 +24,16 @@ const fields = {
   since: { schema: time, doc: 'When it was first seen.' },
 } as const;
 
-/** An entry in the list of a pod. It has all its texts, so that readers of any release can show it. */
+/** An entry in a pod's list of problems. It carries all its texts, so that readers of any release can show it. */
 export const podProblemSchema = object(fields);
 
-/** The same for something that needs no action. */
+/** An entry in a pod's list of notes. It is like a problem, but needs no action. */
 export const podNoteSchema = object({
   ...fields,
   severity: { schema: choice('note'), doc: 'Always `note`.', default: 'note' },
 });
 
-/** An entry in the list of a cluster. */
+/** An entry in a cluster's list of problems. */
 export const clusterProblemSchema = object({
   ...fields,
   pods: { schema: list(anyText), doc: 'The pods that report it; empty if the operator does.', default: [] },
@@ -42,13 +42,19 @@ export const clusterProblemSchema = object({
 export type PodProblem = ValueOf<typeof podProblemSchema>;
 export type ClusterProblem = ValueOf<typeof clusterProblemSchema>;
 
-/** Something that a sound cluster may have, too. Notes have a list of their own, because earlier releases take every problem for a fault. */
+/**
+ * A finding that needs no action, and that a healthy cluster may have too. Notes have a list of their own, because
+ * earlier releases take every problem for a fault.
+ */
 export type PodNote = ValueOf<typeof podNoteSchema>;
 export type ClusterNote = PodNote & Pick<ClusterProblem, 'pods'>;
 
 const RANKS: readonly string[] = Object.keys(PROBLEM_KINDS);
 
-/** Pods judge these kinds from shared facts, and differ only in how recent their facts are. */
+/**
+ * The kinds whose entries from different pods are merged even if their texts differ. Pods judge them from shared facts,
+ * and differ only in how recent their facts are.
+ */
 const OF_CLUSTER: readonly string[] = [
   'CallsBroken',
   'CallsFailing',
@@ -60,7 +66,10 @@ const OF_CLUSTER: readonly string[] = [
   'TargetFailing',
 ] satisfies ProblemKind[];
 
-/** Kinds of the operator or of a later release come first within their severity. */
+/**
+ * Sorts problems by severity, kind and subject. Kinds of the operator or of a later release come first within their
+ * severity.
+ */
 export function worstFirst<Entry extends PodProblem | PodNote>(problems: readonly Entry[]): Entry[] {
   return sortedBy(problems, ({ kind, severity, subject }) => [
     severity !== 'critical',
@@ -69,7 +78,10 @@ export function worstFirst<Entry extends PodProblem | PodNote>(problems: readonl
   ]);
 }
 
-/** The lists of several pods as one. What they say in the same words stands once, with its earliest time and its worst level. */
+/**
+ * Merges the problems of several pods into one list. A problem that they report in the same words appears once, with
+ * its earliest time and its worst severity.
+ */
 export function mergedProblems<Entry extends PodProblem | PodNote = PodProblem>(
   statuses: readonly { readonly pod: string; readonly problems?: readonly Entry[] }[],
 ): (Entry & { pods: string[] })[] {
@@ -84,7 +96,7 @@ export function mergedProblems<Entry extends PodProblem | PodNote = PodProblem>(
   return worstFirst([...merged.values()].map(({ pods, problem, since }) => ({ ...problem, since, pods })));
 }
 
-/** Each pod counts its own calls. */
+/** Combines two reports of one problem. Their counts are added, since each pod counts only its own calls. */
 function joined<Entry extends PodProblem | PodNote>(former: Entry | undefined, next: Entry): Entry {
   const worse = former?.severity === 'critical' && next.severity !== 'critical' ? former : next;
   return former?.count === undefined && next.count === undefined
@@ -92,7 +104,7 @@ function joined<Entry extends PodProblem | PodNote>(former: Entry | undefined, n
     : { ...worse, count: (former?.count ?? 0) + (next.count ?? 0) };
 }
 
-/** The same for their notes, without those that another pod lists as a problem. */
+/** Merges the notes of several pods as `mergedProblems` does, without those that another pod lists as a problem. */
 export function mergedNotes(
   statuses: readonly { pod: string; problems?: readonly PodProblem[]; notes?: readonly PodNote[] }[],
 ): ClusterNote[] {
@@ -107,7 +119,7 @@ function wordsOf({ kind, what }: PodProblem | PodNote): string {
   return OF_CLUSTER.includes(kind) ? '' : what;
 }
 
-/** A text without its numbers. Two versions of a problem that differ only in these are no news. */
+/** A text without its numbers, so that two versions of a problem that differ only in counts compare as equal. */
 export function withoutNumbers(text: string): string {
   return text.replace(/\d+/g, '');
 }

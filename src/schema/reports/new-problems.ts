@@ -1,7 +1,10 @@
 import type { PodNote, PodProblem } from './listed-problem.ts';
 import { PROBLEM_KINDS, type KindOfProblem } from './problem-kinds.ts';
 
-/** How long the first new pod must be ready before an old one stops. A pod lists some problems only after 5 s, and looks every 2 s. */
+/**
+ * How long the first new pod of a rollout must be ready before an old one stops. A pod lists some problems only after 5
+ * s, and checks for them every 2 s.
+ */
 export const TRIAL_MS = 10_000;
 
 const KINDS: ReadonlyMap<string, KindOfProblem> = new Map(Object.entries(PROBLEM_KINDS));
@@ -16,7 +19,10 @@ export function listedBy(
   return [...(status?.problems ?? []), ...(status?.notes ?? [])];
 }
 
-/** Identifies those of these entries that halt a rollout, whichever pod reports them and in whatever words. */
+/**
+ * The keys of the entries that halt a rollout. A key is the same whichever pod reports the problem, and in whatever
+ * words.
+ */
 export function haltingKeys(entries: readonly Listed[]): string[] {
   return [...new Set(newProblems(entries, []).map(keyOf))];
 }
@@ -29,7 +35,10 @@ export function newProblems<Entry extends Listed>(
   return entries.filter((entry) => halts(entry) && !known.includes(keyOf(entry)));
 }
 
-/** A peer that does not follow is no fault of a new pod. Nor need the calls be that have just ended there, and old pods may not diagnose theirs. */
+/**
+ * Whether an entry halts a rollout. Two critical kinds do not. PeerNotFollowing is no fault of a new pod. CallsBroken
+ * need not be either, and old pods may not diagnose their calls for comparison.
+ */
 function halts({ kind, severity }: Listed): boolean {
   if (KINDS.get(kind)?.alwaysHalts) return true;
   return severity === 'critical' && kind !== 'PeerNotFollowing' && kind !== 'CallsBroken';

@@ -17,7 +17,7 @@ export const RESTART_PAGE = '/restart';
 
 /** How long a pod may take to check its files before it answers a request for a restart. */
 export const RESTART_CHECK_MS = 180_000;
-/** Number of calls in one request. */
+/** The most calls in one request to hang up. */
 export const MAX_HANG_UPS = 1_000;
 
 const name = {
@@ -83,7 +83,7 @@ export function parseSiteCordon(text: string): Parsed<SiteCordon> {
   return parseJson(siteCordon, text);
 }
 
-/** Reads keys that are separated by commas; undefined if one is malformed, or there are too many. */
+/** Reads the comma-separated keys of the calls to hang up; undefined if one is malformed, or there are too many. */
 export function parseHangUps(text: string): string[] | undefined {
   const keys = text.trim().split(',');
   return keys.length <= MAX_HANG_UPS && keys.every((key) => /^[\da-f]{16}$/.test(key)) ? keys : undefined;

@@ -1,3 +1,5 @@
+// What a pod reports about itself: its status, which the operator gets too, and the bodies of its /debug pages.
+
 import type { Transport } from '../../common/transport.ts';
 import { advertisedList } from '../resources/advertised-schema.ts';
 import type { CallMoveReport } from './call-move.ts';
@@ -271,7 +273,7 @@ export type ServerState = 'up' | 'unready' | 'draining' | 'lost';
 /** An address of a target as one pod knows it. */
 export interface TargetReport {
   target: string;
-  /** As in the settings; for a name, each server that it leads to. */
+  /** The address as in the settings. A host name gets one report for each server that it resolves to. */
   address: string;
   /** What `rehome cordon` accepts for it: host:port, with its IP address and with its host names. */
   names: string[];
@@ -302,7 +304,7 @@ export interface PathReport {
   state: 'reached' | 'refused' | 'silent' | 'unknown';
   /** The status code of the response to its last check; 0 if there was none. */
   status: number;
-  /** How long the entry has said this. */
+  /** How long the entry has had this state. */
   ageSeconds: number;
   /** Whether the server has answered a new call from this process. */
   hasConnected: boolean;
@@ -314,7 +316,7 @@ export interface PathReport {
 export interface TargetTraffic {
   target: string;
   callsPerSecond: number;
-  /** Those that the target has refused, or left without a response. */
+  /** The rate of the INVITEs that the target has refused, or left without a response. */
   failuresPerSecond: number;
 }
 
@@ -337,13 +339,16 @@ export interface PodDetails extends PodStatus {
   peers?: PeerReport[];
   /** Why the planned moves of this pod wait for a peer; empty if they do not, and absent before 0.6. */
   brake?: string;
-  /** Absent while no move waits. */
+  /** The state of the brake; absent while no move waits. */
   brakeState?: BrakeState | undefined;
   /** The lasting Contacts that endpoints get; absent before 0.7. */
   contacts?: ContactReport[];
   /** The trunks that depend on their present connections; absent if there are none. */
   boundTrunks?: BoundTrunk[];
-  /** Its calls with an endpoint that has to connect again when the pod with its connection stops; absent before 0.7. */
+  /**
+   * The number of the pod's calls with an endpoint that has to reconnect when the pod with its connection stops; absent
+   * before 0.7.
+   */
   callsOnConnections?: number;
   /** The `sources` of each listener that has some, by its name. */
   sources?: Record<string, readonly string[]>;
@@ -395,26 +400,26 @@ export interface DialogReport extends Partial<CallAudio> {
   state: 'early' | 'confirmed';
   /** Seconds since the call was answered; while it rings, since it began. */
   ageSeconds: number;
-  /** When the INVITE arrived, in ms since 1970. Like the audio, it is absent before 0.4. */
+  /** When the INVITE arrived, in ms since 1970. Like the fields of `CallAudio`, it is absent before 0.4. */
   startMs?: number;
   /** Present while a 2xx has no ACK, except in the first seconds of a call. */
   lacksAck?: true;
   /** host:port of the media relay; empty if there is none. */
   relay: string;
-  /** What that relay has got so far; absent if it was not asked, or has not answered in time. */
+  /** The packets that the relay has received so far; absent if it was not asked, or has not answered in time. */
   packets?: Packets;
   /** Name of the target; empty for the endpoint of another call. Pods of earlier releases leave it out. */
   target?: string;
   /** The account whose password the caller has proven; absent if there is none. */
   account?: string;
-  /** host:port of the server of the callee; absent if it is none. */
+  /** host:port of the callee, if that is a server of a target. */
   server?: string;
   /** The sites in which an endpoint has an address that no other site reaches; absent if there are none. */
   boundTo?: string[];
   legs: [LegReport, LegReport];
 }
 
-/** A list of one pod. */
+/** What all lists that a pod returns have in common. */
 export interface PodList {
   readonly pod: string;
   /** Number of all selected entries; the list may have fewer. */
@@ -424,7 +429,7 @@ export interface PodList {
 /** Body of GET /debug/dialogs. */
 export interface DialogsReport extends PodList {
   dialogs: DialogReport[];
-  /** With `numbers=whole`, the ids of those that `exact=true` would leave out; absent before 0.5. */
+  /** With `numbers=whole`, the ids of the dialogs that `exact=true` would leave out; absent before 0.5. */
   partial?: string[];
 }
 

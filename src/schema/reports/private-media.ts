@@ -11,11 +11,14 @@ export interface AudioEnd {
 export interface MediaDoubt {
   /** What the endpoint does, as a sentence without its subject. */
   readonly text: string;
-  /** The endpoint, or the media of the other one, has a public address. */
+  /** Whether the endpoint, or the media of the other endpoint, has a public address. */
   readonly crossesInternet: boolean;
 }
 
-/** Undefined unless an endpoint wants its audio at a private address that the other one may not reach. */
+/**
+ * Why the audio of an endpoint may not arrive; undefined unless it wants its audio at a private address that the other
+ * endpoint may not reach.
+ */
 export function mediaDoubtOf({ address, media = '' }: AudioEnd, other: AudioEnd): MediaDoubt | undefined {
   const wanted = hostOf(media);
   // The unspecified address puts a call on hold.
@@ -35,7 +38,7 @@ function hostOf(hostPort: string): string {
   return splitHostPort(hostPort)?.host ?? '';
 }
 
-/** The first two groups of an address: a server often has its media on a neighbour. */
+/** The first two groups of an address, as a rough network. A server often has its media on a neighbouring address. */
 function networkOf(host: string): string {
   return host.split(/[.:]/, 2).join();
 }

@@ -1,3 +1,5 @@
+// The catalogue of the problems that `rehome status` lists, each with its severity, its cost and what to do about it.
+
 /**
  * The one rule for all kinds, worst first:
  * - `critical`: calls or CDRs are being lost now, or the next failure of one pod or machine will lose them.
@@ -13,18 +15,24 @@ export type Severity = Exclude<Level, 'note'>;
 /** What all problems of a kind share. */
 export interface KindOfProblem {
   readonly severity: Severity;
-  /** When it has another level, for the reference. */
+  /** When a problem of this kind has another level than `severity`, as a text for the manual. */
   readonly otherwise?: string;
-  /** It halts a rollout at any level: what makes it harmless for now would go with the old pods, or with the next restart. */
+  /**
+   * Set if the kind halts a rollout at any level, because what makes it harmless for now would be lost with the old
+   * pods, or with the next restart.
+   */
   readonly alwaysHalts?: true;
   readonly cost: string;
   readonly action: string;
-  /** It is listed only when it has lasted this long, since starts and moves cause it for a moment. */
+  /** The problem is listed only after it has lasted this long, since starts and moves cause it for a moment. */
   readonly afterMs?: number;
 }
 
 const SETTLING_MS = 5_000;
-/** keepalived needs two seconds to move an address, and the pods as long again to tell each other. */
+/**
+ * How long a floating address may be missing or shared. keepalived needs two seconds to move it, and the pods as long
+ * again to tell each other.
+ */
 const FLOATING_MS = 10_000;
 const PLANNED = 'a note during a planned replacement';
 

@@ -3,8 +3,8 @@ export const OUTCOMES_PAGE = '/debug/rehomes';
 export const REACH_PAGE = '/debug/reach';
 
 /**
- * `stale`: the endpoint has accepted the re-home, but still sends to a former pod. `mute`: it has accepted another media relay, which gets no
- * audio from it. Pods send the index, so append new results.
+ * How an endpoint can react to a re-home. `stale`: it has accepted the re-home, but still sends to a former pod.
+ * `mute`: it has accepted another media relay, which gets no audio from it. Pods send the index, so append new results.
  */
 export const FOLLOW_RESULTS = ['followed', 'refused', 'unreachable', 'dropped', 'stale', 'mute'] as const;
 export type FollowResult = (typeof FOLLOW_RESULTS)[number];
@@ -35,7 +35,7 @@ export interface RehomeOutcome {
   doubt?: 'checking' | 'unproven';
   /** The last final response of the endpoint; 0 if there was none. */
   status: number;
-  /** Another pod, through whose connection or socket the request has left; '' for none. */
+  /** The other pod through whose connection or socket the request has left; '' for none. */
   sentThrough: string;
   /** Whether the endpoint has a Contact that outlives pods. */
   hasStableContact: boolean;
@@ -105,7 +105,7 @@ const RESULT_WORDS: Readonly<Record<FollowResult, string>> = {
   mute: 'without audio',
 };
 
-/** Such as "4 followed, 2 dropped". */
+/** The results of a peer as text, such as "4 followed, 2 dropped". */
 export function resultsText({ results }: PeerReport): string {
   const found = FOLLOW_RESULTS.filter((result) => results[result] !== undefined);
   return found.map((result) => `${results[result] ?? 0} ${RESULT_WORDS[result]}`).join(', ') || 'never tried';

@@ -66,11 +66,11 @@ export interface CallOutline {
   isHungUp: boolean;
   /** Member ids of the pods that acted for the call before. */
   formerPods: string[];
-  /** Only of a live call or a CDR. */
+  /** The media of the call; present only in the outline of a live call or of a CDR. */
   audio?: CallAudio & Partial<Packets> & { mediaRelay: string };
-  /** For how long the call had been answered then, in ms; only with `audio`. */
+  /** For how long the call had been answered at the time of the decision, in ms; only with `audio`. */
   talkMs?: number;
-  /** Of the final response to the INVITE, if a CDR tells it. */
+  /** The status code of the final response to the INVITE, if a CDR tells it. */
   status?: number;
   legs: [caller: LegOutline, callee: LegOutline];
 }
@@ -87,7 +87,7 @@ export interface TracedMessage {
   target: string;
   local: SocketAddress;
   remote: SocketAddress;
-  /** One character for each byte. It may be malformed. */
+  /** The message, with one character for each byte. It may be malformed. */
   text: string;
 }
 
@@ -96,9 +96,9 @@ export interface TracedDecision {
   kind: 'decision';
   atMs: number;
   code: DecisionCode;
-  /** One character for each byte. */
+  /** The decision in words, with one character for each byte. */
   text: string;
-  /** That of the caller, and that of the callee if it is known to differ. */
+  /** The Call-ID of the caller, and that of the callee if it is known to differ. */
   callIds: string[];
   outline?: CallOutline;
 }
@@ -138,6 +138,9 @@ export interface TraceEventsReport {
   live: TracedDecision[];
   /** Keys with more events than a report takes. Their oldest ones are left out. */
   shortened: number[];
-  /** Present if the client may not end calls: tokens are masked in any case, and tags and branches have stand-ins. */
+  /**
+   * Present if the client is only a reader, and may not end calls. Tags and branches are then replaced by placeholders;
+   * tokens are masked for every client.
+   */
   forReader?: true;
 }

@@ -12,7 +12,10 @@ export const UNDERSTOOD_FIELDS: readonly string[] = fieldsOf(controlStateSchema.
   ASKED.test(name),
 );
 
-/** What a part of a state needs of a pod. */
+/**
+ * Returns a memoised function that lists the fields which a value of this part uses, and which a pod must therefore
+ * understand.
+ */
 function needsOf(part: Part): (value: object) => { fields: string[]; written: unknown } {
   const json = controlStateSchema.json.properties?.[part] ?? {};
   return memoised((value) => {

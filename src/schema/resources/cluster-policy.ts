@@ -1,3 +1,6 @@
+// The operator's policy: what a SipCluster may ask of it, such as Secrets, privileges and the hosts of hooks, and the
+// check of a spec against that.
+
 import { isPlainObject } from '../../common/plain-object.ts';
 import { DocumentPosition } from '../base/document-position.ts';
 import type { PodTemplate } from './pod-template-schema.ts';
@@ -32,8 +35,9 @@ const policySchema = object({
 });
 
 /**
- * What SipClusters may use that their authors may have no permission for, because the operator creates the pods. It is the value `policy` of
- * the operator's Helm chart, which also has it checked by the API server (templates/admission-policy.yaml).
+ * What SipClusters may use. The operator creates the pods, so without this policy the author of a SipCluster could use
+ * what they have no permission for. It is the value `policy` of the operator's Helm chart, which also has the API
+ * server check it (templates/admission-policy.yaml).
  */
 export type ClusterPolicy = ValueOf<typeof policySchema>;
 
@@ -47,7 +51,7 @@ export function parseClusterPolicy(document: unknown): Parsed<ClusterPolicy> {
 interface Use {
   path: string;
   needs: keyof ClusterPolicy;
-  /** For lists of names. */
+  /** The name that must be in the policy's list, if `needs` is a list. */
   name?: string;
 }
 
@@ -69,7 +73,7 @@ export function checkClusterPolicy(
     }));
 }
 
-/** For readers of a spec who do not know the policy: the consent that its hooks need, one line each. */
+/** One line for each entry that the hooks of a spec need in the policy, for readers who cannot see the policy. */
 export function hookConsents(spec: SipClusterSpec): string[] {
   const lines = hookUses(spec).map(
     ({ name = '', needs, path }) =>
@@ -131,7 +135,10 @@ function secretUses({ listeners, podTemplate, targets }: SipClusterSpec): Use[] 
   ].flat(2);
 }
 
-/** Hooks and the receiver of CDRs make pods send requests from inside the cluster. The host of a database is in its Secret. */
+/**
+ * The hosts and Secrets of hooks and of the CDR receiver. Their hosts need consent, since pods send requests to them
+ * from inside the cluster. The host of a database is in its Secret, and is not checked.
+ */
 function hookUses(spec: SipClusterSpec): Use[] {
   return servicesOf(spec).flatMap(({ caSecretName, path, secretName, url }) => [
     ...named(`${path}.url`, 'hooks', url && hostOf(url)),
@@ -176,7 +183,7 @@ const HARMLESS: Readonly<Record<string, (value: unknown) => boolean>> = {
   supplementalGroups: () => true,
 };
 
-/** Without a list, the default drops all capabilities. */
+/** Whether `capabilities.drop` drops all capabilities. Without a list, the operator's default does so. */
 function dropsAll(drop: unknown): boolean {
   return drop === undefined || (Array.isArray(drop) && drop.includes('ALL'));
 }

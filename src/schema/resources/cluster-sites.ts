@@ -12,7 +12,7 @@ const MAX_VOTERS = 7;
 const MAX_ROSTER_NUMBER = 1_000_000;
 const FIXED = 'It is part of the names of pods and shards.';
 
-/** The message for `sites` that come or go, and for another `self`. */
+/** The message for a change that adds or removes `sites`, or changes `sites.self`. */
 export const SITE_IS_FIXED =
   'a SipCluster cannot join, leave or change its site, because pods and shards are named after it: create a second SipCluster, and delete this one when its calls have ended';
 
@@ -95,7 +95,10 @@ export function checkSites(sites: Draft<ClusterSites>, at: DocumentPosition): vo
     mapAt.problem('CONFIG_CONFLICT', `is only for from: Map, but from is ${from}`);
 }
 
-/** A single voter is what may be left after a reset. */
+/**
+ * Checks that the voters are distinct, and an odd number. A single voter is allowed only after a reset, which may leave
+ * no more.
+ */
 function checkVoters({ voters, rosterResets = 0 }: Draft<ClusterSites>, at: DocumentPosition): void {
   if (voters === undefined || at.hasProblem()) return;
   checkUnique(

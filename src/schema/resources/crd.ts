@@ -1,3 +1,5 @@
+// Builds the CustomResourceDefinitions of SipCluster and DialogShard from their schemas and CEL rules.
+
 import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../../compat/stored/deprecated-fields.ts';
 import { withDeprecated, type DeprecatedField } from '../../compat/stored/field-upgrade.ts';
 import { API_GROUP } from './api-group.ts';
@@ -194,7 +196,7 @@ function resource(
     properties: {
       apiVersion: { type: 'string', description: 'Version of the schema of this object.' },
       kind: { type: 'string', description: 'Kind of this object.' },
-      // The rules need the name.
+      // `metadata.name` is declared so that the CEL rules can read it.
       metadata: { type: 'object', properties: { name: { type: 'string' } } },
       spec: { ...spec, description: docs.spec },
       status: { ...status, description: 'Observed state, written by the operator.' },

@@ -41,7 +41,7 @@ export interface DialogShard extends KubeObject {
   status?: DialogShardStatus;
 }
 
-/** Calls carry the name of their shard, so it is limited to the length of a label. */
+/** The longest name of a shard. Calls carry that name, so it is limited to the length of a label. */
 export const MAX_SHARD_NAME_LENGTH = 63;
 
 /** Problems with the name of a DialogShard. */

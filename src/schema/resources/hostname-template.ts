@@ -30,7 +30,7 @@ export function filledIn(template: string, values: Readonly<Record<Placeholder, 
   return template.replaceAll(PLACEHOLDER, (_, name: Placeholder) => values[name]);
 }
 
-/** Whether DNS can have this name, written in lower case. */
+/** Whether this is a valid DNS name in lower case. */
 export function isDnsName(name: string): boolean {
   const isSpelt = /^[a-z0-9.-]+$/.test(name) && isHost(name);
   return isSpelt && name.split('.').every(({ length }) => length <= MAX_LABEL_LENGTH);

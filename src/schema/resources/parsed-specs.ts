@@ -8,11 +8,12 @@ import {
   type SipClusterStatus,
 } from './sip-cluster.ts';
 
-// The operator reads a spec and the last valid one before every plan, so long ones are remembered by their text.
+// A cache of parsed specs, keyed by their text. The operator parses the current spec and the last valid one before
+// every plan, which is slow for long ones.
 
-/** Shorter specs are read faster than a plan is made. */
+/** Shorter specs are not cached: parsing them takes less time than making a plan. */
 const MIN_LENGTH = 10_000;
-/** Characters of all remembered specs. */
+/** The most characters of all cached specs together. */
 const MAX_LENGTH = 16_000_000;
 
 const known = new BoundedMap<string, { parsed: Parsed<SipClusterSpec>; length: number }>({

@@ -25,7 +25,7 @@ export const kubernetesObject: Schema<Readonly<Record<string, unknown>>> = value
     isPlainObject(given) ? given : new Invalid('CONFIG_TYPE', `must be an object, is ${typeName(given)}`),
 );
 
-/** A number needs no quotes, as in a PodSpec. */
+/** A resource quantity, such as `500m`. A number needs no quotes, as in a PodSpec. */
 const quantity: Schema<string> = value(
   {
     oneOf: [

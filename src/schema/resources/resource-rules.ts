@@ -66,7 +66,10 @@ function routeRule(field: 'from' | 'via'): FieldRule {
 /** The API server compares each route with each target, up to this many pairs. The operator checks larger specs. */
 const MAX_PAIRS = 250_000;
 
-/** The targets whose malformed addresses the API server explains. For the others it shows only the pattern: rules cost too much. */
+/**
+ * The indexes of the targets whose malformed addresses the API server explains by a rule. For further targets it shows
+ * only the pattern, since more rules would exceed the cost limit.
+ */
 const EXPLAINED_TARGETS = JSON.stringify([...Array(32).keys()]);
 
 const addressRules = (targetAddress.json['x-kubernetes-validations'] ?? []).map(

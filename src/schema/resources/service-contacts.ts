@@ -8,7 +8,10 @@ import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.t
 
 type DraftSpec = Draft<SipClusterDocument>;
 
-/** What follows the name of the cluster in that of the first Service with all ports of a listener; undefined if there is none. */
+/**
+ * The suffix after the cluster's name in the name of the first Service that exposes all ports of a listener: empty for
+ * the main Service, and undefined if there is none.
+ */
 export function serviceSuffixOf(listener: Draft<ClusterListener>, spec: DraftSpec): string | undefined {
   const { service = {}, services = [] } = spec;
   if (service.enabled !== false && exposes(service, listener)) return '';

@@ -12,7 +12,10 @@ import {
 } from '../base/schema-value.ts';
 
 const MAX_SERVICES = 8;
-/** With the longest name of a cluster and a hyphen, this fills the 63 characters of a Service's name. */
+/**
+ * The longest `name` of a further Service. With the longest name of a cluster and a hyphen, it fills the 63 characters
+ * of a Service's name.
+ */
 const MAX_SUFFIX_LENGTH = 14;
 
 /** What follows the name of a cluster and a hyphen in the names of its headless Services. */

@@ -1,3 +1,5 @@
+// The checks of a SipCluster's spec that involve more than one field.
+
 import { MAX_PORT } from '../../common/host-port.ts';
 import { checkCdr } from '../config/cdr-settings.ts';
 import { checkAccounts } from '../routing/account-checks.ts';
@@ -92,7 +94,10 @@ function checkFactor(
   at.problem('CONFIG_CONFLICT', `must be below replicas, which is ${replicas}: the owner is not a standby`);
 }
 
-/** No port of a pod may collide with one of another pod. During a rollout there is one pod more than `replicas`. */
+/**
+ * Checks that `portStep` makes no port of a pod collide with one of another pod. During a rollout there is one pod more
+ * than `replicas`.
+ */
 function checkPortStep(
   { portStep = 0, replicas = 1, listeners = [] }: DraftSpec,
   at: DocumentPosition,
@@ -151,7 +156,7 @@ function checkSockets(listener: Draft<ClusterListener>, taken: Socket[], at: Doc
   }
 }
 
-/** Two sources of an address need a field of their own, which the other sources exclude. */
+/** Checks that `annotation` and `map` are set if `from` names them, and only then. */
 function checkAdvertise(
   advertise: Draft<ClusterListener['advertise']> | undefined,
   at: DocumentPosition,
@@ -171,7 +176,10 @@ function checkAdvertise(
   }
 }
 
-/** A pod gets the value of an annotation in a variable that is named after the listener. */
+/**
+ * Checks that listeners with `from: Annotation` get different environment variables. A pod gets the annotation's value
+ * in a variable that is named after the listener.
+ */
 function checkVariables(listeners: NonNullable<DraftSpec['listeners']>, list: DocumentPosition): void {
   const taken = new Map<string, string>();
   for (const [index, { name, advertise } = {}] of listeners.entries()) {

@@ -1,3 +1,5 @@
+// The schema of a SipCluster's spec. The settings that a config file has too are defined in other files.
+
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { parsePeer, PEER } from '../base/address.ts';
@@ -51,15 +53,21 @@ import {
 } from '../config/contact-settings.ts';
 import { clusterListenerTls, clusterTargetTls } from '../config/tls-settings.ts';
 
-/** As that of a Deployment. */
+/** The default of `rollout.progressDeadline`, the same as that of a Deployment. */
 export const DEFAULT_PROGRESS_DEADLINE_MS = 600_000;
 
-/** With the grace period of a pod, it stays below the 15 minutes after which EKS gives up the drain of a node. AKS and GKE wait longer. */
+/**
+ * The default of `drain.callWait`. Together with the grace period of a pod, it stays below the 15 minutes after which
+ * EKS gives up the drain of a node. AKS and GKE wait longer.
+ */
 export const DEFAULT_CALL_WAIT_MS = 600_000;
 
 /** Image of the proxies if the spec has none. */
 const DEFAULT_IMAGE = 'rehome:0.8.0';
-/** With more, the rules of the CRD would exceed the cost limit of the API server. */
+/**
+ * The limits on the lists of a spec. With more entries, the rules of the CRD would exceed the cost limit of the API
+ * server.
+ */
 const MAX_ROUTES = 4_096;
 const MAX_TARGETS = 2_048;
 const MAX_LISTENERS = 16;
@@ -395,7 +403,7 @@ export const sipClusterSchema = object({
   cdr: clusterCdr,
 });
 
-/** A spec with its defaults, but those that depend on other fields. */
+/** A spec with its defaults, except for those that depend on other fields. */
 export type SipClusterDocument = ValueOf<typeof sipClusterSchema>;
 /** A listener, which every pod of the cluster has. */
 export type ClusterListener = ValueOf<typeof listener>;

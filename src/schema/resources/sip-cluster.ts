@@ -49,7 +49,10 @@ export interface SipCluster extends KubeObject {
  */
 export const CLUSTER_NAME = '^[a-z]([a-z0-9-]*[a-z0-9])?$';
 const NAME_PATTERN = new RegExp(CLUSTER_NAME);
-/** Leaves room for `-1023` in the name of a shard, and for a dot and eight digits in a member id. */
+/**
+ * The longest name of a SipCluster. It leaves room for `-1023` in the name of a shard, and for a dot and eight digits
+ * in a member id.
+ */
 export const MAX_CLUSTER_NAME_LENGTH = 48;
 
 /**

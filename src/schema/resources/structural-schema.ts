@@ -37,7 +37,10 @@ export function structural(json: JsonSchema): StructuralSchema {
   };
 }
 
-/** An entry of a very long list, which is a text or an object of texts. A rule for each would exceed the cost limit, so patterns stay. */
+/**
+ * The schema for an entry of a very long list, which is a text or an object of texts. It keeps the patterns instead of
+ * rules, since a rule for each entry would exceed the cost limit.
+ */
 function withoutRules({ properties, ...json }: JsonSchema): StructuralSchema {
   delete json['x-kubernetes-validations'];
   delete json['x-kubernetes-int-or-string'];
@@ -48,12 +51,17 @@ function withoutRules({ properties, ...json }: JsonSchema): StructuralSchema {
   };
 }
 
-/** What is a list or a single entry has no type, and only the operator checks it. */
+/**
+ * The schema for a `oneOf`. A value that may be a list or a single entry gets no type, so only the operator checks it.
+ */
 function either(forms: readonly Omit<JsonSchema, Changed>[]): StructuralSchema {
   return forms[0]?.type === 'array' ? { 'x-kubernetes-preserve-unknown-fields': true } : numberOrText(forms);
 }
 
-/** The API server applies the bounds to numbers, and the pattern to strings. An IntOrString has no fractions: they need a field without a type. */
+/**
+ * The schema for a value that is a number or a string. The API server applies the bounds to numbers, and the pattern to
+ * strings. An IntOrString allows no fractions, so those need a field without a type.
+ */
 function numberOrText([number, text, ...others]: readonly Omit<JsonSchema, Changed>[]): StructuralSchema {
   if (number === undefined || text?.type !== 'string' || others.length > 0)
     throw new Error('a structural schema has one type, or is a number or a string');

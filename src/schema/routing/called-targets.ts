@@ -1,7 +1,10 @@
 import { byName } from '../../common/by-name.ts';
 import type { DraftRoute, DraftRouting } from './routing-draft.ts';
 
-/** The targets that a route names, for its services, and in its number table if it has that yet. */
+/**
+ * The names of all targets that a route refers to: directly, through its hook or redirect server, and in its number
+ * table once that has been read.
+ */
 export function ownTargets({ ask, hook, numbers, overflow = [], to }: DraftRoute): string[] {
   const ofServices = [...(hook?.targets ?? []), ask?.target, ...(ask?.targets ?? [])];
   return [to, ...tableTargets(numbers), ...overflow, ...ofServices].filter((name) => name !== undefined);
@@ -12,7 +15,10 @@ function tableTargets(numbers: DraftRoute['numbers']): (string | undefined)[] {
   return table?.targets?.map((target) => target?.name) ?? decks.map((deck) => deck?.target);
 }
 
-/** Names of the listeners through which number tables lead. A document does not show to which targets. */
+/**
+ * Names of the listeners through which routes with a number table send. The document does not show which targets these
+ * tables name.
+ */
 export function tableListeners({ routes = [] }: DraftRouting): ReadonlySet<string> {
   return new Set(routes.flatMap((route) => (route?.numbers && route.via) ?? []));
 }

@@ -11,7 +11,7 @@ import { checkSources } from './source-settings.ts';
 export const OVERFLOW_METHODS =
   'a route with overflow takes either INVITE or REGISTER, so that no carrier gets the registrations of phones';
 
-/** Only the first problems of a document suggest a name, since that compares it with all others. */
+/** Only the first problems of a document get a "did you mean", since that compares a name with all others. */
 const MAX_SUGGESTIONS = 20;
 
 /** Reports routes and targets that refer to a missing listener or target, and rewriting rules that cannot work. */
@@ -63,7 +63,7 @@ function checkBalance(target: DraftTarget, at: DocumentPosition): void {
     at.key('hashHeader').missing('hashBy: Header needs the name of a header');
 }
 
-/** Reports a `body` for requests that have none, or one of their own. */
+/** Reports a `rehoming.body` with a method that sends no SDP, or decides on the SDP itself. */
 export function checkRehoming(
   { body = 'Outbound', method = 'Reinvite' }: Draft<{ body: string; method: string }> = {},
   at: DocumentPosition,

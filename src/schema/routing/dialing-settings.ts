@@ -1,7 +1,10 @@
 import { object } from '../base/schema.ts';
 import { flag, matching, numberLike, text, withoutRule } from '../base/schema-value.ts';
 
-/** Those whose numbering plans libphonenumber-js has. A config is checked without loading it. */
+/**
+ * The countries whose numbering plans libphonenumber-js has. They are listed here so that a config can be checked
+ * without loading that library.
+ */
 const COUNTRIES = `
   AC AD AE AF AG AI AL AM AO AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR BS BT BW BY
   BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE DJ DK DM DO DZ EC EE EG EH ER ES ET FI FJ

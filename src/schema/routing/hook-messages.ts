@@ -26,13 +26,16 @@ import {
   targetName,
 } from '../base/schema-value.ts';
 
-/** It changes only if a field is removed or gets another meaning. */
+/** The version of the hook's messages. It changes only if a field is removed or gets another meaning. */
 export const HOOK_VERSION = 1;
-/** The longest body of an answer. A call keeps its rewrites in its record. */
+/** The longest body of an answer. It is small because a call keeps the answer's rewrites in its record. */
 export const MAX_ANSWER_BYTES = 16_384;
-/** As in `rewrite.setHeaders`. */
+/** The most headers in an answer, the same as in `rewrite.setHeaders`. */
 const MAX_HEADERS = 16;
-/** Copies of a call leave out longer lists, which only a config can bring back. */
+/**
+ * The most prefixes in one list of an answer's `rewrite`. Replicas of a call leave out longer lists, which can only be
+ * restored from a config.
+ */
 export const MAX_ANSWER_PREFIXES = 64;
 
 const version = integer(HOOK_VERSION, HOOK_VERSION);
@@ -44,7 +47,7 @@ const headerValue = matching(
 
 const MAX_FIELDS = 8;
 
-/** A number is kept as text. */
+/** A value in `fields`: a text, or a number, which is kept as text. */
 const fieldValue: Schema<string> = value(
   { oneOf: [{ type: 'string', maxLength: 256 }, { type: 'number' }] },
   (given) =>

@@ -19,7 +19,10 @@ const EITHER: JsonSchema = { oneOf: [patternList.json, pattern.json] };
 
 const patterns = { ...oneOrList(pattern, patternList), json: EITHER };
 
-/** It is a text in the CRD, on which typed clients rely. */
+/**
+ * The schema of `requestUri`, which takes one pattern and no list. It has the type string in the CRD, on which typed
+ * clients rely.
+ */
 const onePattern: Schema<string> = {
   ...numberLike(line),
   read(given, at): string | undefined {

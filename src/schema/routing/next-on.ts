@@ -28,7 +28,10 @@ export const statusPatterns: Schema<readonly StatusPattern[]> = list(statusPatte
   maxItems: MAX_ENTRIES,
 });
 
-/** These ask the sender to repeat its request with a password or a longer interval, so they have to reach it. */
+/**
+ * The statuses that `4xx` does not cover. They ask the sender to repeat its request with a password or a longer
+ * interval, so they have to reach it.
+ */
 const FOR_SENDER: readonly number[] = [401, 407, 422, 423];
 
 /** Whether a `nextOn` has this status. */

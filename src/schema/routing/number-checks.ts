@@ -6,14 +6,17 @@ import type { NumbersConfig } from './number-settings.ts';
 /** Where the files of a table are: beside a config file, or for a SipCluster in ConfigMaps or on a volume. */
 type Store = 'file' | 'configMaps' | 'volume';
 
-/** What is said of a setting that belongs to another store. */
+/** The message for a setting that does not fit the store of its table, by that store. */
 const MISPLACED: Readonly<Record<Store, string>> = {
   file: 'is only for a SipCluster',
   configMaps: 'is only for a config file, or with numbers.claimName',
   volume: 'cannot be combined with numbers.claimName',
 };
 
-/** Reports tables whose files are named in a way that does not work in the document, which has them in `usual` by default. */
+/**
+ * Reports number tables whose settings do not fit the place of their files. `usual` is where this kind of document has
+ * them by default.
+ */
 export function checkNumbers(
   routes: Draft<readonly { numbers?: NumbersConfig }[]> | undefined,
   usual: 'file' | 'configMaps',

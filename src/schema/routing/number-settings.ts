@@ -1,3 +1,5 @@
+// The settings of a route's number table, and the interface through which routes look numbers up in it.
+
 import { fnv1a } from '../../common/fnv.ts';
 import { list, object } from '../base/schema.ts';
 import type { Schema, ValueOf } from '../base/schema.ts';
@@ -15,7 +17,7 @@ import { count } from '../status/status-schema.ts';
 import { columnsSchema, deckColumnsSchema, rolesIn, type ColumnSettings } from './column-settings.ts';
 import { userField } from './rewrite-settings.ts';
 
-/** Each holds 1 MiB. */
+/** The most ConfigMaps or decks of one table. A ConfigMap holds 1 MiB. */
 const MAX_CONFIG_MAPS = 16;
 
 /** A row of a number table, and where it is written. */
@@ -37,13 +39,16 @@ export interface NumberRow {
 
 /** What is known about the rows of a table, and about the number that is looked up. */
 export interface NumberReading {
-  /** All rows begin with a country code. */
+  /** Whether all rows begin with a country code. */
   readonly international?: boolean | undefined;
-  /** The number does not. */
+  /** Whether the number that is looked up lacks a country code. */
   readonly isLocal?: boolean;
-  /** Shares the calls among rows that are otherwise equal. */
+  /** The Call-ID, by which calls are spread over rows that are otherwise equal. */
   readonly callId?: string | undefined;
-  /** The digits of the calling number that a target would get, from its country code on. It is asked only for rows that name callers. */
+  /**
+   * Returns the digits of the calling number that a target would get, from its country code on. It is called only for
+   * rows that name callers.
+   */
   readonly callerAt?: ((target: string) => string) | undefined;
 }
 
@@ -168,7 +173,10 @@ export interface TablePart {
   readonly name: string;
   readonly target?: string | undefined;
   readonly columns?: ColumnSettings | undefined;
-  /** The code that its numbers lack. If it is empty, they stay as they are written, whatever their column is called. */
+  /**
+   * The country code that its numbers lack. If it is empty, they stay as they are written, whatever their column is
+   * called.
+   */
   readonly countryCode?: string | undefined;
 }
 
@@ -196,7 +204,7 @@ export function orderOf({ decks, order }: NumbersConfig): RowOrder | undefined {
   return order ?? (decks && 'Rate');
 }
 
-/** Undefined if nothing says whether the rows begin with a country code. */
+/** Whether all rows of a table begin with a country code; undefined if the settings do not say. */
 export function isInternational(numbers: NumbersConfig): boolean | undefined {
   return numbers.international ?? (numbers.decks !== undefined || numbers.order === 'Rate' || undefined);
 }
@@ -212,7 +220,10 @@ export function sourceOf(numbers: NumbersConfig): string {
   return `${kind}${names.join(', ')}${order === undefined ? '' : ` by ${order}`}${layoutOf(numbers)}`;
 }
 
-/** The same files make another table with other columns. It is empty without such settings, so that saved copies keep their names. */
+/**
+ * The suffix of a table's name for its column settings, since the same files make another table with other columns. It
+ * is empty without such settings, so that saved copies keep their names.
+ */
 function layoutOf(numbers: NumbersConfig): string {
   const layouts = tableParts(numbers).map(({ columns = {}, countryCode = '' }) =>
     [...rolesIn(columns), ...(columns.ignore ?? []), countryCode].join(),

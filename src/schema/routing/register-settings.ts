@@ -7,7 +7,7 @@ import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from '../base/sip-addr
 const RECORD = "[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\\[\\]-]{1,255}";
 const RECORD_PATTERN = new RegExp(`^${RECORD}$`);
 
-/** user@domain, also as a SIP URI. `checkRecordTransports` sees to a transport in it. */
+/** user@domain, also as a SIP URI. A transport in it is dropped here, and checked by `checkRecordTransports`. */
 const addressOfRecord: Schema<string> = text({
   expected: 'an address of record such as account@carrier.example',
   parse: (given) => {

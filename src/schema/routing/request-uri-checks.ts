@@ -20,7 +20,7 @@ interface Mistake {
   readonly advice: string;
 }
 
-/** What gives a regular expression away in a user part. */
+/** Signs of a regular expression in a user part. */
 const EXPRESSION_USER: readonly RegExp[] = [
   /^~?\^|[\d*+)\]]\$$/, // ^49, 110$
   /^\/.*\/$/, // /49/
@@ -29,11 +29,11 @@ const EXPRESSION_USER: readonly RegExp[] = [
   /^\(?(?:[+0]\d*)?\(?\.[*+]/, // +49.*, but not john.* or 10.*
 ];
 const EXPRESSION_HOST = /^\.[*+]|[\\^$(){}]/;
-/** The same in the value of a header: `^acme`, `.*acme`, `acme.*$` and `\d`, but not `10.0.0.*`. */
+/** Signs of a regular expression in the value of a header: `^acme`, `.*acme`, `acme.*$` and `\d`, but not `10.0.0.*`. */
 const EXPRESSION_VALUE = /^~?\^|^\.[*+]|[*+]\$$|\\d/;
 /** A number, with the placeholders that dial plans have. */
 const DIALLED = /^_?[-+\dxzn*#.!?%[\] ]+$/;
-/** What gives a dial plan away in such a number. */
+/** Signs of dial plan placeholders in a number that matches `DIALLED`. */
 const PLACEHOLDERS: readonly RegExp[] = [
   /^_[+\dxzn]/, // _100
   /\dx(?!\d)|[xzn]x/, // 10X, NXX, but not x100
@@ -41,16 +41,22 @@ const PLACEHOLDERS: readonly RegExp[] = [
   /[\d?]\?/, // 1??
 ];
 const URI_PARAMETER = /;(?:lr|maddr|method|transport|ttl|user)(?:[=;*]|$)/;
-/** A pattern whose characters a user may have (RFC 3261 §25.1), although nobody dials 0900XXXX. */
+/**
+ * A pattern with only characters that a user part may have (RFC 3261 §25.1). It can match literally, although nobody
+ * dials 0900XXXX.
+ */
 const LITERAL = /^(?:sips?:)?[-\w.!~*'()&=+$,?/]+(?:@[\w*][-\w.*]*)?$/;
 const HOST = /^(?:[-\w.*]+|[[*][\da-f:.*]*(?:\]\**)?)$/;
 
-/** A pattern without `@` is also compared with the host, which may be an IPv6 address. */
+/**
+ * Whether a pattern is only an IPv6 host. A pattern without `@` is also compared with the host, so its colons are no
+ * mistake then.
+ */
 function isHostOnly({ host, user }: RequestUriPattern): boolean {
   return host === undefined && user.includes(':') && HOST.test(user);
 }
 
-/** In this order, so that the most telling cause is reported. */
+/** The known mistakes. The first that applies is reported, so the most telling ones come first. */
 const MISTAKES: readonly Mistake[] = [
   {
     isIn: ({ host, user }) => user === '' && host === undefined,

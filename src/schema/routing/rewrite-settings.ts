@@ -14,7 +14,9 @@ import {
 const MAX_HEADERS = 16;
 const MAX_PARAMETERS = 16;
 
-/** RFC 3261 §25.1, without escapes and the asterisk in a name. */
+/**
+ * The characters of a URI parameter's name and value (RFC 3261 §25.1). A name may have no escapes and no asterisk here.
+ */
 const NAME = "[A-Za-z0-9_.!~'+-]";
 const VALUE = "([A-Za-z0-9_.!~*'()/:&+$\\[\\]-]|%[0-9A-Fa-f]{2})+";
 const parameterPattern = withoutRule(
@@ -141,5 +143,5 @@ export const rewrite = {
 
 /** How requests are changed on their way to a target. */
 export type RewriteConfig = ValueOf<(typeof rewrite)['schema']>;
-/** How an address in them is changed. */
+/** How one address of a request, such as From, is rewritten. */
 export type AddressRewriteConfig = ValueOf<typeof address>;

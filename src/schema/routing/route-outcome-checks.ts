@@ -7,9 +7,9 @@ type Setting = keyof RouteConfig;
 
 /** The settings that say what becomes of a request. A route has exactly one. */
 export const OUTCOMES: readonly Setting[] = ['to', 'numbers', 'reject', 'redirect'];
-/** Those with which the pod answers the request itself. */
+/** The outcomes with which the pod answers the request itself. */
 export const ANSWERS: readonly Setting[] = ['reject', 'redirect'];
-/** What has no effect then. */
+/** The settings that have no effect if the pod answers the request itself. */
 const FOR_TARGETS: readonly Setting[] = [
   'overflow',
   'nextOn',

@@ -18,7 +18,7 @@ import {
 } from '../base/schema-value.ts';
 import { ask, clusterHook, hook } from './service-settings.ts';
 
-/** Each gets a `q` that is a tenth lower. */
+/** The most Contacts of a redirect. Each gets a `q` that is 0.1 lower than the one before. */
 const MAX_CONTACTS = 10;
 
 const USER = "([A-Za-z0-9_.!~*'()&=+$,;?/-]|%[0-9A-Fa-f]{2})+";
@@ -123,7 +123,7 @@ const routeFields = {
 /** A route for requests outside dialogs. */
 export const route = object({ ...routeFields, hook });
 
-/** The same in a SipCluster, which names objects instead of files. */
+/** A route in a SipCluster, whose hook names Secrets instead of files. */
 export const clusterRoute = object({ ...routeFields, hook: clusterHook });
 
 /** A route as a config has it. */

@@ -4,7 +4,10 @@ import type { DraftRouting, DraftTarget } from './routing-draft.ts';
 import type { TargetAddress } from './target-address.ts';
 import { isChosenByDns, sendersIn } from './transport-checks.ts';
 
-/** A target with `tls` is reached only by TLS, also where DNS would choose the transport. Other targets stay as they are. */
+/**
+ * Restricts the addresses of a target with `tls` to TLS where DNS would otherwise choose the transport. Other targets
+ * stay as they are.
+ */
 export function securedTarget<Given extends { addresses: readonly TargetAddress[]; tls?: object }>(
   target: Given,
 ): Given {

@@ -7,17 +7,20 @@ import { choice, headerName, line, objectName, targetName, text, withoutRule } f
 /** Defaults of `hook.timeout` and `ask.timeout`, in ms. A redirect server over UDP gets its INVITE three times by then. */
 export const HOOK_TIMEOUT_MS = 500;
 export const ASK_TIMEOUT_MS = 2_000;
-/** The longest of either, in ms. */
+/** The longest `hook.timeout` or `ask.timeout`, in ms. */
 export const MAX_SERVICE_TIMEOUT_MS: number = 10 * SECOND_MS;
 
 const MAX_HEADERS = 16;
 
-/** Without a user, a password and a fragment, so that every reader finds the same host. */
+/**
+ * The pattern of a service's URL. It allows no user, password or fragment, so that every URL parser finds the same
+ * host.
+ */
 const URL_PATTERN = '^https?://([A-Za-z0-9_.-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?(/[!-"$-~]*)?$';
 const URL_EXPRESSION = new RegExp(URL_PATTERN);
 
 const A_URL = 'a URL without a user and a password, such as http://router.telephony:8080/route';
-/** It does not quote the URL, which may have a secret. */
+/** The error for a malformed URL. It does not quote the URL, which may have a secret. */
 const NO_URL = new Invalid('CONFIG_VALUE', `must be ${A_URL}`);
 
 /** The URL of an HTTP service. */
@@ -72,7 +75,7 @@ export const serviceFiles = {
   },
 } as const;
 
-/** The same in a SipCluster. */
+/** The credentials for an HTTP service, as a SipCluster names them. */
 export const serviceSecrets = {
   secretName: {
     schema: withoutRule(objectName),

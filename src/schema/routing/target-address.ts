@@ -26,7 +26,10 @@ const ANY_TRANSPORT: readonly Transport[] = ['UDP', 'TCP', 'TLS'];
 
 const TRANSPORT_NAMES = TRANSPORTS.map((transport) => transport.toLowerCase());
 
-/** Low enough for the rule by which the API server explains a malformed address. */
+/**
+ * The longest address in a SipCluster: short enough for the cost of the rule by which the API server explains a
+ * malformed address.
+ */
 const MAX_ADDRESS_LENGTH = 120;
 /** Room for the longest name in DNS, with a port and parameters. */
 const MAX_LONG_ADDRESS_LENGTH = 400;
@@ -39,7 +42,7 @@ const SITE = /; *site *(?:=([^;>]*)|(?=[;>]|$))/gi;
 /** An address of a target, as `host:port;transport=tcp` or as a SIP URI. */
 export const targetAddress: Schema<TargetAddress> = addressOfLength(MAX_ADDRESS_LENGTH);
 
-/** The same in a config file. */
+/** An address of a target in a config file, where it may be longer than in a SipCluster. */
 export const longTargetAddress: Schema<TargetAddress> = addressOfLength(MAX_LONG_ADDRESS_LENGTH);
 
 function addressOfLength(maxLength: number): Schema<TargetAddress> {
@@ -57,7 +60,7 @@ function addressOfLength(maxLength: number): Schema<TargetAddress> {
   });
 }
 
-/** What an address of a target can be. */
+/** The description of a target's `addresses` for the manual. */
 export const targetAddressDoc =
   'host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); an address with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others.';
 

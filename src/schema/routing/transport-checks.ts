@@ -69,7 +69,10 @@ function tlsSenders(document: DraftRouting): TlsSenders {
   return { always: new Set(always.flatMap(sendersTo)), byDns: new Set(byDns.flatMap(sendersTo)) };
 }
 
-/** TLS without a certificate only connects out, which is a mistake unless there is a target to connect to. */
+/**
+ * Reports a TLS listener without a certificate. It could only connect out, which is a mistake unless it has a target to
+ * connect to.
+ */
 function checkCertificate(
   { name, proxyProtocol, tls, transports = [] }: DraftListener,
   { always, byDns }: TlsSenders,

@@ -1,3 +1,5 @@
+// The schema of a SipCluster's `status`. The operator also reads it back, as its memory between plans.
+
 import { MAX_RESETS } from '../../common/epoch.ts';
 import { moveFailures } from '../reports/call-move.ts';
 import { clusterProblemSchema } from '../reports/listed-problem.ts';
@@ -289,7 +291,8 @@ export const sipClusterStatusSchema = object({
     doc: 'All sites, as the pods of this one see them; absent without `spec.sites`.',
     optional: true,
   },
-  // The last field in `kubectl describe`, which sorts them, and a single line.
+  // The name makes this the last field in `kubectl describe`, which sorts them. As JSON text, the spec takes a single
+  // line there.
   specInForce: {
     schema: object({
       generation: { schema: count, doc: 'metadata.generation of this spec.', default: 0 },

@@ -1,3 +1,5 @@
+// The catalogue of the Kubernetes Events that the operator writes, each with its type, its meaning and what to do.
+
 /** Reasons of Events. Each Event is about the object that it happened to. */
 export const EVENT_REASONS = {
   SpecAccepted: { type: 'Normal', meaning: 'The new spec is valid and in force.', action: 'Nothing.' },

@@ -1,3 +1,6 @@
+// The catalogue of the conditions of SipClusters and DialogShards and of their reasons, each with its meaning and what
+// to do.
+
 /** Conditions of a SipCluster. */
 export const CLUSTER_CONDITIONS = {
   Healthy: {

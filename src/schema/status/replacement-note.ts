@@ -1,6 +1,9 @@
 import type { Field } from '../base/schema.ts';
 
-/** What the reference says about a change of a field of a SipCluster, after its meaning; empty if running pods take it. */
+/**
+ * The sentence that the manual appends to a field of a SipCluster if changing it replaces the pods; empty if running
+ * pods take the change.
+ */
 export function replacementNote({ mount, restart }: Field): string {
   if (restart !== undefined) return ` A change replaces the pods. ${restart}`;
   if (mount === undefined) return '';

@@ -8,7 +8,10 @@ import { anyText, choice } from '../base/schema-value.ts';
 // edited it, so it is sanitised before use. Defaults replace malformed values; a required field that is malformed invalidates
 // its whole object.
 
-/** Not negative. Other types of numbers occur only where someone edited the status. */
+/**
+ * A number that is not negative. The CRD declares an integer, but fractions are accepted too: they occur only if
+ * someone has edited the status.
+ */
 export const count: Schema<number> = value({ type: 'integer', format: 'int64', minimum: 0 }, (given) =>
   typeof given === 'number' && Number.isFinite(given) && given >= 0
     ? given
@@ -27,10 +30,10 @@ export function upTo(maximum: number): Schema<number> {
 /** An epoch, or the number of a roster. */
 export const epoch: Schema<number> = upTo(MAX_EPOCH);
 
-/** RFC 3339. */
+/** A time in RFC 3339. */
 export const time: Schema<string> = { ...anyText, json: { type: 'string', format: 'date-time' } };
 
-/** The definitions have no list of causes, so that a newer operator can write one that they do not know. */
+/** The cause of a move. The CRDs do not list the causes, so that a newer operator can write one that they do not know. */
 export const cause: Schema<MoveCause> = value({ type: 'string' }, (given) => {
   if (typeof given !== 'string') return new Invalid('CONFIG_TYPE', 'must be a string');
   return given in MOVE_CAUSES ? (given as MoveCause) : 'Unknown';
