@@ -1,19 +1,26 @@
-// Spaces, slashes and commas stand both inside one code and between several, so only the groups of digits tell which is meant.
+// Guesses whether a cell of a number table has one code or a list of codes. Spaces, slashes and commas occur both
+// inside one code and between several, so only the groups of digits tell which is meant.
 
-/** With `list`, a cell must not be read as one prefix. With `doubt`, it is more likely one prefix or number than several. */
+/**
+ * How much a cell looks like a list. `list`: it must not be read as one prefix. `doubt`: it may be a list, but is more
+ * likely one prefix or number.
+ */
 export type ListSign = 'list' | 'doubt' | undefined;
 
-/** What a cell is known to be. */
+/** What is known about the column of a cell. */
 export interface CellUse {
-  /** Its column has prefixes, and so few digits in a cell. */
+  /** Whether the column has prefixes, so that one entry has only a few digits. */
   readonly isInPrefixColumn: boolean;
-  /** A spreadsheet has put commas between the thousands in that column. */
+  /** Whether a spreadsheet has put thousands separators into that column. */
   readonly hasGroupedDigits: boolean;
 }
 
-/** Shorter groups are often alike in one code, as in `39 393`. */
+/**
+ * The fewest digits of a group that may be a code of its own. Shorter groups are often alike within one code, as in `39
+ * 393`.
+ */
 const MIN_CODE_DIGITS = 3;
-/** An area code and an exchange. As two codes, they would have been read as a range. */
+/** An area code and an exchange, such as `201-202`. If they were two codes, the cell would have been read as a range. */
 const DASHED_PAIR = /^\d{3}-\d{3}\*?$/;
 const LINE_BREAK = /[\t\n\v\f\r]/;
 
@@ -23,13 +30,13 @@ export function listSignOf(cell: string, use: CellUse): ListSign {
   if (groups.length < 2) return undefined;
   if (!use.isInPrefixColumn && !cell.endsWith('*')) return mayListNumbers(cell, groups) ? 'doubt' : undefined;
   if (LINE_BREAK.test(cell) || listsNeighbours(cell, groups)) return 'list';
-  // What begins with a plus goes on with an area code.
+  // A cell that begins with `+` is taken for one prefix: a country code, followed by an area code.
   if (use.isInPrefixColumn && /^\d/.test(cell) && listsCodes(cell, groups, use.hasGroupedDigits))
     return 'list';
   return mayListCodes(cell, groups) ? 'doubt' : undefined;
 }
 
-/** Codes that differ only in their last digit. */
+/** Whether the groups are codes that differ only in their last digit. */
 function listsNeighbours(cell: string, groups: readonly string[]): boolean {
   const stem = groups[0]?.slice(0, -1) ?? '';
   const areNeighbours =
@@ -37,7 +44,10 @@ function listsNeighbours(cell: string, groups: readonly string[]): boolean {
   return areNeighbours && !DASHED_PAIR.test(cell);
 }
 
-/** Codes of one country, or national ones. */
+/**
+ * Whether the groups look like codes of one country: they begin with the same two digits, or all with the trunk prefix
+ * 0.
+ */
 function areAlike(groups: readonly string[]): boolean {
   const [first = ''] = groups;
   const stem = first.slice(0, /^0[1-9]/.test(first) ? 1 : 2);
@@ -48,7 +58,7 @@ function listsCodes(cell: string, groups: readonly string[], hasGroupedDigits: b
   if (areAlike(groups) && !DASHED_PAIR.test(cell)) return true;
   if (cell.startsWith('0')) return false;
   if (cell.includes(',')) return !hasGroupedDigits;
-  // A country code has at most three digits, and the rest of a prefix is seldom as long twice.
+  // A country code has at most three digits, and one prefix seldom has two more groups of that length.
   const length = sharedLength(groups);
   return cell.includes('/') || length > MIN_CODE_DIGITS || (length === MIN_CODE_DIGITS && groups.length > 2);
 }
@@ -68,7 +78,7 @@ function mayListNumbers(cell: string, groups: readonly string[]): boolean {
   );
 }
 
-/** 0 if the lengths differ. */
+/** The length that all groups have; 0 if their lengths differ. */
 function sharedLength([first = '', ...others]: readonly string[]): number {
   return others.every(({ length }) => length === first.length) ? first.length : 0;
 }

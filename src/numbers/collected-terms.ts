@@ -5,7 +5,7 @@ import { CALLERS_BYTES, PLAIN_TERMS, TERMS_BYTES, writeTerms, type RowTerms } fr
 const MAX_CALLER_LISTS = 10_000;
 const MAX_CALLER_BYTES = 1024 * 1024;
 
-/** Collects the terms of rows in the layout of a `NumberTable`. */
+/** Collects the terms of rows (rate, validity, state, weight and callers) in the binary layout of a `NumberTable`. */
 export class CollectedTerms {
   readonly #choosing: { order: RowOrder; isWeighted: boolean; rejects: boolean };
   #count = 0;
@@ -16,7 +16,7 @@ export class CollectedTerms {
   readonly #lists = new Map([['', 0]]);
   #listBytes = 0;
 
-  /** The table has had `plainRows` rows without terms. */
+  /** `plainRows` is the number of rows without terms that the table has so far. They get `PLAIN_TERMS`. */
   constructor(order: RowOrder, plainRows: number) {
     this.#choosing = { order, isWeighted: false, rejects: false };
     while (this.#count < plainRows) this.add(PLAIN_TERMS);
@@ -30,13 +30,13 @@ export class CollectedTerms {
     };
   }
 
-  /** The callers of all rows if some row has any, and then the terms. */
+  /** The bytes for the table: first the callers of all rows, if some row has any, and then the terms. */
   get sections(): Uint8Array[] {
     const terms = this.#terms.subarray(0, this.#count * TERMS_BYTES);
     return this.#lists.size > 1 ? [this.#callers.subarray(0, this.#count * CALLERS_BYTES), terms] : [terms];
   }
 
-  /** Returns why there is no room for them. */
+  /** Appends the terms of the next row. Returns a problem if there is no room for its list of callers. */
   add(terms: RowTerms): string | undefined {
     const list = this.#positionOf(terms.callers);
     if (list === undefined)

@@ -1,3 +1,6 @@
+// Reads CSV files as people and spreadsheets write them: it detects the encoding, the delimiter and the header, and
+// parses the rows in small steps, so that a large file does not block the event loop.
+
 import { isUtf8 } from 'node:buffer';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
@@ -6,12 +9,12 @@ import { parse as parseAtOnce } from 'csv-parse/sync';
 import { plainCell } from './number-cell.ts';
 import { Pace } from './pace.ts';
 
-/** The parser gets this much at a time, so that it returns within milliseconds even if each byte is a row. */
+/** The parser gets this many bytes at a time, so that it returns within milliseconds even if each byte is a row. */
 const PIECE_BYTES = 512;
 /** The header must be within this many bytes and rows. */
 const HEAD = { bytes: 32 * 1024, rows: 100 } as const;
 const MAX_ROW_BYTES = 64 * 1024;
-/** With the blank ones, of which a spreadsheet may save a million. */
+/** The most lines of a file, including blank ones, of which a spreadsheet may save a million. */
 const MAX_LINES = 2_000_000;
 const DELIMITERS = [',', ';', '\t', '|'];
 const LINE_BREAK = /\r\n?|\n/g;
@@ -31,11 +34,14 @@ const LONG_ROW = `the row is longer than 64 KiB, or ${OPEN_QUOTE}`;
 export interface CsvFormat<Columns> {
   /** The columns that these names stand for; undefined unless they are a header. */
   columnsIn(names: readonly string[]): Columns | undefined;
-  /** Whether a later row is the header instead, since a title may have the same words. */
+  /** Whether a later row is a better header than an earlier one, which may be a title with the same words. */
   isBetter?(later: Columns, earlier: Columns): boolean;
   /** The positions of the columns whose names must be unique. */
   unique(columns: Columns): readonly number[];
-  /** For a file that may have no header: whether cells are a proper row. The delimiter that gives the most such rows counts. */
+  /**
+   * For a file that may have no header: whether these cells are a valid row. The delimiter that gives the most valid
+   * rows is chosen.
+   */
   isRow?(cells: readonly string[]): boolean;
   /** What a header has to name, for the message about a file without one. */
   readonly needed: string;
@@ -46,14 +52,14 @@ export interface CsvHeader<Columns> {
   readonly names: readonly string[];
   readonly columns: Columns;
   readonly line: number;
-  /** Where it begins in the text, in bytes of UTF-8. */
+  /** Where the header begins in the text, in bytes of UTF-8. */
   readonly offset: number;
 }
 
 /** Takes the rows of a file in order, from its header on. */
 export interface CsvSink {
   row(cells: readonly string[], line: number): void;
-  /** Line 0 stands for the whole file. */
+  /** Reports a problem at a line. Line 0 stands for the whole file. */
   problem(line: number, message: string): void;
   /** Whether the rest of the file is of no interest. */
   hasEnough(): boolean;
@@ -61,11 +67,14 @@ export interface CsvSink {
 
 /** A file whose header has been found. */
 export interface CsvFile<Columns> extends CsvHeader<Columns> {
-  /** Reads piece by piece; it can be called once. */
+  /** Passes the rows to `sink`, piece by piece. It can be called only once. */
   read(sink: CsvSink): Promise<void>;
 }
 
-/** Finds the encoding, delimiter and header of a file. A text says why it has none, in words that follow its name. */
+/**
+ * Finds the encoding, delimiter and header of a file. If that fails, it returns the problem as words that follow the
+ * file's name.
+ */
 export async function openCsv<Columns>(
   bytes: Uint8Array,
   format: CsvFormat<Columns>,
@@ -88,12 +97,13 @@ async function parseRows(
   header: CsvHeader<unknown>,
   sink: CsvSink,
 ): Promise<void> {
-  /** The line of the next row, but for the empty lines that the parser has skipped. */
+  /** The line of the next row, not counting the empty lines that the parser has skipped. */
   let next = header.line;
   const take = (cells: string[], info: Info): undefined => {
     const line = next + info.empty_lines;
     const lines = linesOf(cells);
-    // The parser leaves the first mark in a cell whose second one is out of place. The rows between them would be lost.
+    // If a closing quotation mark is misplaced, the parser leaves the opening one in the cell. The rows between the two
+    // marks would be lost silently, so this is reported.
     if (lines > 1 && cells.some((cell) => /^"[^"]*[\r\n]/.test(cell))) sink.problem(line, OPEN_QUOTE);
     else if (cells[0]?.startsWith('# ') !== true) sink.row(cells, line);
     next += lines;
@@ -109,7 +119,10 @@ async function parseRows(
   }
 }
 
-/** Passes pieces on to the parser, whose own limit counts only the text in cells. Throws RangeError. */
+/**
+ * Passes pieces on to the parser, and limits the length of a row and the number of lines. The parser's own limit counts
+ * only the text in cells. Throws RangeError.
+ */
 async function* bounded(
   text: AsyncIterable<Uint8Array | string>,
   currentLine: () => number,
@@ -126,7 +139,7 @@ async function* bounded(
   }
 }
 
-/** Returns the problem if there is none. Rows before it, such as a title or `sep=;`, are skipped. */
+/** Finds the header, or returns the problem if there is none. Rows before it, such as a title or `sep=;`, are skipped. */
 async function findHeader<Columns>(
   head: Buffer,
   format: CsvFormat<Columns>,
@@ -145,7 +158,7 @@ async function findHeader<Columns>(
   return `has no header: one of the first ${HEAD.rows} rows must name ${format.needed}`;
 }
 
-/** The delimiters to try. Without a header, a comma loses a tie, since it may be a decimal one. */
+/** The delimiters to try. In a file without a header, the comma loses a tie, since it may be a decimal comma. */
 async function delimitersFor(head: Buffer, format: CsvFormat<unknown>): Promise<readonly string[]> {
   if (format.isRow === undefined) return DELIMITERS;
   let best = { delimiters: DELIMITERS, rows: 1 };
@@ -186,7 +199,7 @@ export function nameOf(cell: string): string {
   return plainCell(cell).toLowerCase();
 }
 
-/** A cell in quotation marks may have line breaks. */
+/** The number of lines that a row takes. A cell in quotation marks may have line breaks. */
 function linesOf(cells: readonly string[]): number {
   return cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAK)?.length ?? 0), 1);
 }
@@ -199,7 +212,10 @@ async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** UTF-16 without a byte order mark is recognised by its first character, which is ASCII. */
+/**
+ * Detects the encoding of a file. UTF-16 without a byte order mark is recognised by its first character, which is
+ * ASCII.
+ */
 function encodingOf(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || second === 0) return 'utf-16le';
@@ -214,7 +230,7 @@ function whyNoText(head: Buffer): string | undefined {
   return isBinary ? 'is not text, but perhaps a workbook (xlsx, xls, ods): save the sheet as CSV' : undefined;
 }
 
-/** The name of a column without what may stand between its words. */
+/** The name of a column without spaces, underscores, dots and hyphens. */
 export function plainName(cell: string): string {
   return cell.replace(/[\s_.-]/g, '');
 }

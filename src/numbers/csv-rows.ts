@@ -1,3 +1,6 @@
+// Turns the cells of a number table's CSV file into rows. It skips notes and repeated headers, and reads the terms of
+// each row; the numbers stay text.
+
 import { nameOf, openCsv, plainName, type CsvFile, type CsvHeader, type CsvSink } from './csv-file.ts';
 import { FileColumns, type ReadColumn } from './file-columns.ts';
 import { FileHabits } from './file-habits.ts';
@@ -12,25 +15,25 @@ import { rejectionIn } from './term-columns.ts';
 /** An area code and an exchange of North America. */
 const NPA_NXX = /^[2-9]\d\d[- ]?[2-9]\d\d$/;
 
-/** The plain cells of a row, of which the number or the target has text. */
+/** A row of a file, with its cells as `plainCell` gives them. At least its number or its target is not empty. */
 export interface Row {
   readonly line: number;
   /** One cell, or the two ends of a range. */
   readonly numbers: readonly string[];
   readonly isPrefix: boolean;
-  /** The code that its numbers lack; empty for none. */
+  /** The country code that its numbers lack; empty for none. */
   readonly countryCode: string;
-  /** Whether 0.3 has read the same columns. */
+  /** Whether release 0.3 would have read the same columns of the file. */
   readonly isOfFormerTable: boolean;
   readonly target: string;
   readonly priority: string;
-  /** Set if the table obeys them. */
+  /** The terms of the row; absent if the table does not use terms. */
   readonly terms?: RowTerms | undefined;
 }
 
-/** Takes what a file has, in order. */
+/** Receives the rows, problems and oddities of a file, in order. */
 export interface RowSink extends Omit<CsvSink, 'row'> {
-  /** A cell or column that may not be read as it is meant. */
+  /** Reports a cell or column that may not be read as its author means it. */
   oddity(kind: Oddity['kind'], line: number, cell: string): void;
   row(row: Row): void;
 }
@@ -98,7 +101,7 @@ class FileRows {
   readonly #countryCode: string | undefined;
   #first: { line: number; cell: string } | undefined;
   #firstBadRate: { line: number; cell: string } | undefined;
-  /** Whether all rows so far may lack the country code 1. */
+  /** Whether all rows so far look like North American area codes and exchanges without the country code 1. */
   #looksAmerican: boolean;
 
   constructor(file: CsvHeader<Header>, columns: FileColumns, settings: FileSettings, sink: RowSink) {
@@ -171,7 +174,10 @@ class FileRows {
     return { ...terms, rate: Infinity };
   }
 
-  /** A bad cell can make a table fall back to the reading of 0.3, in which each row has a target. That must not lift its blocks. */
+  /**
+   * The terms of a row with `reject` in a table that is read as in release 0.3, where each row has a target. One bad
+   * cell can cause that fallback, and it must not unblock the rejected numbers.
+   */
   #formerRejection(cells: readonly string[], target: string): RowTerms | undefined {
     if (!this.#settings.needsFormerHeader || target === '') return undefined;
     const reject = rejectionIn(plainCell(cells[this.#file.names.indexOf('reject')] ?? ''));
@@ -179,12 +185,18 @@ class FileRows {
   }
 }
 
-/** Carriers write their conditions below a deck, one sentence in a row. */
+/**
+ * Whether a row is a note instead of a prefix. Carriers write their conditions below a rate deck, one sentence in a
+ * row.
+ */
 function isNote(cells: readonly string[], number: string): boolean {
   return /\p{L}{3}/u.test(number) && cells.filter((cell) => cell.trim() !== '').length === 1;
 }
 
-/** The decimal comma of 4,93E+11 ends a cell that has no quotation marks. */
+/**
+ * Rejoins a number such as 4,93E+11, which its decimal comma has split into two cells because it has no quotation
+ * marks.
+ */
 function withExponent(number: string, next = ''): string {
   return /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number;
 }

@@ -1,7 +1,7 @@
-/** In a name without its separators. */
+/** Matches the names of columns with dates or states, after their separators are removed. */
 const NAME =
   /date|datum|effectiv|expir|valid|g[uü]e?ltig|activation|since$|until|timerec|^(?:start|end|from|to)(?:time|day|s?at|s?on)$|status|^state$/;
-/** In a rate deck, these names mean the same. */
+/** Further names that stand for dates or states, but only in a rate deck. */
 const NAME_IN_DECK =
   /^(?:start|begin|end|stop|from|to|eff|exp|action|change.*|(?:rate|code|prefix|route)state)$/;
 const DATE =
@@ -9,14 +9,17 @@ const DATE =
 const STATE =
   /^(?:(?:in)?active|(?:en|dis)abled|barred|blocked|closed|deleted|expired|pending|removed|suspended)$/i;
 const MAX_CELL_LENGTH = 40;
-/** Further ones are not looked at. */
+/** Only this many columns of a file are examined. */
 const MAX_COLUMNS = 32;
 
-/** Finds the columns of a file that say when a row applies, or whether it does, and that are not obeyed. */
+/**
+ * Finds the columns with dates or states that a table does not read, so that the user can be warned that they have no
+ * effect.
+ */
 export class DatedColumns {
-  /** The positions of those that their names give away. */
+  /** The positions of the columns whose names show that they have dates or states. */
   readonly named: readonly number[];
-  /** The columns of a rate deck whose cells may still do so. */
+  /** The other unread columns of a rate deck, whose cells may yet turn out to be dates or states. */
   readonly #open: Set<number>;
 
   /** `cells` are the names in the header, and `positions` those of the columns that are not read. */
@@ -30,7 +33,7 @@ export class DatedColumns {
     this.#open = new Set(isDeck ? unread.map(([at]) => at).filter((at) => !this.named.includes(at)) : []);
   }
 
-  /** The positions of the further ones that have their first date or state in this row. */
+  /** The positions of the columns that have their first date or state in this row, and were not recognised by name. */
   shownBy(cells: readonly string[]): number[] {
     const found: number[] = [];
     for (const at of this.#open) {

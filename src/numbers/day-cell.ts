@@ -1,11 +1,11 @@
 import { DAY_MS, MINUTE_MS } from '../common/time-units.ts';
 
-/** The beginnings of their names in English and German. */
+/** Patterns for the beginnings of the months' names, in English and German. */
 const MONTHS = 'jan feb mar|mär|mrz apr may|mai jun jul aug sep oct|okt nov dec|dez'
   .split(' ')
   .map((names) => new RegExp(`^(?:${names})`));
 
-/** What carriers write for a row without that limit. */
+/** What carriers write instead of a date if a row has no first or no last day. */
 const NO_DAY = /^(?:-*|n\/?a|null|\\n|none|now|never|open|immediate(?:ly)?)$/;
 
 const TIME =
@@ -19,14 +19,17 @@ const ORDERS = ['day', 'month', 'year'] as const;
 export type DayOrder = (typeof ORDERS)[number];
 
 /**
- * A point in time in ms since 1970, whether the cell names a whole day, and the order that it `shows` as `12/25/2026` does; or what is
- * wrong, in words that follow the cell.
+ * The result of reading a date: the time in ms since 1970, whether the cell names a whole day, and the order of day and
+ * month that the cell proves (`shows`), as `12/25/2026` does. Or else the problem, in words that follow the cell.
  */
 export type ReadDay =
   | { readonly atMs: number; readonly isWholeDay: boolean; readonly shows?: DayOrder | undefined }
   | { readonly problem: string; readonly isAmbiguous?: true };
 
-/** Reads the plain cell with a date, in UTC unless it has an offset; undefined if it stands for none. `order` settles an ambiguous date. */
+/**
+ * Reads a cell with a date, in UTC unless it has an offset; undefined if the cell says that there is no date. `order`
+ * settles an ambiguous date.
+ */
 export function readDay(cell: string, order?: DayOrder): ReadDay | undefined {
   const text = cell
     .toLowerCase()
@@ -37,7 +40,7 @@ export function readDay(cell: string, order?: DayOrder): ReadDay | undefined {
   const day = dayIn(text.slice(0, time?.index), order);
   if ('problem' in day) return day;
   const { clockMs, offsetMs } = clockIn(time ?? []);
-  // A spreadsheet adds midnight to a day.
+  // A time of 00:00 counts as the whole day, since a spreadsheet adds it to a plain date.
   return { ...day, atMs: day.atMs + clockMs - offsetMs, isWholeDay: clockMs === 0 };
 }
 
@@ -69,7 +72,7 @@ function clockIn([
   };
 }
 
-/** The days that a text may mean. With dots, the day comes first everywhere. */
+/** The days that a text may mean. In a date with dots, the day comes before the month in every country. */
 function readingsOf(text: string): Day[] {
   const parts = text
     .replace(/^(?:mon|tue|wed|thu|fri|sat|sun)\p{L}*,? /u, '')
@@ -86,7 +89,7 @@ function readingsOf(text: string): Day[] {
   return [dayFirst, [third, first, second], ...yearFirst];
 }
 
-/** Undefined if there is no such day. */
+/** The start of a day in UTC, in ms since 1970; undefined if there is no such day. */
 function startOf([year, month, day]: Day): number | undefined {
   const index = /^\d\d?$/.test(month) ? Number(month) - 1 : MONTHS.findIndex((name) => name.test(month));
   if (!/^(?:\d\d){1,2}$/.test(year) || !/^\d\d?$/.test(day)) return undefined;
@@ -94,7 +97,7 @@ function startOf([year, month, day]: Day): number | undefined {
   return new Date(startMs).getUTCMonth() === index ? startMs : undefined;
 }
 
-/** The end of what a last day includes. */
+/** When a row with this last day ends: after that day if the cell names a whole day, and otherwise at its time. */
 export function endOfDay({ atMs, isWholeDay }: { atMs: number; isWholeDay: boolean }): number {
   return isWholeDay ? atMs + DAY_MS : atMs;
 }

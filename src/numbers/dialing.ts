@@ -1,24 +1,35 @@
+// Converts telephone numbers between the way in which they are dialled in a country and E.164.
+
 import { countryCodeOf, MIN_PUBLIC_DIGITS, type Dialing, type NumberFormat } from '../common/phone-number.ts';
 import { planOf, planOfCode, type NumberingPlan } from './numbering-plan.ts';
 
-/** Shorter numbers are extensions or services. Pauses and keys may follow. */
+/**
+ * A number that may be public: at least five digits, which pauses and keys may follow. Shorter numbers are extensions
+ * or services.
+ */
 const DIALLED = /^(\+?\d{5,})(\D.*)?$/s;
-/** Short numbers that begin like this are services. */
+/** Short numbers that begin with these digits are services, such as 112. */
 const SERVICE = '11';
 const LOCAL = /^(?!0|11)\d{6,10}$/;
-/** With its area code, a local number has at least so many digits. */
+/** With its area code, a local number has at least this many digits. */
 const MIN_WITH_AREA = 9;
-/** Only with so many digits is a number that begins like its country's code too long for a local one. */
+/**
+ * A number without `+` that begins with the own country code needs this many digits to be read that way. A shorter one
+ * may be local.
+ */
 const MIN_WITH_CODE = 10;
-/** No number is longer, with all its prefixes. */
+/** The most digits of a number, with all its prefixes. */
 const MAX_DIGITS = 24;
-/** No shorter number may be a public one, in a small country and in any other. */
+/** The fewest digits of a number that is guessed to be public: in a small country, and in any other. */
 const MIN_GUESSED_IN_SMALL = 4;
 const MIN_GUESSED = 6;
-/** A longer number without the trunk prefix is hardly a local one. */
+/** The most digits of a local number. A longer one without the trunk prefix is hardly local. */
 const MAX_LOCAL = 8;
 
-/** A number without separators in E.164; undefined unless it is a public one. It need not exist: such facts age. */
+/**
+ * Converts a number without separators to E.164; undefined unless it is a public number. Whether the number is assigned
+ * is not checked, since such data goes out of date.
+ */
 export function e164Of(number: string, dialing: Dialing): string | undefined {
   const [, digits, rest = ''] = DIALLED.exec(number) ?? [];
   const plan = planOf(dialing.country);
@@ -30,8 +41,9 @@ export function e164Of(number: string, dialing: Dialing): string | undefined {
 }
 
 /**
- * What a lenient carrier may dial for these digits, besides {@link e164Of}: it ignores extra digits, misses no trunk prefix, and drops one after
- * a country code. They may as well be an extension, or a foreign number without its `+`, so this is only good for blocks.
+ * The numbers in E.164 that a lenient carrier may dial for these digits, besides {@link e164Of}. Such a carrier ignores
+ * extra digits, does not insist on the trunk prefix, and drops one after a country code. The digits may as well be an
+ * extension, or a foreign number without its `+`, so use the result only to block calls.
  */
 export function possibleE164sOf(dialled: string, dialing: Dialing): string[] {
   const digits = dialled.slice(0, MAX_DIGITS);
@@ -43,7 +55,10 @@ export function possibleE164sOf(dialled: string, dialing: Dialing): string[] {
   return [...new Set(possible)].filter((each) => each !== certain);
 }
 
-/** The digits of a number from its country code on, if it begins with `+` or the prefix for abroad. */
+/**
+ * The digits of a number from its country code on, if it begins with `+` or the international prefix; otherwise
+ * undefined.
+ */
 export function afterExit(number: string, dialing: Dialing | undefined): string | undefined {
   const abroad = number.replace((dialing && planOf(dialing.country)?.exits) ?? /^(?:\+|00)(?=[1-9])/, '');
   return abroad === number ? undefined : abroad;
@@ -55,13 +70,16 @@ export function isWholeGlobal(digits: string): boolean {
   return plan?.numbers.test(digits.slice(plan.code.length)) === true;
 }
 
-/** The digits of a number of the own country after its code; undefined for any other. */
+/** The digits after the country code, if the number belongs to the country of `dialing`; otherwise undefined. */
 export function domesticPartOf(e164: string, { country }: Dialing): string | undefined {
   const code = planOf(country)?.code;
   return code !== undefined && e164.startsWith(code, 1) ? e164.slice(1 + code.length) : undefined;
 }
 
-/** A number of E.164 as these endpoints dial it. One of another country has no national form. */
+/**
+ * Writes a number of E.164 in a format, as it is dialled in the country of `dialing`. A foreign number has no national
+ * format, and gets the international one.
+ */
 export function inFormat(e164: string, format: NumberFormat, { country }: Dialing): string {
   const plan = planOf(country);
   const [, digits, rest = ''] = DIALLED.exec(e164) ?? [];
@@ -74,7 +92,7 @@ export function inFormat(e164: string, format: NumberFormat, { country }: Dialin
   );
 }
 
-/** The digits from the country code on, unless the number is a local one. */
+/** The digits of a national or international number from the country code on; undefined for a local number. */
 function globalIn(digits: string, plan: NumberingPlan, { international }: Dialing): string | undefined {
   const { code, exits, numbers, trunk } = plan;
   if (international === true && /^[1-9]/.test(digits)) return digits;
@@ -110,7 +128,7 @@ function localIn(digits: string, plan: NumberingPlan, { areaCode }: Dialing): st
   return isLong && plan.numbers.test(national) ? national : undefined;
 }
 
-/** A whole number of a small country, which is dialled without a prefix. */
+/** The national number, if the digits are a whole number of a small country that is dialled without a prefix. */
 function shortIn(digits: string, plan: NumberingPlan): string | undefined {
   if (!plan.isSmall || digits.startsWith(SERVICE) || !plan.numbers.test(digits)) return undefined;
   return plan.trunk === '' || (digits.length === MIN_PUBLIC_DIGITS && needsTrunk(digits, plan) === false)
@@ -118,7 +136,7 @@ function shortIn(digits: string, plan: NumberingPlan): string | undefined {
     : undefined;
 }
 
-/** The trunk prefix and a whole number, after which carriers ignore further digits. */
+/** The national number, if the digits are the trunk prefix, a whole number and further digits, which carriers ignore. */
 function overlongIn(digits: string, plan: NumberingPlan): string | undefined {
   if (plan.trunk === '' || !digits.startsWith(plan.trunk)) return undefined;
   const national = digits.slice(plan.trunk.length);
@@ -154,12 +172,12 @@ function withoutInnerTrunk(e164: string): string[] {
   return readByBeginnings(rest, (each) => afterTrunk(each, plan)).map((each) => `+${plan.code}${each}`);
 }
 
-/** What `read` makes of each beginning of the digits, followed by the other ones. */
+/** Applies `read` to each prefix of the digits, and appends the remaining digits to each result. */
 function readByBeginnings(digits: string, read: (beginning: string) => string | undefined): string[] {
   return beginningsOf(digits).flatMap((each) => read(each)?.concat(digits.slice(each.length)) ?? []);
 }
 
-/** Undefined if the country has no format for the number. */
+/** Whether a national number is dialled with the trunk prefix; undefined if the country has no format for the number. */
 function needsTrunk(national: string, { formats }: NumberingPlan): boolean | undefined {
   return formats.find(({ groups }) => groups.test(national))?.needsTrunk;
 }

@@ -12,7 +12,7 @@ const DESCRIPTIVE =
 /** Further columns are neither shown nor watched. */
 const MAX_COLUMNS = 256;
 
-/** How a column is read. The config asks for `ignored`, whereas `unread` has no known meaning. */
+/** How a column is read. `ignored`: the config says to ignore it. `unread`: it has no known meaning. */
 export type Meaning = Term | 'prefix' | 'number' | 'last' | 'target' | 'priority' | 'ignored' | 'unread';
 
 /** A column of a file. Its name is empty if the file has no header. */
@@ -24,15 +24,18 @@ export interface ReadColumn {
 /** The meaning of each column of a file. Reports those that are not read, but may matter. */
 export class FileColumns {
   readonly all: readonly ReadColumn[];
-  /** Set if the table obeys terms. */
+  /** The reader of the columns with terms; undefined if the table does not use terms. */
   readonly terms: TermColumns | undefined;
   readonly #dated: DatedColumns;
   readonly #note: NoteCell;
-  /** The positions of the columns of a deck whose meaning is unknown, and of those among them that have not been reported. */
+  /**
+   * The positions of a deck's columns whose meaning is unknown. `#unreported` has those that have not been reported
+   * yet.
+   */
   readonly #unknown: readonly number[];
   readonly #unreported: Set<number>;
 
-  /** `note` is told the names of columns. */
+  /** `note` is called with the name of each column that deserves a warning. */
   constructor(file: CsvHeader<Header>, settings: FileSettings, habits: FileHabits, note: NoteCell) {
     const header = file.columns;
     const names = header.isMissing ? header.freeNames : file.names;
@@ -52,7 +55,9 @@ export class FileColumns {
     if (this.terms?.otherUnit !== undefined) note('unitColumn', this.terms.otherUnit);
   }
 
-  /** Looks at the cells of a row that are not read. Returns a cell that may say that the row is blocked. */
+  /**
+   * Examines the unread cells of a row, and reports their columns. Returns a cell that may say that the row is blocked.
+   */
   watch(cells: readonly string[]): string | undefined {
     for (const at of this.#dated.shownBy(cells)) this.#report('dates', at);
     for (const at of this.#unreported) if ((cells[at] ?? '').trim() !== '') this.#report('unread', at);
@@ -66,7 +71,10 @@ export class FileColumns {
   }
 }
 
-/** A table of 0.4 keeps its meaning: only `order`, a column `reject`, or a term in `columns` makes its further columns count. */
+/**
+ * The reader of a file's terms; undefined unless the table asks for terms by `order`, a column `reject`, or a term in
+ * `columns`. So a table from release 0.4 keeps its meaning.
+ */
 function termsOf(
   header: Header,
   names: readonly string[],

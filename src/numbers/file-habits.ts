@@ -17,7 +17,8 @@ export class FileHabits {
 
   /** Ends the first reading of the files of a table. Returns whether they have to be read again. */
   static settle(files: readonly FileHabits[]): boolean {
-    // A spreadsheet groups all long numbers of a column, and then some begin with one digit, as hardly any list does.
+    // A spreadsheet puts separators into all long numbers of a column. Some cells then begin with one digit and a
+    // comma, as hardly any list does.
     const areGrouped = (some: readonly FileHabits[]): boolean =>
       some.some((file) => file.#seen.has('grouped')) && !some.some((file) => file.#seen.has('ungrouped'));
     const areAllGrouped = areGrouped(files);
@@ -42,7 +43,7 @@ export class FileHabits {
     else if (/^[1-9]\d{3,}$/.test(cell)) this.#seen.add('ungrouped');
   }
 
-  /** In the first reading, an ambiguous date counts as none. */
+  /** Reads a date with the file's order of day and month. In the first reading, an ambiguous date counts as none. */
   dayIn(cell: string): ReadDay | undefined {
     if (!this.#days.has(cell)) this.#days.set(cell, readDay(cell, this.#dayOrder));
     const day = this.#days.get(cell);

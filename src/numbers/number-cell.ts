@@ -1,12 +1,18 @@
+// Reads the cell of a number table that has a number, a prefix or a range, and recognises the damage that spreadsheets
+// do to numbers.
+
 import { plainNumber } from '../common/phone-number.ts';
 import { blocksOf, rangeIn, type Ends } from './number-range.ts';
 
-/** Longer than any number with a prefix for its carrier. */
+/** The longest pattern, which is longer than any number with a carrier prefix. */
 const MAX_PATTERN_LENGTH = 32;
 /** Longer cells are not looked at: the time to normalise and to match them grows with the square of their length. */
 const MAX_CELL_LENGTH = 256;
 
-/** As a spreadsheet groups the digits of a large number, in India by two. None of them is lost. */
+/**
+ * A number with thousands separators, as a spreadsheet writes it; in India the groups have two digits. No digit is lost
+ * in this form.
+ */
 const THOUSANDS = /^\d{1,3}(?:[,'’]\d{3})+$|^\d\d?(?:,\d\d)+,\d{3}$/;
 /** A number, a service code such as `*97`, the beginning of either and an asterisk, or a block such as `12XX`. */
 const PATTERN = /^(?:\+?\d+\*?|\+\*|\+?\d+X+|[*#][\d*#]*)$/;
@@ -27,24 +33,30 @@ const DAMAGES: readonly (readonly [RegExp, string])[] = [
   [/^(?:\d\d?[ ./-]+\p{L}{3}(?:[ ./-]+\d+)?|\p{L}{3}[ ./-]+\d\d)$/u, 'is a date'],
 ];
 
-/** Without their separator, two numbers would pass for one. */
+/** Two numbers in one cell, which would pass for one number once the separators are removed. */
 const TWO_NUMBERS: readonly RegExp[] = [
   /^\+?(\d{4})\d{2,} ?[-/ ] ?\+?\1\d{2,}$/, // 4930100 4930199
   /^\+?(\d+ \d{3})[\d ]+[-/] ?\+?\1[\d ]+$/, // 030 123400 / 030 123499
 ];
-/** What 0.3 refused as two numbers. */
+/** The cells that release 0.3 refused because they looked like two numbers. */
 const FORMER_RANGES: readonly RegExp[] = [
   /^\+?(\d{4})\d{2,} ?[\p{Pd}/ ] ?\+?\1\d{2,}$/u,
   /^\+?(\d+ \d{3})[\d ]+[\p{Pd}/] ?\+?\1[\d ]+$/u,
   /^(\d+)(?:00 ?\p{Pd} ?\1(?:99)|000 ?\p{Pd} ?\1(?:999))$/u,
 ];
-/** Some versions of Node read the dashes of Windows-1252 as controls. */
+/** All kinds of dashes. Some versions of Node decode the dashes of Windows-1252 as control characters. */
 const DASHES = /[\p{Pd}\u{2212}\u{96}\u{97}]/gu;
 
-/** What a row matches; a range also has its first end as it is written. A problem continues a sentence that begins with the cell. */
+/**
+ * The patterns that a row matches; a range also has its first number as it is written. Or else a problem, which
+ * continues a sentence that begins with the cell.
+ */
 export type Patterns = { patterns: string[]; rangeStart?: string } | { problem: string };
 
-/** The text of a cell without invisible marks, and without what keeps a spreadsheet from reading it as a number. */
+/**
+ * A "plain cell": the text of a cell without invisible characters, and without the quotes or apostrophe that keep a
+ * spreadsheet from reading it as a number.
+ */
 export function plainCell(padded: string): string {
   const cell = padded.trim();
   if (cell.length > MAX_CELL_LENGTH) return cell;
@@ -55,7 +67,10 @@ export function plainCell(padded: string): string {
     .trim();
 }
 
-/** Reads the plain cell with the number of a row, or the two with the ends of its range. `isPrefix`: they need no asterisk. */
+/**
+ * Reads the plain cell with the number of a row, or the two cells with the ends of its range. With `isPrefix`, they are
+ * prefixes even without an asterisk.
+ */
 export function readPatterns(cells: readonly string[], isPrefix: boolean): Patterns {
   if (cells.some(({ length }) => length > MAX_CELL_LENGTH))
     return { problem: `has more than ${MAX_CELL_LENGTH} characters` };

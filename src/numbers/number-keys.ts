@@ -1,6 +1,9 @@
 import { dialledNumber, MIN_PUBLIC_DIGITS } from '../common/phone-number.ts';
 
-/** What a pattern is compared by: two patterns with one key match the same calls. A public number is the same with and without `+`. */
+/**
+ * The key of a pattern in the index: two patterns with one key match the same calls. A public number has the same key
+ * with and without `+`.
+ */
 export function keyOf(pattern: string): string {
   const key = withPlus(pattern);
   const digits = key.length - (key.endsWith('*') ? 2 : 1);
@@ -12,7 +15,7 @@ export function dialledIn(user: string): string {
   return dialledNumber(user.split(';', 1)[0] ?? '');
 }
 
-/** The pattern that a spreadsheet makes of a national number; undefined for other numbers. */
+/** A national number without its leading zero, as a spreadsheet would have saved it; undefined for other numbers. */
 export function withoutLeadingZero(dialled: string): string | undefined {
   return /^0[1-9]/.test(dialled) && dialled.length > MIN_PUBLIC_DIGITS ? dialled.slice(1) : undefined;
 }
@@ -22,7 +25,10 @@ export function prefixLength(pattern: string): number {
   return withPlus(pattern).replace(/^\+|\*$|X/g, '').length;
 }
 
-/** The keys of the blocks and prefixes of a number, the longest first. `lengths` has the `prefixLength` of those in a table, in that order. */
+/**
+ * The keys of all blocks and prefixes that could match a number, the longest first. `lengths` has each `prefixLength`
+ * that occurs in the table, the longest first.
+ */
 export function prefixKeys(dialled: string, lengths: readonly number[], hasBlocks: boolean): string[] {
   const number = withPlus(dialled);
   const plus = number.startsWith('+') ? 1 : 0;

@@ -1,7 +1,10 @@
 import { isLongNumber } from '../common/phone-number.ts';
 import { plainCell } from './number-cell.ts';
 
-/** Two extensions or one number, a range, or what a spreadsheet has made of a number. */
+/**
+ * An entry that can be read in several ways: as two extensions or one number, as a range, or as a number that a
+ * spreadsheet has damaged.
+ */
 const AMBIGUOUS = /^[1-9]\d{1,4}[\s-]+\d{2,5}$|\d{7}\s?-\s?\+?\d{7}|^\d+\.0+$/;
 
 /** The parts of a cell between its commas, semicolons, bars and line breaks. */

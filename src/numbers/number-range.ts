@@ -1,16 +1,22 @@
+// Recognises ranges of numbers in a cell, and splits a range into blocks such as `12XX`. A dash may stand between the
+// ends of a range or inside one number, so heuristics decide, and doubtful cells count as ambiguous.
+
 import { MIN_PUBLIC_DIGITS, plainNumber } from '../common/phone-number.ts';
 
-/** The first number of a range, and its last one or the end of that, as they are written. */
+/** The first number of a range, and its last number or only the last digits of that, as they are written. */
 export type Ends = readonly [first: string, last: string];
 
 /** Signs and words that stand only between the ends of a range. */
 const THROUGH = /\.{2,3}|~|to|bis/i;
-/** `12345[00-99]`, `1234[5-7]XX` */
+/** A range in brackets, such as `12345[00-99]` or `1234[5-7]XX`. */
 const IN_BRACKETS = /^(.*)[[(](\d+) ?- ?(\d+)[\])](X*)$/i;
-/** With so many digits, a number needs no extension after a dash. */
+/** A number with this many digits is complete without an extension after a dash. */
 const WHOLE_DIGITS = 10;
 
-/** The ends of the range in a cell, whose dashes are ASCII; undefined if it has one number. A dash also separates the digits of those. */
+/**
+ * The ends of the range in a cell; undefined if the cell has a single number, which may contain dashes too. All dashes
+ * must be ASCII by now.
+ */
 export function rangeIn(cell: string, isPrefix: boolean): Ends | 'ambiguous' | undefined {
   const [, stem, low = '', high = '', any = ''] = IN_BRACKETS.exec(cell) ?? [];
   if (stem !== undefined) return [stem + low + '0'.repeat(any.length), stem + high + '9'.repeat(any.length)];
@@ -30,7 +36,10 @@ function rangeAtDash(cell: string, isPrefix: boolean): Ends | 'ambiguous' | unde
   return range ?? (last && mayBeRange(last, isPrefix) ? 'ambiguous' : undefined);
 }
 
-/** `low` has the digits of the first number that the last one would replace, and `group` is the length of its last group. */
+/**
+ * The digits of a possible range. `all` is the first number, `high` what follows the dash, and `low` the last digits of
+ * `all` that `high` would replace. `group` is the length of the first number's last group.
+ */
 function digitsOf([first, last]: Ends): { all: string; group: number; high: string; low: string } {
   const [all = '', high = ''] = [first, last].map((end) => plainNumber(end).replace('+', ''));
   return { all, group: first.trim().split(/\D/).at(-1)?.length ?? 0, high, low: all.slice(-high.length) };
@@ -45,7 +54,10 @@ function isRange(ends: Ends, isPrefix: boolean): boolean {
   return /0 .*9$/.test(`${low} ${high}`) && group + high.length >= WHOLE_DIGITS;
 }
 
-/** `123450-78` may be 29 numbers, or extension 78. Groups of about one length, as in `3456-7899`, are a number unless they are round. */
+/**
+ * Whether a cell that is not clearly a range might still be one: `123450-78` may be 29 numbers, or extension 78. Groups
+ * of about the same length, as in `3456-7899`, are one number unless they are round.
+ */
 function mayBeRange(ends: Ends, isPrefix: boolean): boolean {
   const digits = digitsOf(ends);
   const { all, high, low } = digits;
@@ -57,7 +69,10 @@ function mayBeRange(ends: Ends, isPrefix: boolean): boolean {
   return hasTail(digits, isPrefix);
 }
 
-/** Ends that are neither round nor near each other, as in `12345-678`, are a number with its extension. */
+/**
+ * Whether the digits after the dash may be the end of a range's last number. Ends that are neither round nor near each
+ * other, as in `12345-678`, are a number with its extension.
+ */
 function hasTail({ all, group, high, low }: ReturnType<typeof digitsOf>, isPrefix: boolean): boolean {
   if (group < MIN_PUBLIC_DIGITS && !isPrefix && !/0 |9$|1 \d*0$|^(\d)\d+ \1/.test(`${low} ${high}`))
     return false;
@@ -70,7 +85,7 @@ export function blocksOf([written, end]: Ends): string[] | undefined {
   const [first, tail] = [plainNumber(written), plainNumber(end)];
   const last = first.slice(0, -tail.length) + tail;
   const [, plus, low = '', high = ''] = /^(\+?)(\d+) \1(\d+)$/.exec(`${first} ${last}`) ?? [];
-  // In `12345-0 to 99`, the numbers have different lengths.
+  // A range such as `12345-0 to 99` is refused, since its numbers have different lengths.
   const extension = /-(\d+) *$/.exec(written)?.[1] ?? low;
   const isCut = tail.length > extension.length && tail.length < Math.min(low.length, MIN_PUBLIC_DIGITS);
   if (plus === undefined || low.length !== high.length || low > high || isCut) return undefined;

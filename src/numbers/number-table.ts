@@ -1,3 +1,5 @@
+// A number table in its binary form, which pods save and the operator sends, and the lookup of a number in it.
+
 import { fnv1a } from '../common/fnv.ts';
 import type { NumberLookup, NumberReading, NumberRow, RowOrder } from '../schema/routing/number-settings.ts';
 import { dialledIn, keyOf, prefixKeys, withoutLeadingZero } from './number-keys.ts';
@@ -5,14 +7,16 @@ import { chooseRows, type Choosing, type TermRow } from './row-choice.ts';
 import { CALLERS_BYTES, termsAt, TERMS_BYTES } from './row-terms.ts';
 
 /**
- * The first word of the bytes of a table. It changes with their layout, and with `keyOf`. The second format has blocks, and several rows
- * for a key, whose priorities end its bytes. A table without those keeps the first, which is the only one that 0.3 reads. The third
- * has the terms of each row before the priorities. The fourth, which 0.5 does not read, has the callers of each row before the terms.
+ * The format of a table, which is the first word of its bytes. A change of the layout, or of `keyOf`, needs a new one.
+ * - `plain` is the only format that release 0.3 reads.
+ * - `ranked` has blocks, and several rows for a key. The priorities of the rows come last.
+ * - `withTerms` has the terms of each row before the priorities.
+ * - `withCallers`, which release 0.5 does not read, has the callers of each row before the terms.
  */
 const FORMATS = { plain: 1, ranked: 2, withTerms: 3, withCallers: 4 } as const;
 /** The priority of a row that has none. */
 export const NO_PRIORITY = 0xffff_ffff;
-/** The format, and the length of the summary. */
+/** The preamble has two words: the format, and the length of the summary. */
 const PREAMBLE_BYTES = 8;
 /** For each row: the end of its pattern, its line, and the position of its target in the summary. */
 const WORDS_PER_ROW = 3;
@@ -23,12 +27,12 @@ const SLOTS_PER_ROW = 1.5;
 /** A target that a table names. */
 export interface TableTarget {
   readonly name: string;
-  /** The position of the first row that names it, and the number of all that do. */
+  /** The position of the first row that names the target. `rows` is the number of all rows that do. */
   readonly firstRow: number;
   rows: number;
 }
 
-/** The kinds that 0.4 knows. It fails on others, so those have a list of their own. */
+/** The kinds of oddities that release 0.4 knows. It fails on others, so those are stored in `laterOddities`. */
 export const FIRST_ODDITIES = ['column', 'national', 'priority', 'shortNumber', 'shortPrefix'] as const;
 type LaterOddity =
   | 'dates'
@@ -48,7 +52,10 @@ type LaterOddity =
   | 'unitColumn'
   | 'unread';
 
-/** What may not be meant in a table: the first row with it, and the number of all. `text` is that row's cell. */
+/**
+ * Something in a table that may not be read as its author means it, and gets a warning. It has the first row with it,
+ * that row's cell as `text`, and the number of all such `rows`.
+ */
 export interface Oddity {
   readonly kind: (typeof FIRST_ODDITIES)[number] | LaterOddity;
   readonly file: string;
@@ -59,29 +66,33 @@ export interface Oddity {
 
 /** What a table has besides its rows. */
 export interface TableSummary {
-  /** In the order of the rows. A deck has a target. */
+  /** The files, in the order of their rows. A rate deck has the `target` of all its rows. */
   readonly files: readonly {
     readonly name: string;
     readonly rows: number;
     readonly target?: string | undefined;
   }[];
   readonly targets: readonly TableTarget[];
-  /** As `prefixKeys` takes them. */
+  /** The lengths of the table's prefixes and blocks, the longest first, for `prefixKeys`. */
   readonly prefixLengths: readonly number[];
   readonly oddities?: readonly Oddity[] | undefined;
-  /** A reader skips the kinds that it does not know. */
+  /** The oddities that release 0.4 does not know. A reader skips unknown kinds in this list. */
   readonly laterOddities?: readonly Oddity[] | undefined;
-  /** Set if the rows have terms. */
+  /** How a lookup chooses among the rows; set only if the rows have terms. */
   readonly choosing?: (Choosing & { readonly rejects: boolean }) | undefined;
   /** The different lists of callers, if some row has one. */
   readonly callers?: readonly string[] | undefined;
-  /** A bit for each row, in base64: whether it is marked as new. It stands here so that 0.5 can read such a table. */
+  /**
+   * A bit for each row, in base64: whether it is marked as new. The bits are in the summary so that release 0.5 can
+   * still read the table.
+   */
   readonly newRows?: string | undefined;
 }
 
 /**
- * Numbers and prefixes with their targets. All is in one buffer outside the heap, so that the garbage collector has nothing to visit, and
- * a pod can use the bytes as they come from its disk or its operator: the preamble, the summary as JSON, the rows, the index, the patterns.
+ * Numbers and prefixes with their targets. Everything is in one buffer outside the heap, so that the garbage collector
+ * has nothing to visit, and a pod can use the bytes as they come from its disk or its operator. The buffer has the
+ * preamble, the summary as JSON, the rows, the index and the patterns.
  */
 export class NumberTable implements NumberLookup {
   readonly bytes: Buffer;
@@ -93,7 +104,7 @@ export class NumberTable implements NumberLookup {
   readonly #isRanked: boolean;
   readonly #summary: TableSummary;
   readonly #rows: Uint32Array;
-  /** The position of a row plus 1; 0 in a free slot. */
+  /** The slots of the hash index. Each has the position of a row plus 1, or 0 if it is free. */
   readonly #slots: Uint32Array;
   readonly #patterns: Buffer;
   readonly #newRows: Buffer;
@@ -123,12 +134,12 @@ export class NumberTable implements NumberLookup {
     return this.#summary.files;
   }
 
-  /** Undefined if the rows have no terms. */
+  /** The order in which rows are chosen; undefined if the rows have no terms. */
   get order(): RowOrder | undefined {
     return this.#summary.choosing?.order;
   }
 
-  /** A table whose rows are yet to be entered into the index. */
+  /** Builds a table with an empty index. Each row must then be added to the index with `enter`. */
   static of(
     summary: TableSummary,
     rows: Uint32Array,
@@ -156,7 +167,10 @@ export class NumberTable implements NumberLookup {
     return new NumberTable(bytes);
   }
 
-  /** Enters a row into the index, unless `conflict` finds one with the rows that have its key: that is returned. */
+  /**
+   * Adds a row to the index. If other rows have its key and `conflict` returns a problem for them, the row is left out
+   * and the problem is returned.
+   */
   enter(position: number, conflict: (others: readonly TermRow[]) => string | undefined): string | undefined {
     const others: NumberRow[] = [];
     const slot = this.#collect(keyOf(this.#patternAt(position)), others);
@@ -221,7 +235,7 @@ export class NumberTable implements NumberLookup {
       prefixKeys(number, this.#summary.prefixLengths, this.#isRanked);
     yield this.#withKey(keyOf(dialled), isInternational);
     const shortened = withoutLeadingZero(dialled);
-    // A row with `+` has the same key, but has lost nothing.
+    // Only rows without `+` count here. A row with `+` has the same key, but no spreadsheet has dropped a zero from it.
     if (shortened !== undefined)
       for (const key of [shortened, ...keysOf(shortened).filter((each) => each.endsWith('X'))])
         yield this.#withKey(key, false).filter(({ pattern }) => pattern === key);
@@ -265,7 +279,7 @@ function* without(matches: Iterable<TermRow[]>, excluded: RegExp | undefined): G
   }
 }
 
-/** Rows with the same priority keep their order. */
+/** The row with the best priority, with the others as `further`. Rows with the same priority keep their order. */
 function bestOf(rows: readonly NumberRow[]): NumberRow | undefined {
   if (rows.length < 2) return rows[0];
   const [best, ...others] = rows.toSorted((one, other) => (one.priority ?? 0) - (other.priority ?? 0));
@@ -276,7 +290,7 @@ function bytesOf({ buffer, byteLength, byteOffset }: Uint32Array): Uint8Array {
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
-/** One slot is always free, so that every search ends. */
+/** The size of the index. One slot always stays free, so that every search ends. */
 function slotsFor(rows: number): number {
   return Math.ceil(rows * SLOTS_PER_ROW) + 1;
 }

@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module';
 
-// libphonenumber-js has the facts about each country. Its parser is made for forms: it makes +49112 of 112, and finds numbers in names.
+// The numbering plans of countries, compiled from the metadata of libphonenumber-js. The library's parser is not used,
+// since it is made for web forms: it turns 112 into +49112, and finds numbers in names.
 
-/** The library writes 0 for what a country lacks. */
+/** A value in the library's metadata, which has 0 for what a country lacks. */
 type Maybe<T> = T | 0;
 type FormatFacts = [
   groups: string,
@@ -29,7 +30,7 @@ type CountryFacts = [
 
 interface Metadata {
   readonly countries: Readonly<Record<string, CountryFacts>>;
-  /** The first country of a code has the formats for all. */
+  /** The countries of each calling code. The first of them has the formats for all. */
   readonly country_calling_codes: Readonly<Record<string, string[]>>;
 }
 
@@ -44,10 +45,10 @@ interface Format {
 /** How numbers are dialled in a country. */
 export interface NumberingPlan {
   readonly code: string;
-  /** The prefixes that lead abroad, and the usual one; `+` where callers have to choose a carrier. */
+  /** The international prefixes. `exit` is the usual one, or `+` where callers have to choose a carrier. */
   readonly exits: RegExp;
   readonly exit: string;
-  /** The prefixes of national numbers, and the usual one; '' for none. */
+  /** The trunk prefixes of national numbers. `trunk` is the usual one, or '' if there is none. */
   readonly trunks: RegExp;
   readonly trunk: string;
   /** The replacement for `trunks` if its last group has matched. */
@@ -55,17 +56,20 @@ export interface NumberingPlan {
   /** What may follow the country code. */
   readonly numbers: RegExp;
   readonly formats: readonly Format[];
-  /** In a small country, a public number may be as short as a local one or an extension is elsewhere. */
+  /**
+   * Whether it is a small country, where a public number may be as short as a local number or an extension is
+   * elsewhere.
+   */
   readonly isSmall: boolean;
 }
 
-/** No number of a small country has more digits. */
+/** A country counts as small if none of its numbers has more digits than this. */
 const MAX_SMALL_DIGITS = 9;
 
 const plans = new Map<string, NumberingPlan>();
 let metadata: Metadata | undefined;
 
-/** Undefined for an unknown country. The first call loads the facts. */
+/** The numbering plan of a country; undefined for an unknown one. The first call loads the metadata. */
 export function planOf(country: string): NumberingPlan | undefined {
   if (plans.has(country)) return plans.get(country);
   const { countries, country_calling_codes: byCode } = loadedMetadata();

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** A pod serves its calls after each slice of work on a table, in ms. */
+/** The longest slice of work on a table, in ms. A pod serves its calls between two slices. */
 const SLICE_MS = 5;
 
 /** Divides long work into slices. */

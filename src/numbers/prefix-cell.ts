@@ -1,7 +1,7 @@
 import { listSignOf } from './code-lists.ts';
 import { isDamaged, plainCell, readPatterns, type Patterns } from './number-cell.ts';
 
-/** More than fit into a row one by one. Only ranges and wildcards come near it. */
+/** The most prefixes in one cell. That is more than fit into a row one by one; only ranges and wildcards come near it. */
 const MAX_LISTED = 20_000;
 /** `1XXX555`: an exchange in every area. */
 const INNER_WILDCARDS = /^(\+?\d{1,15})(X{1,3})(\d{1,15})$/i;
@@ -9,7 +9,10 @@ const INNER_WILDCARDS = /^(\+?\d{1,15})(X{1,3})(\d{1,15})$/i;
 /** The prefixes in a plain cell. With `isList`, it has several, and their separator leaves no doubt. */
 export type Prefixes = Patterns & { isList?: true };
 
-/** Reads a cell in a column of prefixes. Line breaks separate prefixes only with `takesLines`, since 0.4 has skipped such rows. */
+/**
+ * Reads a cell in a column of prefixes. Line breaks separate prefixes only with `takesLines`, since release 0.4 skipped
+ * such rows.
+ */
 export function readPrefixes(cell: string, takesLines: boolean): Prefixes {
   const one = readPrefix(cell);
   const isList = 'problem' in one && /[,;|]/.test(cell) && !isDamaged(cell);
@@ -19,7 +22,8 @@ export function readPrefixes(cell: string, takesLines: boolean): Prefixes {
     .map(plainCell)
     .filter((item) => item !== '');
   const list = items.length === 0 ? one : readList(items);
-  // 0.5 has loaded such a cell as an ambiguous list.
+  // A cell that is no valid list but reads as one prefix is not refused, since release 0.5 loaded it as an ambiguous
+  // list.
   return 'problem' in list && !('problem' in one) ? one : list;
 }
 
@@ -39,7 +43,10 @@ function readList(items: readonly string[]): Prefixes {
   return { patterns: [...new Set(patterns)], isList: true };
 }
 
-/** In `9370, 71, 72`, the later entries lack the country code, and would take the calls to another country. */
+/**
+ * Whether an entry of a list seems to leave out the beginning of the first entry. In `9370, 71, 72`, the later entries
+ * lack the country code, and would take the calls to another country.
+ */
 function isShortened(pattern = '', first = ''): boolean {
   const [digits, whole] = [pattern.replace('*', ''), first.replace(/^\+|^00|\*/g, '')];
   if (/^(?:\+|00)/.test(digits) || digits.length >= whole.length || whole.length <= 3) return false;

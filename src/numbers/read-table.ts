@@ -1,3 +1,7 @@
+// Builds a number table from CSV files. The files may be read several times: once more if a late row shows how dates or
+// digits are written, and with the rules of an earlier release if that release accepted a table which today's rules
+// would refuse or change.
+
 import type { TablePart, RowOrder } from '../schema/routing/number-settings.ts';
 import { readRows, type RowSink } from './csv-rows.ts';
 import type { ReadColumn } from './file-columns.ts';
@@ -14,7 +18,10 @@ import { digestOf, type TableVersion } from './table-version.ts';
 const MAX_ROWS_PER_NUMBER = 16;
 /** With terms, each target may have rows for several periods. */
 const MAX_ROWS_WITH_TERMS = 64;
-/** What the shortest rows take while they are read, and what the most and longest ones take. */
+/**
+ * Estimates of the memory that rows take while they are read: for each byte of a file with the shortest rows, and in
+ * total for the most and longest rows.
+ */
 const MEMORY_PER_FILE_BYTE = 9;
 const MAX_ROWS_BYTES = 78 * 1024 * 1024;
 /** This many rows are entered into the index at a time. */
@@ -36,7 +43,7 @@ type KnownFile = TableFile & { readonly habits: FileHabits };
 /** One reading of some files. */
 interface Attempt extends Omit<ReadTable, 'digest'> {
   readonly reader: RowReader;
-  /** Whether 0.3 would have looked for another header in some file. */
+  /** Whether release 0.3 would have read other columns in some file. */
   readonly hasOtherColumns: boolean;
 }
 
@@ -58,7 +65,10 @@ export async function readTable(given: readonly TableFile[], order?: RowOrder): 
   return finished(attempt);
 }
 
-/** Undefined if the table may be refused only for lists that 0.5 skipped. */
+/**
+ * Reads the files, with line breaks in a cell as separators of a list. Undefined if the table then has problems that
+ * may come only from such lists, which release 0.5 skipped.
+ */
 async function withLineLists(
   files: readonly KnownFile[],
   order: RowOrder | undefined,
@@ -67,7 +77,10 @@ async function withLineLists(
   return attempt.reader.hasLineLists && !attempt.problems.isEmpty ? undefined : attempt;
 }
 
-/** Undefined if the files have to be read again. Its memory is then free for that. */
+/**
+ * Reads the files for the first time. Undefined if their habits call for a second reading, so that the memory of the
+ * first is free for it.
+ */
 async function firstReading(
   files: readonly KnownFile[],
   order: RowOrder | undefined,
@@ -80,13 +93,19 @@ async function finished({ columns, problems, table }: Attempt): Promise<ReadTabl
   return { table, digest: await digestOf(table.bytes), problems, columns };
 }
 
-/** The readings to try for a table that 0.4 has refused, and 0.3 may have accepted: none of its numbers may be lost. */
+/**
+ * The readings with the rules of release 0.3 to try next. That release may have accepted a table that 0.4 refused, and
+ * none of its numbers may be lost.
+ */
 function formerReadings({ hasOtherColumns, problems, reader }: Attempt): NonNullable<Reading['former']>[] {
   if (!problems.isEmpty) return reader.hasFormerRanges || hasOtherColumns ? ['only'] : [];
   return reader.hasFormerRanges && reader.hasFormerNumbers ? ['also', 'only'] : [];
 }
 
-/** `refused` is the row at which today's reading has failed. */
+/**
+ * Reads the files once, by the rules of `reading`. `refused` is the row at which the current rules have failed, if this
+ * is a fallback.
+ */
 async function readAs(files: readonly KnownFile[], reading: Reading, refused?: Place): Promise<Attempt> {
   const problems = new TableProblems();
   const reader = new RowReader(reading);
@@ -136,7 +155,7 @@ async function index(table: NumberTable, problems: TableProblems): Promise<void>
   }
 }
 
-/** Why a row cannot stand beside the earlier ones for its number. */
+/** Why a row conflicts with the earlier rows for the same number; undefined if it does not. */
 function conflictOf(row: TermRow, others: readonly TermRow[]): string | undefined {
   const most = row.terms ? MAX_ROWS_WITH_TERMS : MAX_ROWS_PER_NUMBER;
   if (others.length >= most) return `${row.pattern} has more than ${most} rows`;
@@ -153,7 +172,10 @@ function conflictOf(row: TermRow, others: readonly TermRow[]): string | undefine
   return `${row.pattern} is a duplicate of ${where}${spelling}${advice}`;
 }
 
-/** Of two rates or states, the less favourable counts. No such rule chooses between two weights or statuses. */
+/**
+ * Whether two rows of one target contradict each other by their weight or reject status. Different rates or states are
+ * no conflict, since the less favourable one counts.
+ */
 function contradict(one: RowTerms, other: RowTerms): boolean {
   const areRivals =
     one.from === other.from && one.callers === other.callers && Math.min(one.until, other.until) > 0;

@@ -1,3 +1,6 @@
+// Chooses the rows for a call in a table with terms: which row of each target is in force, and in which order the
+// targets are tried.
+
 import { groupBy } from '../common/group-by.ts';
 import { sortedBy } from '../common/order.ts';
 import { orderForCall } from '../common/rendezvous.ts';
@@ -6,12 +9,12 @@ import type { NumberReading, NumberRow, RowOrder } from '../schema/routing/numbe
 import { closenessOf } from './row-callers.ts';
 import { PLAIN_TERMS, type RowTerms } from './row-terms.ts';
 
-/** A row of a table. It has terms if the table obeys them. */
+/** A row of a table. It has terms if the table uses them. */
 export interface TermRow extends NumberRow {
   readonly terms?: RowTerms;
 }
 
-/** A call tries no more targets. */
+/** The most targets that one call tries. */
 const MAX_TARGETS = 16;
 
 /** How a table chooses among its rows. */
@@ -22,9 +25,12 @@ export interface Choosing {
 }
 
 /**
- * The best row with the further ones, among those of each match, the longest first. Of each target, the longest row in force counts, even if
- * it is blocked. It loses its rate if a longer prefix has rows, but none in force: the rate for fixed lines says nothing about mobiles.
- * A row that rejects, in whatever state 0.5 has saved it, ends the search, so that only longer ones are exceptions to it.
+ * Chooses the best row for a call, with the rows to try next as `further`. `matches` has the rows of each matching
+ * pattern, the longest pattern first.
+ * For each target, the longest row in force counts, even if it is blocked. That row loses its rate if a longer prefix
+ * has rows, but none in force: the rate for fixed lines says nothing about mobiles.
+ * A row that rejects ends the search, whatever state release 0.5 has saved with it, so that only longer rows are
+ * exceptions to it.
  */
 export function chooseRows(
   matches: Iterable<readonly TermRow[]>,
@@ -60,7 +66,10 @@ class Offers {
     this.#minute = minute;
   }
 
-  /** Takes rows of a target that match equally well, and worse than those before them. */
+  /**
+   * Considers the rows of a target that match equally well. Better matches must be passed first, since the first row in
+   * force wins.
+   */
   consider(target: string, rows: readonly TermRow[]): void {
     if (this.#byTarget.has(target)) return;
     const row = currentOf(rows, this.#minute);
@@ -74,7 +83,7 @@ class Offers {
   }
 }
 
-/** The rows for a caller in groups, from those with the longest prefix of the caller to those for everyone. */
+/** Groups the rows that take a caller, from those with the longest prefix of the caller to those for everyone. */
 function byCloseness(rows: readonly TermRow[], callerOf: () => string): (readonly TermRow[])[] {
   if (rows.every((row) => termsOf(row).callers === '')) return [rows];
   const caller = callerOf();
@@ -88,7 +97,10 @@ export function termsOf({ terms = PLAIN_TERMS }: TermRow): RowTerms {
   return terms;
 }
 
-/** Of the rows of one pattern and target, the one that has begun last replaces the others. Of several such rows, the least favourable counts. */
+/**
+ * The row in force among the rows of one pattern and target: the one that began last. If several began together, the
+ * least favourable counts.
+ */
 export function currentOf(rows: readonly TermRow[], minute: number): TermRow | undefined {
   const valid = rows.filter((row) => termsOf(row).from <= minute && minute < termsOf(row).until);
   if (valid.length < 2) return valid[0];
@@ -98,7 +110,10 @@ export function currentOf(rows: readonly TermRow[], minute: number): TermRow | u
   })[0];
 }
 
-/** For rows of which none is in force: whether their prefix has an unknown rate. A prefix that is yet to be new, or was removed, needs none. */
+/**
+ * Whether the rate of a prefix is unknown, given that none of its rows is in force. A prefix needs no rate if it was
+ * removed, or is marked as new and has yet to begin.
+ */
 export function lacksRate(rows: readonly TermRow[], minute: number): boolean {
   const periods = sortedBy(rows.map(termsOf), ({ from }) => [from]);
   const last = periods.findLast(({ from }) => from <= minute);

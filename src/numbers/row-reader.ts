@@ -10,9 +10,9 @@ import { readPrefixes } from './prefix-cell.ts';
 /** What has to be known about a whole table to read its rows. */
 export interface Reading {
   readonly order?: RowOrder | undefined;
-  /** 0.3 had no ranges, and read such a row as one number. That reading can count beside today's, or in its place. */
+  /** Also, or only, reads ranges as release 0.3 did. That release had no ranges, and read such a cell as one number. */
   readonly former?: 'also' | 'only';
-  /** Skips short lists on several lines with a warning, as 0.5 did. */
+  /** Skips short lists on several lines with a warning, as release 0.5 did. */
   readonly skipsLineLists?: true;
 }
 
@@ -28,12 +28,12 @@ export class RowReader {
     this.#reading = reading;
   }
 
-  /** Whether a range has been one number in 0.3. */
+  /** Whether a cell that is read as a range was one number in release 0.3. */
   get hasFormerRanges(): boolean {
     return this.#seen.has('formerRange');
   }
 
-  /** Whether a row could be read only as in 0.3. */
+  /** Whether some row was read as one number only by the rules of release 0.3. */
   get hasFormerNumbers(): boolean {
     return this.#seen.has('formerNumber');
   }
@@ -92,7 +92,10 @@ export class RowReader {
     return { ...read, patterns, oddity: 'formerRange' };
   }
 
-  /** A table with a range or block that 0.3 refused is none of its tables. */
+  /**
+   * When a table is read only as in release 0.3, refuses ranges and blocks. That release refused them too, so it cannot
+   * have accepted this table.
+   */
   #unlessOnlyFormer(read: Patterns): Patterns {
     if (this.#reading.former !== 'only' || 'problem' in read) return read;
     return 'rangeStart' in read || read.patterns[0]?.endsWith('X') === true

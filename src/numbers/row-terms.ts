@@ -1,20 +1,23 @@
 import { MINUTE_MS } from '../common/time-units.ts';
 
-/** `blocked`: its target gets no call with this prefix. `removed`: the prefix has left the deck, so that a shorter one counts. */
+/**
+ * The states of a row. `blocked`: its target gets no call with this prefix. `removed`: the prefix has left the deck, so
+ * that a shorter one counts.
+ */
 export const STATES = ['open', 'blocked', 'removed'] as const;
 
-/** When and how a row applies. */
+/** The terms of a row: when, for whom and at what rate it applies. */
 export interface RowTerms {
-  /** Infinity for none. */
+  /** The price of a minute; Infinity if there is none. */
   readonly rate: number;
-  /** In minutes since 1970: from the first on, and before the second. */
+  /** The row is valid from `from` until just before `until`, both in minutes since 1970. */
   readonly from: number;
   readonly until: number;
   readonly weight: number;
   readonly state: (typeof STATES)[number];
   /** The status with which it refuses calls; 0 for none. */
   readonly reject: number;
-  /** Before its first day, a shorter prefix has the right rate. */
+  /** Whether the prefix is marked as new. Before its first day, the rate of a shorter prefix then applies. */
   readonly isNew: boolean;
   /** The callers that it is for, as `readCallers` gives them. */
   readonly callers: string;
@@ -37,7 +40,7 @@ export const PLAIN_TERMS: RowTerms = {
 
 /** The size of the terms of a row in a table. */
 export const TERMS_BYTES = 20;
-/** The size of the position of its callers in the summary. */
+/** The size of a row's index into the lists of callers in the summary. */
 export const CALLERS_BYTES = 2;
 
 export function minuteOf(ms: number): number {
@@ -56,7 +59,7 @@ export function writeTerms(
   bytes.writeUInt16LE(reject * STATES.length + STATES.indexOf(state), at + 18);
 }
 
-/** A table keeps `isNew` and `callers` apart from the other terms. */
+/** Decodes the terms of a row. `isNew` and `callers` are passed in, since a table stores them elsewhere. */
 export function termsAt(bytes: Buffer, at: number, isNew: boolean, callers: string): RowTerms {
   const outcome = bytes.readUInt16LE(at + 18);
   return {

@@ -6,7 +6,7 @@ export type CellState = RowTerms['state'] | 'new' | 'unknown';
 const YES = /^(?:yes|y|true|t|on|1(?:[.,]0+)?|x|ja|wahr)$/i;
 const NO = /^(?:no|n|false|f|off|0(?:[.,]0+)?|nein|falsch)$/i;
 
-/** As in "Code blocked" and "Rate increase". */
+/** Words that are dropped from a state, as in "Code blocked" and "Rate increase". */
 const SUBJECT = /\b(?:code|prefix|destination|route|rate|price)\b/g;
 const WORDS: readonly (readonly [CellState, RegExp])[] = [
   ['blocked', /^(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt)$/],
@@ -21,7 +21,7 @@ const WORDS: readonly (readonly [CellState, RegExp])[] = [
 const MAY_BLOCK =
   /\b(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt|deleted|removed|discontinued|(?:un|not )(?:available|supported|offered)|do not)\b/i;
 
-/** Undefined if a plain cell says neither yes nor no. */
+/** Reads a plain cell as yes or no; undefined if it says neither. */
 export function readFlag(cell: string): boolean | undefined {
   if (YES.test(cell)) return true;
   return NO.test(cell) ? false : undefined;
@@ -30,13 +30,13 @@ export function readFlag(cell: string): boolean | undefined {
 /** Reads a plain cell that is meant to have a state. */
 export function readState(cell: string): CellState {
   const text = cell.toLowerCase().replaceAll('_', ' ');
-  // A new rate is for a prefix that has had another rate.
+  // "New rate" does not mark a new prefix: the prefix has had another rate before.
   if (/^new (?:rate|price)$/.test(text)) return 'open';
   const word = text.replace(SUBJECT, '').replace(/[\s.=-]/g, '');
   return WORDS.find(([, words]) => words.test(word))?.[0] ?? 'unknown';
 }
 
-/** Reads free text, which raises a doubt only if it speaks of a block. */
+/** Reads the state in a comment. Text that is not understood counts as open, unless it speaks of a block. */
 export function readComment(cell: string): CellState {
   const state = readState(cell);
   return state === 'unknown' && !mayBlock(cell) ? 'open' : state;
@@ -47,14 +47,17 @@ export function mayBlock(cell: string): boolean {
   return MAY_BLOCK.test(cell);
 }
 
-/** Reads a cell of yes or no, of which `blocking` blocks the row. */
+/** Reads a cell with yes or no as a state. `blocking` is the answer that blocks the row. */
 export function readSwitch(cell: string, blocking: boolean): CellState {
   const flag = readFlag(cell);
   if (flag === undefined) return readState(cell);
   return flag === blocking ? 'blocked' : 'open';
 }
 
-/** Reads a cell of a column with this name. Some columns with such a name have a state of the US, or the amount of a change. */
+/**
+ * Reads a cell in a column of states that is called `name`. Some columns with such a name have a US state or the amount
+ * of a change instead, which count as open.
+ */
 export function readStatus(cell: string, name: string): CellState {
   if (name === 'state' && /^(?!NO)[A-Z]{2}$/.test(cell)) return 'open';
   if (/change|date/.test(name) && (/^\P{L}*$/u.test(cell) || readFlag(cell) !== undefined)) return 'open';

@@ -10,7 +10,7 @@ import { checkTransports } from '../schema/routing/transport-checks.ts';
 import type { NumberTable } from './number-table.ts';
 import { quoted, TableProblems } from './table-problems.ts';
 
-/** Among more targets, the search for a similar name would hold up calls. */
+/** With more targets than this, no "did you mean" is offered, since the search would hold up calls. */
 const MAX_SUGGESTED = 256;
 
 /** A config or a spec whose routes may have tables. */
@@ -27,7 +27,10 @@ export function tablesIn({ routes }: Pick<TableRouting, 'routes'>): Map<string, 
   return new Map(routes.flatMap(({ numbers }) => (numbers ? [[sourceOf(numbers), numbers]] : [])));
 }
 
-/** The problems of a table, and after them one for each of its targets that `to` of its routes could not name. */
+/**
+ * The problems of a table, followed by one for each of its targets that does not exist, or that its routes cannot send
+ * to.
+ */
 export function checkTable(
   source: string,
   { problems: earlier, table }: { readonly table: NumberTable; readonly problems?: TableProblems },
@@ -45,7 +48,10 @@ export function checkTable(
   return problems;
 }
 
-/** Problems of a table as those of a document, at the first route that names it. `root` is the path of what has the routes. */
+/**
+ * Turns the problems of a table into problems of a config or spec, at the first route that names the table. `root` is
+ * the path of the object with the routes.
+ */
 export function atRoutes(
   source: string,
   messages: readonly string[],
@@ -64,7 +70,10 @@ function unknown(name: string, names: readonly string[]): string {
   return `there is no target ${quoted(name)}${near === undefined ? '' : `; did you mean ${near}?`}`;
 }
 
-/** Why targets of a table cannot be called, by their names. The checks of a config see one route for each. */
+/**
+ * Why targets of a table cannot be called, by their names. It runs the checks of a config on a made-up route for each
+ * target.
+ */
 function conflictsOf(
   source: string,
   table: NumberTable,

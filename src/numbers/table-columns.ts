@@ -1,11 +1,12 @@
 import type { ColumnRole } from '../schema/routing/column-settings.ts';
 import { plainName } from './csv-file.ts';
 
-// The names of columns are compared without their separators. Of several that a list has, the earlier one counts.
+// Recognises the columns of a number table by their names, which are compared without separators. If a header has
+// several names from one of these lists, the name that is earlier in the list counts.
 
-/** The rows of these are prefixes, with or without an asterisk. */
+/** The names of columns whose cells are prefixes, with or without an asterisk. */
 const PREFIX = ['prefix', 'prefixes', 'dialprefix', 'dialcode', 'dialcodes', 'dialingcode', 'code', 'codes'];
-/** Further names, which count only in the deck of one target. */
+/** Further names for a column of prefixes, which count only in the rate deck of one target. */
 const DECK_PREFIX = [
   'diallingcode',
   'dialingcodes',
@@ -21,12 +22,18 @@ const FIRST = ['first', 'firstnumber', 'rangestart', 'numberfrom', 'start', 'fro
 const LAST = ['last', 'lastnumber', 'rangeend', 'numberto', 'end', 'to'];
 const TARGET = ['target', 'gateway', 'trunk', 'carrier', 'provider', 'vendor', 'route'];
 const PRIORITY = ['priority', 'prio', 'rank'];
-/** Beside `destination`, these count only if that column has no prefixes, since 0.5 did not know them. */
+/**
+ * Names for a column of prefixes that release 0.5 did not know. So beside a column `destination`, they count only if
+ * that column has no prefixes.
+ */
 export const DESTINATION_PREFIXES = ['destinationprefixes', 'destinationprefix'];
-/** Prefixes, unless another column has the numbers: beside a prefix, a destination is the name of a country. */
+/**
+ * Names for a column of prefixes that count only if no other column has the numbers: beside a prefix, a destination is
+ * the name of a country.
+ */
 const DESTINATION = ['destination', ...DESTINATION_PREFIXES];
 
-/** Further columns that someone may expect to change where a call goes. */
+/** The names of further columns that a user may expect to change where a call goes. */
 const MEANT =
   /^(?:overflow|fallback|failover|backup|alternat|second|target|(?:gateway|trunk|carrier|route)\d|prio|pri\w*ty|pref|order$|groupid|origination|weight|strip|(?:country|area|city)code|enabled|disabled|active$|blocked)/;
 
@@ -41,9 +48,9 @@ export interface Columns {
   readonly target: number;
   readonly priority: number;
   readonly hasPrefixes: boolean;
-  /** Whether it has the names `number` and `target` themselves. */
+  /** Whether the columns are called `number` and `target`, rather than by other known names. */
   readonly isExact: boolean;
-  /** Whether it has them without any separators, as 0.3 needs them. */
+  /** Whether they are called exactly that, without any separators, as release 0.3 requires. */
   readonly isFormer: boolean;
   /** The positions of the columns that look as if they changed where a call goes. */
   readonly meant: readonly number[];
@@ -58,7 +65,10 @@ function numberNames(isOfOneTarget: boolean, hasLast: boolean): string[] {
   ];
 }
 
-/** The columns that the plain cells of a row name, in lower case; undefined unless it is a header. The deck of one target needs none for it. */
+/**
+ * Finds the columns in a row of plain cells in lower case; undefined unless the row is a header. The deck of one target
+ * needs no column for the target.
+ */
 export function columnsIn(
   cells: readonly string[],
   isOfOneTarget: boolean,
@@ -104,7 +114,7 @@ function find(names: readonly string[], wanted: readonly string[]): number {
   return names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
 }
 
-/** The same for the only columns that 0.3 knew. */
+/** Finds only the columns `number` and `target`, as release 0.3 did; undefined unless the row has both. */
 export function formerColumnsIn(cells: readonly string[]): Columns | undefined {
   return columnsIn(
     cells.map((cell) => (cell === 'number' || cell === 'target' ? cell : '')),

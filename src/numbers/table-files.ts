@@ -48,7 +48,10 @@ export async function filesOf(
   return files;
 }
 
-/** The files in a ConfigMap, each named `ConfigMap/key`. A text in its place says why it cannot be read. */
+/**
+ * The files in a ConfigMap, each named `ConfigMap/key`. If `configMap` is a text, it says why the ConfigMap cannot be
+ * read.
+ */
 export function filesIn(part: TablePart, configMap: FileMap | string): TableFile[] {
   const { name } = part;
   if (typeof configMap === 'string') return [{ name: `ConfigMap ${name}`, problem: configMap }];

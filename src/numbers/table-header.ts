@@ -10,7 +10,7 @@ import { termPositions } from './term-positions.ts';
 /** What the config says about a file. */
 export interface FileSettings extends Omit<TablePart, 'name'> {
   readonly order: RowOrder | undefined;
-  /** Whether only a header counts that 0.3 has read. */
+  /** Whether only a header that release 0.3 would have read is accepted. */
   readonly needsFormerHeader: boolean;
 }
 
@@ -78,12 +78,18 @@ function headerIn(cells: readonly string[], settings: FileSettings): Header | un
   return { ...found, named, skipped, freeNames, isMissing };
 }
 
-/** The title of a deck may have a word such as "prefix". */
+/**
+ * Whether a row lacks the column of rates that the header of a rate deck needs. This tells the header from a title with
+ * a word such as "prefix".
+ */
 function lacksRates(names: readonly string[], named: NamedColumns, { order, target }: FileSettings): boolean {
   return target !== undefined && order === 'Rate' && termPositions(names, named).rate.length === 0;
 }
 
-/** A damaged number counts as a row, so that it is reported instead of being skipped as a title. */
+/**
+ * Tells whether a row is a header, a row of data or a title. One with a damaged number counts as data, so that it is
+ * reported instead of being skipped as a title.
+ */
 function kindOf(cells: readonly string[], named: NamedColumns): 'header' | 'row' | 'title' {
   const positions = Object.values(named);
   const number = cells[named.prefix ?? named.number ?? -1] ?? '';

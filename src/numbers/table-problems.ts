@@ -2,7 +2,7 @@ import { printable } from '../common/printable.ts';
 
 /** Problems beyond this number are only counted. */
 const MAX_NAMED = 10;
-/** With this many, the rest of a table is not read. */
+/** After this many problems, the rest of a table is not read. */
 const MAX_COUNTED = 1_000;
 const MAX_QUOTED_LENGTH = 40;
 
@@ -39,7 +39,7 @@ export class TableProblems {
     return this.#count >= MAX_COUNTED;
   }
 
-  /** One for each problem, such as `numbers.csv:7: the row has no target`. */
+  /** One line for each problem, such as `numbers.csv:7: the row has no target`. */
   get lines(): string[] {
     const more = this.#count - this.#named.length;
     return more === 0
@@ -47,7 +47,7 @@ export class TableProblems {
       : [...this.#named, `and ${this.hasEnough ? 'at least ' : ''}${more} more problems`];
   }
 
-  /** All in one line; undefined if there are none. */
+  /** All problems in one line; undefined if there are none. */
   get text(): string | undefined {
     return this.isEmpty ? undefined : this.lines.join('; ');
   }

@@ -11,15 +11,18 @@ import { oddityOf } from './table-warnings.ts';
 
 const MAX_NUMBERS = 500_000;
 const MAX_TARGETS = 4096;
-/** A spreadsheet may add decimal places. */
+/** A priority: a whole number, to which a spreadsheet may have added decimal places. */
 const PRIORITY = /^\d{1,9}(?:[.,]00?)?$/;
-/** The blocks of ranges may be so many more than the bytes of their files would allow as rows. */
+/**
+ * How many more rows a table may have than its files could hold as lines. It limits the blocks into which ranges
+ * expand.
+ */
 const SPARE_BLOCKS = 50_000;
 const MIN_ROW_BYTES = 4;
-/** Longer than the name of any target. */
+/** Names of targets are cut to this length, which is longer than any valid name. */
 const MAX_NAME_LENGTH = 64;
 
-/** Such a row takes no calls, but keeps a shorter prefix from pricing them. */
+/** The terms of a row that takes no calls, but keeps the rate of a shorter prefix from applying to them. */
 const NEVER_IN_FORCE: RowTerms = { ...PLAIN_TERMS, until: 0 };
 const MAX_DOUBTS = 50_000;
 
@@ -49,7 +52,7 @@ export class Rows {
     this.#maxRows = SPARE_BLOCKS + fileBytes / MIN_ROW_BYTES;
   }
 
-  /** Returns why the row cannot be used. */
+  /** Adds a row with its patterns. Returns the problem if the row cannot be used. */
   add(row: Row, read: RowPatterns, file: string): string | undefined {
     const { line, numbers, terms } = row;
     const [number = ''] = numbers;
@@ -62,7 +65,10 @@ export class Rows {
     return undefined;
   }
 
-  /** These rows take no calls, so a table loads even if there is no room for them. */
+  /**
+   * Adds the patterns that an ambiguous list may mean, as rows that are never in force. They take no calls, so the
+   * table loads even if there is no room for them.
+   */
   #addDoubts(patterns: readonly string[], row: Row, file: string): void {
     for (const pattern of patterns) {
       const key = `${pattern} ${row.target.slice(0, MAX_NAME_LENGTH)}`;
@@ -128,11 +134,11 @@ export class Rows {
     });
   }
 
-  /** Returns the position of the target; undefined if there are too many. */
+  /** Counts a row for a target, and returns the target's position; undefined if there are too many targets. */
   #countTarget(name: string): number | undefined {
     const position = this.#targets.size;
     if (!this.#targets.has(name) && position < MAX_TARGETS) {
-      // A slice would keep its whole cell in memory.
+      // The name is copied, since V8 would keep the whole cell in memory for a slice of it.
       const copy = structuredClone(name);
       this.#targets.set(copy, { name: copy, firstRow: this.#count, rows: 0, position });
     }

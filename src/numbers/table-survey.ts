@@ -16,7 +16,10 @@ export interface FileSurvey {
   example?: TermRow;
 }
 
-/** What a table does at one time. The table itself has nothing that depends on the time, so that its digest stays the same. */
+/**
+ * Which rows of a table are in force at one time. This is kept outside the table, so that its digest does not depend on
+ * the time.
+ */
 export interface TableSurvey {
   readonly files: readonly FileSurvey[];
   readonly oddities: readonly Oddity[];
@@ -49,7 +52,7 @@ export async function surveyOf(table: NumberTable, nowMs: number): Promise<Table
   };
 }
 
-/** Judges rows beside the others for the same prefix, target and callers. */
+/** Decides whether each row is in force, by comparing it with the other rows for the same prefix, target and callers. */
 class Surveyor {
   readonly oddities = new Oddities();
   /** The targets that some row gives calls. */
@@ -95,7 +98,10 @@ class Surveyor {
   }
 }
 
-/** A carrier may have several files, such as one for the next month, so it is judged as a whole. */
+/**
+ * A warning for each target that has no open row in force. A carrier may have several files, such as one for the next
+ * month, so all of them are judged together.
+ */
 function idleDecks(table: NumberTable, served: ReadonlySet<string>): string[] {
   const decks = new Map<string, string>();
   if (table.order === 'Rate')

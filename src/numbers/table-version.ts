@@ -10,7 +10,7 @@ export interface TableVersion {
   readonly digest: string;
 }
 
-/** The hash is computed on another thread. */
+/** The digest of a table's bytes. The hash is computed on another thread. */
 export async function digestOf(bytes: Uint8Array): Promise<string> {
   const hash = await subtle.digest('SHA-256', bytes);
   return Buffer.from(hash).toString('hex').slice(0, DIGEST_LENGTH);

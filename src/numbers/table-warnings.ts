@@ -12,7 +12,9 @@ interface Use {
   readonly hasDialing: boolean;
 }
 
-/** What follows the cell in a warning, and for which routes it holds. */
+/**
+ * For each kind of oddity: the words that follow the cell in its warning, and the routes to which the warning applies.
+ */
 const WARNINGS: Readonly<Record<Oddity['kind'], readonly [string, (use: Use) => boolean]>> = {
   american: [
     'and all other rows look like area codes and exchanges of North America, but are read as beginning with a country code: set countryCode of the deck to 1, or begin them with +',

@@ -14,11 +14,11 @@ import type { Term, TermPositions } from './term-positions.ts';
 /** The status of a row whose `reject` names none. */
 const FORBIDDEN = 403;
 
-/** Longer cells have no date or amount. */
+/** Cells are cut to this length, since no date or amount is longer. */
 const MAX_CELL_LENGTH = 64;
 const MAX_KNOWN_CALLERS = 64;
 
-/** Is told of a cell that is not understood. */
+/** Reports a cell that is not understood. */
 export type NoteCell = (kind: Oddity['kind'], cell: string) => void;
 
 /** The header of a file, and how its table is read. */
@@ -26,11 +26,11 @@ interface TermFile {
   readonly names: readonly string[];
   readonly order: RowOrder;
   readonly habits: FileHabits;
-  /** The config names the column of the rates, which then count whatever the unit in its header. */
+  /** Whether the config names the column of the rates. They then count whatever unit its header has. */
   readonly isRateNamed: boolean;
 }
 
-/** A cell cannot be read. */
+/** Thrown for a cell that cannot be read. */
 class CellError extends Error {}
 
 /** Reads the cells that say when and how a row applies. A row with a doubtful cell has no rate, so it is never the cheapest. */
@@ -41,11 +41,11 @@ export class TermColumns {
   /** Whether some row has had an amount as its rate. */
   hasAmounts = false;
   readonly #file: TermFile;
-  /** A deck repeats a few long lists. */
+  /** A cache of parsed lists of callers. A deck repeats a few long lists in many rows. */
   readonly #callers = new BoundedMap<string, string | undefined>({ count: MAX_KNOWN_CALLERS });
 
   constructor(positions: TermPositions, file: TermFile) {
-    // Several rates are a problem where they would decide. Elsewhere none of them is read.
+    // Several columns of rates are a problem if the rate decides the order. Otherwise none of them is read.
     const decides = file.order === 'Rate' && positions.reject.length === 0;
     this.positions = positions.rate.length > 1 && !decides ? { ...positions, rate: [] } : positions;
     this.#file = file;
@@ -121,7 +121,7 @@ export class TermColumns {
     if (cell !== '') note('stillRejects', cell);
   }
 
-  /** What the cells of a row say, each with a cell that says it. */
+  /** The states that the cells of a row name, each with a cell that names it. */
   #statesIn(cells: readonly string[]): Map<CellState, string> {
     const states = new Map<CellState, string>();
     const take = (term: Term, read: (cell: string, name: string) => CellState): void => {

@@ -1,6 +1,6 @@
 import type { NamedColumns } from './table-columns.ts';
 
-/** The names of the columns, without separators and without what stands in brackets. */
+/** The names of the columns for each term, without separators and without what stands in brackets. */
 const NAMES = {
   firstDay:
     /^(?:date)?(?:effective(?:from|start)?|eff|valid(?:ity)?(?:from|since|start)|start|begin|from|first(?=da)|activation|since|g[uü]e?ltigab)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
