@@ -86,6 +86,7 @@ function protectsUnready(world: PlacementView): boolean {
  * as it turns unready. That is so if the pod is needed, or if it waits for the drain of its node.
  * The protection also blocks the eviction of the unready pods on drained nodes (`inTheWay`) until the operator deletes
  * them. If one of those is still reachable, both reasons must hold, and there must be room for their successors.
+ * If none of them is reachable, only the wait for the drain counts.
  */
 function needsProtection(pod: PodView, inTheWay: readonly PodView[], world: PlacementView): boolean {
   const isWaiting = world.waits.get(pod.name)?.departure === 'nodeDrain';

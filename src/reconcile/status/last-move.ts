@@ -8,7 +8,7 @@ import type { ShardView } from '../views/shard-view.ts';
 import { knownMembers } from '../sites/site-reports.ts';
 import type { World } from '../views/world.ts';
 
-/** Part of the message of the mesh for an owner whose process restarted in the same pod (src/mesh/protocol/evidence.ts). */
+/** Words in the mesh's reason for a takeover that show that the owner's process has restarted in the same pod. */
 const RESTARTED = 'has restarted';
 
 /** The last change of owner: a new record if the owner has reported a takeover, otherwise the previous one with current counts. */
