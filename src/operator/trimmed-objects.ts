@@ -37,13 +37,13 @@ export function trimLease({ apiVersion, kind, metadata, spec }: KubeLease): Kube
   return { apiVersion, kind, metadata: identityOf(metadata), spec: only(spec, ['renewTime']) };
 }
 
-/** Keeps the ports and the selector of a target's Service, and who may use it. */
+/** Keeps the cluster IP, the ports and the selector of a target's Service, and who may use it. */
 export function trimService({ apiVersion, kind, metadata, spec }: Service): Service {
   return {
     apiVersion,
     kind,
     metadata: withAnnotation(metadata, ANNOTATIONS.allowFrom.key),
-    spec: only(spec, ['type', 'externalName', 'ports', 'selector']),
+    spec: only(spec, ['type', 'clusterIP', 'externalName', 'ports', 'selector']),
   };
 }
 

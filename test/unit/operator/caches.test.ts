@@ -206,6 +206,30 @@ describe('the caches of the operator', () => {
     await until(() => isAllowed() === false, LIMIT_MS, 'the namespace is no longer allowed');
   });
 
+  test.each([
+    ['None', true],
+    ['10.96.0.9', undefined],
+  ])(
+    'know whether the Service of a target with the cluster IP %s is headless',
+    async (clusterIP, isHeadless) => {
+      const api = await kubernetes();
+      const metadata = { name: 'agents', namespace: NAMESPACE };
+      const spec = { clusterIP, ports: [{ name: 'sip', protocol: 'UDP', port: 5060 }] };
+      await api.create(SERVICES, { apiVersion: 'v1', kind: 'Service', metadata, spec });
+      await api.patch(SIP_CLUSTERS, { namespace: NAMESPACE, name: 'edge' }, [
+        {
+          op: 'add',
+          path: '/spec/targets/-',
+          value: { name: 'agents', service: { name: 'agents', port: 'sip' } },
+        },
+      ]);
+      const caches = open(api);
+      const objects = () => caches.objectsOf(KEY)?.serviceOf?.(`${NAMESPACE}/agents`);
+      await until(() => objects()?.service !== undefined, LIMIT_MS, 'the Service is known');
+      expect(observeService(objects()).isHeadless).toBe(isHeadless);
+    },
+  );
+
   test.each([{ app: 'relay' }, {}])(
     'know the cordoned and deleted pods behind a Service with the selector %j',
     async (selector) => {
