@@ -3646,7 +3646,7 @@ spec:
                       maximum: 86400
                       x-kubernetes-preserve-unknown-fields: true
                 cdr:
-                  description: "The receiver of CDRs: `postgres` or `http`. A CDR has replicas until the receiver has confirmed it (docs/reference/cdr-delivery.md)."
+                  description: "The receiver of CDRs: `postgres` or `http`. A CDR has replicas until the receiver has confirmed it (docs/configure/cdrs.md#delivery-to-a-receiver)."
                   nullable: true
                   type: object
                   properties:

@@ -8,7 +8,7 @@ import { setupIn, type Setup } from '../src/cli/init/setup.ts';
 const USUAL = { machines: '10.0.0.11,10.0.0.12,10.0.0.13', trunk: '198.51.100.9', servers: '10.0.0.21' };
 
 /** What `rehome init` makes of these options. */
-function setupOf(options: Record<string, string>): Setup {
+export function setupOf(options: Record<string, string>): Setup {
   const words = Object.entries({ ...USUAL, ...options }).map(([name, value]) => `--${name}=${value}`);
   return setupIn(new CommandLine(COMMANDS.init, words));
 }
@@ -18,7 +18,7 @@ export function configsOfInit(options: Record<string, string> = {}) {
   return [...configsOf(setupOf(options)).values()].map((text) => parse(text));
 }
 
-/** Follows "Using a recipe" in docs/start/static-mode.md. */
+/** Follows "Using a recipe" in docs/start/install-linux.md. */
 export function withRecipe(config, { listeners = [], routes = [], targets = [], ...sections }) {
   const { advertise, bind, proxyProtocol } = config.listeners.find(({ name }) => name === 'outside');
   return {

@@ -1,5 +1,5 @@
-# What docs/configure/recipes/accounts.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/phones.md#accounts-registration-and-authentication adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - name: customers
     port: 5080

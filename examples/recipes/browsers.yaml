@@ -1,5 +1,5 @@
-# What docs/configure/recipes/browsers.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/phones.md#calls-from-browsers adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - name: browsers
     transports: [WSS]

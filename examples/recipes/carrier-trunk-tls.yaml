@@ -1,5 +1,5 @@
-# What docs/configure/recipes/carrier-trunk.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/trunks.md#a-carrier-trunk-with-registration adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - { name: outside, transports: [TLS], port: 5061, sources: [sip.carrier.example] }
 targets:

@@ -1,5 +1,5 @@
-# What docs/configure/recipes/least-cost-routing.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/least-cost-routing.md adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - { name: outside, sources: [192.0.2.3, 192.0.2.4, 192.0.2.5] } # lets these carriers call too
   - { name: inside, dialing: { country: DE, areaCode: '30' } }

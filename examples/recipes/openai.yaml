@@ -1,5 +1,5 @@
-# What docs/configure/recipes/openai.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/trunks.md#openai-realtime-sip adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - { name: secure, port: 5061, transports: [TLS], endpoints: { media: SRTP } }
 routes:

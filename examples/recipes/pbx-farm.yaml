@@ -1,5 +1,5 @@
-# What docs/configure/recipes/pbx-farm.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/pbxs-and-voice-agents.md#several-pbxs-behind-one-trunk adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - { name: inside, endpoints: { reach: Source } } # for a PBX that puts its public address into Contact
 targets:

@@ -1,5 +1,5 @@
-# What docs/configure/recipes/phones-behind-nat.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/phones.md#phones-behind-nat-with-your-registrar adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - { name: phones, transports: [UDP, TCP], port: 5080, sources: [any], trusted: false }
   # The registrar needs a contact on the listener inside, which --floating and --balancer write.

@@ -1,5 +1,5 @@
-# What docs/configure/recipes/rolling-servers.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/pbxs-and-voice-agents.md#rolling-updates-of-servers adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   # This lets everyone call the servers. Leave it out if only your carrier calls.
   - { name: outside, sources: [any], trusted: false }

@@ -1,5 +1,5 @@
-# What docs/configure/recipes/telnyx.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/trunks.md#telnyx adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 listeners:
   - { name: outside, sources: [192.76.120.10, 64.16.250.10] }
   - { name: inside, dialing: { country: US } }

@@ -1,5 +1,5 @@
-# What docs/configure/recipes/voice-agents.md adds to the config files of "rehome init".
-# docs/start/static-mode.md#using-a-recipe says how to add it.
+# What docs/configure/pbxs-and-voice-agents.md#voice-agents adds to the config files of "rehome init".
+# docs/start/install-linux.md#using-a-recipe says how to add it.
 targets:
   - name: servers # has the addresses of --servers
     balance: LeastCalls

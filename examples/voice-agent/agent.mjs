@@ -1,4 +1,4 @@
-// A voice agent whose calls go on at another one when it dies or drains (docs/configure/recipes/voice-agents.md).
+// A voice agent whose calls go on at another one when it dies or drains (docs/configure/pbxs-and-voice-agents.md#voice-agents).
 // Start it with: node agent.mjs [ADDRESS [FOLDER]]
 // Agents keep their conversations in a shared FOLDER, or else in the keys that they give Rehome. Each step of a conversation is a tone,
 // and lasts STEP_SECONDS. With CALL=URI, the agent places a call when it starts. With DESK=URI, it hands each call there after the last step.

@@ -36,7 +36,7 @@ spec:
   targets: []
 
 autoscaling:
-  # -- Create a HorizontalPodAutoscaler, and leave the number of pods to it. See docs/operate/autoscaling.md.
+  # -- Create a HorizontalPodAutoscaler, and leave the number of pods to it. See docs/operate/kubernetes.md#autoscaling.
   enabled: false
   # -- Least number of pods. Three keep a quorum when one is lost.
   minReplicas: 3

@@ -1,5 +1,6 @@
 import { REFUSAL_RULES } from '../../src/proxy/base/refusal-rules.ts';
 import { CDR_CAUSES, cdrSchema, type Cdr } from '../../src/schema/reports/cdr.ts';
+import { readFile } from '../repository.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 
@@ -72,32 +73,10 @@ const EXAMPLE: Cdr = {
   suspect: '',
 };
 
-const INTRO = `# Call detail records
+const PART = /(<!-- (\w+): made by npm run generate -->\n)[\s\S]*?(<!-- end of \2 -->)/g;
 
-A pod writes one call detail record (CDR) for each call, and for each INVITE that it refuses, when the call is over. The record is a line of JSON on standard output. No log level suppresses it, and only CDRs have the
-field \`cdr\`. [Operations](../operate/operations.md#call-detail-records) explains how to collect them. This one is wrapped for reading:
-`;
-
-const FIELDS = `
-## Fields
-
-Every record has all fields of the release that wrote it. Texts of endpoints are cut off after 256 bytes, and control characters in them are escaped.
-A longer address loses the end of its display name first, so that it keeps its number.
-`;
-
-const CAUSES = `
-## Causes
-`;
-
-const RULES = `
-## Rules
-
-Traces use the same names, also for requests other than INVITE.
-`;
-
-/** Returns the reference of CDRs, generated from their schema. */
+/** Returns the page on CDRs, with the parts that are generated from their schema. */
 export function cdrPage(): string {
-  const example = `\n\`\`\`json\n${JSON.stringify(EXAMPLE, undefined, 2)}\n\`\`\`\n`;
   const fields = (cdrSchema.members ?? []).map(({ key, field: { doc, schema } }) => [
     `\`${key}\``,
     typeText(schema.json),
@@ -105,14 +84,14 @@ export function cdrPage(): string {
   ]);
   const causes = Object.entries(CDR_CAUSES).map(([cause, meaning]) => [`\`${cause}\``, meaning]);
   const rules = Object.entries(REFUSAL_RULES).map(([rule, meaning]) => [`\`${rule}\``, meaning]);
-  return [
-    INTRO,
-    example,
-    FIELDS,
-    `\n${markdownTable(['field', 'type', 'meaning'], fields)}`,
-    CAUSES,
-    `\n${markdownTable(['cause', 'meaning'], causes)}`,
-    RULES,
-    `\n${markdownTable(['rule', 'the request is refused because'], rules)}`,
-  ].join('');
+  const parts: Record<string, string> = {
+    fields: markdownTable(['field', 'type', 'meaning'], fields),
+    example: `\`\`\`json\n${JSON.stringify(EXAMPLE, undefined, 2)}\n\`\`\`\n`,
+    causes: markdownTable(['cause', 'meaning'], causes),
+    rules: markdownTable(['rule', 'the request is refused because'], rules),
+  };
+  return readFile('docs/configure/cdrs.md').replace(
+    PART,
+    (_all, begin: string, name: string, end: string) => `${begin}\n${parts[name]}\n${end}`,
+  );
 }

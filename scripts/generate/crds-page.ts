@@ -1,91 +1,127 @@
+import type { Field } from '../../src/schema/base/schema.ts';
+import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
 import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
 } from '../../src/schema/resources/crd.ts';
-import { boundsText, type StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
+import { dialogShardSchema } from '../../src/schema/resources/dialog-shard.ts';
+import type { StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
+import { replacementNote } from '../../src/schema/status/replacement-note.ts';
+import { withAdvice } from './leave-alone.ts';
 import { markdownTable } from './markdown.ts';
-import { isFirstOfKind, withRewriteOnce } from './rewrite-rows.ts';
+import { isFirstOfKind } from './rewrite-rows.ts';
+import {
+  defaultText,
+  entriesText,
+  fieldsByPath,
+  fieldTables,
+  FILE_FIELDS,
+  NAMES_IN_SPEC,
+  SPEC_FIELDS,
+  type FieldsByPath,
+} from './setting-fields.ts';
 import { typeText } from './type-text.ts';
 
-const INTRO = `# Resources
+const INTRO = `# Fields that only Kubernetes has
 
-The fields of all kinds in the API group \`sip.rehome.dev/v1alpha1\`. The [examples](../../examples) have complete objects.
+The kinds in the API group \`sip.rehome.dev/v1alpha1\` are [SipCluster](#sipcluster) and [DialogShard](#dialogshard). This page also lists the [annotations](#annotations) and [labels](#labels) of the operator.
+The [examples](../../examples) have complete objects.
+
+Most fields of a SipCluster, such as those of listeners, routes and targets, are the same as in a config file. [Settings](settings.md) has those fields, and explains the
+[columns and marks of the tables](settings.md#how-to-read-the-tables) and the [spellings of values](settings.md#spellings). To apply a change, see [changing a cluster](../operate/kubernetes.md#changing-a-cluster).
 
 If a spec is invalid, the condition \`Accepted\` of the SipCluster, or the Event \`ShardRejected\` of the DialogShard, lists all problems. [Errors](errors.md) explains their codes.
-[Reasons](reasons.md) explains conditions, Events and annotations.
-
-- Durations, SIP addresses and words such as \`UDP\` have the same [spellings](settings.md#spellings) as in a config file. The operator, not the API server, checks the
-  range of a duration with a unit, and reports an empty section such as \`probe:\`.
-- For kubectl and Helm, write lists as lists, numbers and \`true\` without quotes, and text that looks like a number, such as \`'+49'\`, in quotes. \`rehome plan\` and
-  \`rehome local\` accept the other forms, too.
-- In the column "default", \`–\` marks an optional field without a default.
-- Running pods take a change within seconds, unless the field, or one that contains it, says that it **replaces the pods**. See [changing a cluster](../operate/operations.md#changing-a-cluster).
-- Only the operator writes \`status\`.
+Only the operator writes \`status\`. [Problems and alerts](problems.md) explains conditions and Events.
 `;
 
-/** Returns the reference of both kinds, generated from their CustomResourceDefinitions. */
-export function crdsPage(): string {
-  return [INTRO, ...[sipClusterDefinition, dialogShardDefinition].map(kindSection)].join('\n');
+type Keys = Readonly<Record<string, Record<'key' | 'on' | 'by' | 'value' | 'meaning', string>>>;
+
+/** A message of the API server, and the field that it is about. */
+interface Rule {
+  path: string;
+  message: string;
 }
 
-function kindSection({ spec }: CustomResourceDefinition): string {
-  const { names, versions } = spec;
-  const schema = versions[0]?.schema.openAPIV3Schema;
-  const { spec: fields, status } = schema?.properties ?? {};
-  if (schema === undefined || fields === undefined || status === undefined)
-    throw new Error(`${names.kind} has no spec or no status`);
-  const short = names.shortNames.map((name) => `\`${name}\``).join(', ');
+/** Returns the reference of both kinds, without the fields that docs/reference/settings.md has. */
+export function crdsPage(): string {
+  const renamed = Object.values(NAMES_IN_SPEC);
+  const own = [...SPEC_FIELDS].filter(
+    ([path]) => !FILE_FIELDS.has(path) && !renamed.includes(path) && !isAsInService(path),
+  );
   return [
-    `## ${names.kind}\n\nShort name: ${short}.\n\n### ${names.kind}: spec\n`,
-    ...specSections(withRewriteOnce(rowsUnder(fields, 'spec'))),
-    `### ${names.kind}: status\n`,
-    markdownTable(['field', 'type', 'meaning'], rowsUnder(status, 'status').map(withoutDefault)),
-    `### ${names.kind}: rules\n`,
-    markdownTable(
-      ['field', 'message of the API server if it is violated'],
-      rulesUnder(schema).filter(isFirstOfKind),
-    ),
+    INTRO,
+    kindSection(sipClusterDefinition, new Map(own)),
+    kindSection(dialogShardDefinition, fieldsByPath(dialogShardSchema.members)),
+    keySection('Annotations', 'annotation', ANNOTATIONS),
+    keySection('Labels', 'label', LABELS),
   ].join('\n');
 }
 
-/** Returns one table of the simple fields, and a section for each field that has fields of its own. */
-function specSections(rows: readonly (readonly string[])[]): string[] {
-  const head = ['field', 'type', 'default', 'meaning'];
-  const groups = [...Map.groupBy(rows, ([path = '']) => /spec\.\w+/.exec(path)?.[0] ?? '')];
-  const simple = groups.flatMap(([, group]) => (group.length === 1 ? group : []));
-  const sections = groups.flatMap(([key, group]) =>
-    group.length > 1 ? `#### ${key}\n\n${markdownTable(head, group)}` : [],
-  );
-  return [markdownTable(head, simple), ...sections];
+function isAsInService(path: string): boolean {
+  return path.startsWith('services[].') && SPEC_FIELDS.has(path.replace('services[]', 'service'));
 }
 
-function withoutDefault([field = '', type = '', , doc = '']: readonly string[]): string[] {
-  return [field, type, doc];
+function kindSection({ spec }: CustomResourceDefinition, fields: FieldsByPath): string {
+  const { names, versions } = spec;
+  const schema = versions[0]?.schema.openAPIV3Schema;
+  const status = schema?.properties?.['status'];
+  if (schema === undefined || status === undefined) throw new Error(`${names.kind} has no status`);
+  const short = names.shortNames.map((name) => `\`${name}\``).join(', ');
+  const rows = new Map([...fields].map(([path, field]) => [path, specRow(path, field)]));
+  return [
+    `## ${names.kind}\n\nShort name: ${short}.\n\n### ${names.kind}: spec\n`,
+    ...fieldTables(['field', 'type', 'default', 'meaning'], rows, specHeading),
+    `### ${names.kind}: status\n`,
+    markdownTable(['field', 'type', 'meaning'], statusRows(status, 'status')),
+    `### ${names.kind}: rules\n\nThe API server checks the type of each field, and these rules.\n`,
+    rulesTable(schema),
+  ].join('\n');
 }
 
-function rowsUnder(schema: StructuralSchema, path: string): string[][] {
-  const { properties = {}, required = [] } = schema;
+function specHeading(section: string): string {
+  const isShared = FILE_FIELDS.has(section) || FILE_FIELDS.has(`${section}[]`);
+  const others = `\n\nThe other fields are [those of a config file](settings.md#${section.toLowerCase()}).`;
+  // The spec has the settings of `drain` elsewhere.
+  return `#### spec.${section}${isShared && section !== 'drain' ? others : ''}`;
+}
+
+function specRow(path: string, field: Field): string[] {
+  const type = [typeText(field.schema.json), entriesText(field) ?? []].flat().join(', ');
+  const reference = path === 'services[]' ? ' Each also has the fields of `service`, except `enabled`.' : '';
+  const change = replacementNote(field).replace('replaces the pods', '**$&**');
+  return [`\`spec.${path}\``, type, defaultText(field), withAdvice(path, field.doc + reference + change)];
+}
+
+/** docs/operate/upgrading.md has the deprecated fields. */
+function statusRows({ properties = {} }: StructuralSchema, path: string): string[][] {
   return Object.entries(properties).flatMap(([key, field]) => {
+    const { description = '' } = field;
+    if (description.startsWith('Deprecated:')) return [];
     const inner = field.items?.properties === undefined ? field : field.items;
     const at = `${path}.${key}${inner === field ? '' : '[]'}`;
-    const row = [
-      `\`${at}\``,
-      typeText(field),
-      defaultText(field, required.includes(key)),
-      // The table has separate columns for bounds and defaults.
-      (field.description ?? '').replace(boundsText(field), '').replace('replaces the pods', '**$&**'),
-    ];
-    return [row, ...rowsUnder(inner, at)];
+    return [[`\`${at}\``, typeText(field), description], ...statusRows(inner, at)];
   });
 }
 
-/** Returns all CEL rules in a schema. */
-function rulesUnder(schema: StructuralSchema, path = ''): string[][] {
-  const here = (schema['x-kubernetes-validations'] ?? []).map(({ message, fieldPath = '' }) => [
-    `\`${path === '' ? fieldPath.slice(1) : `${path}${fieldPath}`}\``,
+/** Has one row for each message. The words that a field may have are left out, since its type lists them. */
+function rulesTable(schema: StructuralSchema): string {
+  const rules = rulesUnder(schema).filter(
+    ({ message, path }) => isFirstOfKind(path) && !message.startsWith('must be one of '),
+  );
+  const rows = [...Map.groupBy(rules, ({ message }) => message)].map(([message, same]) => [
+    same.map(({ path }) => `\`${path}\``).join(', '),
     message,
   ]);
+  return markdownTable(['fields', 'message of the API server if the rule is violated'], rows);
+}
+
+/** Returns all CEL rules in a schema. */
+function rulesUnder(schema: StructuralSchema, path = ''): Rule[] {
+  const here = (schema['x-kubernetes-validations'] ?? []).map(({ message, fieldPath = '' }) => ({
+    path: path === '' ? fieldPath.slice(1) : `${path}${fieldPath}`,
+    message,
+  }));
   const entries = schema.items === undefined ? [] : rulesUnder(schema.items, `${path}[]`);
   const fields = Object.entries(schema.properties ?? {}).flatMap(([key, field]) =>
     rulesUnder(field, path === '' ? key : `${path}.${key}`),
@@ -93,7 +129,9 @@ function rulesUnder(schema: StructuralSchema, path = ''): string[][] {
   return [...here, ...entries, ...fields];
 }
 
-function defaultText(field: StructuralSchema, required: boolean): string {
-  if (field.default !== undefined) return `\`${JSON.stringify(field.default)}\``;
-  return required ? 'required' : '–';
+function keySection(heading: string, what: string, keys: Keys): string {
+  const rows = Object.values(keys).map(({ key, on, by, value, meaning }) => {
+    return [`\`${key}\``, on, by === 'you' ? 'you' : 'the operator', value, meaning];
+  });
+  return `## ${heading}\n\n${markdownTable([what, 'on', 'set by', 'value', 'meaning'], rows)}`;
 }

@@ -44,7 +44,7 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
     beyond: 'Further ones are not reported.',
   },
   {
-    what: 'a config file that a running pod [reloads](../operate/operations.md#changing-the-config)',
+    what: 'a config file that a running pod [reloads](../operate/changes.md#changing-the-config)',
     constant: ['cli/config-file/reread-config.ts', 'MAX_RELOAD_BYTES'],
     unit: 'bytes',
     beyond: 'The file is refused until the next start.',

@@ -144,7 +144,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     {
       what: 'characters of a cell with a number',
       constant: ['numbers/number-cell.ts', 'MAX_CELL_LENGTH'],
-      beyond: 'The table is refused, with [one exception](earlier-releases.md#tables-of-03).',
+      beyond: 'The table is refused, with [one exception](../operate/upgrading.md#tables-of-03).',
     },
     {
       what: 'problems of a table',
@@ -254,7 +254,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The registrar gets each refresh.',
     },
     {
-      what: 'all requests that a pod holds during a takeover; less if it is [short of memory](../operate/operations.md#memory)',
+      what: 'all requests that a pod holds during a takeover; less if it is [short of memory](../operate/monitoring.md#memory)',
       constant: ['proxy/b2bua/dispatch/pending-request.ts', 'MAX_PENDING_BYTES'],
       unit: 'bytes',
       beyond: 'Further requests are not held.',
@@ -327,7 +327,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   'The mesh': MESH_LIMITS,
   'Files, HTTP and the operator': [
     {
-      what: 'cordons and moves that pods [without an operator](../start/static-mode.md#cordons-and-moves) remember',
+      what: 'cordons and moves that pods [without an operator](../operate/linux.md#cordons-and-moves) remember',
       constant: ['proxy/failover/handover/orders.ts', 'MAX_ORDERS'],
       beyond: 'The oldest are forgotten, first those that were withdrawn.',
     },

@@ -6,17 +6,17 @@ import { BALANCER_FILES } from './balancer-files.ts';
 import { CHART_FILES } from './chart-files.ts';
 import { cdrPage } from './cdr-page.ts';
 import { CRD_FILES } from './crd-files.ts';
-import { diagnosesPage } from './diagnoses-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { crdsPage } from './crds-page.ts';
 import { errorsPage } from './errors-page.ts';
-import { promiseLimitsPage } from './harm-tables.ts';
+import { HARM_PAGES } from './harm-tables.ts';
 import { limitsPage } from './limits-page.ts';
 import { MANIFEST_FILES } from './manifest.ts';
 import { metricsPage } from './metrics-page.ts';
-import { reasonsPage } from './reasons-page.ts';
+import { problemsPage } from './problems-page.ts';
 import { RECIPE_PAGES } from './recipe-pages.ts';
 import { settingsPage } from './settings-page.ts';
+import { troubleshootingPage } from './troubleshooting-page.ts';
 
 /** Functions that return the current content of each generated file, by path. */
 export const GENERATED: Readonly<Record<string, () => string | Promise<string>>> = {
@@ -27,14 +27,14 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
   'docs/reference/settings.md': settingsPage,
   'docs/reference/crds.md': crdsPage,
   'docs/reference/commands.md': commandsPage,
-  'docs/reference/cdr.md': cdrPage,
-  'docs/reference/diagnoses.md': diagnosesPage,
+  'docs/configure/cdrs.md': cdrPage,
   'docs/reference/errors.md': errorsPage,
   ...CRD_FILES,
-  'docs/reference/reasons.md': reasonsPage,
+  'docs/reference/problems.md': problemsPage,
+  'docs/operate/troubleshooting.md': troubleshootingPage,
   'docs/reference/metrics.md': metricsPage,
   'docs/reference/limits.md': limitsPage,
-  'docs/reference/promise-limits.md': promiseLimitsPage,
+  ...HARM_PAGES,
   ...RECIPE_PAGES,
   ...BALANCER_FILES,
   ...CHART_FILES,

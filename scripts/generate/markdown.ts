@@ -12,12 +12,3 @@ export function firstCells(markdown: string, heading: string): string[] {
   if (rows.length === 0) throw new Error(`no table under ${heading}`);
   return rows.map((row) => row.slice(3, -3));
 }
-
-/** Returns the headings one level below a heading, in order. Throws Error if there are none. */
-export function headingsUnder(markdown: string, heading: string): string[] {
-  const [, marks = '', section = ''] = new RegExp(`\n(#+) ${heading}\n([^]*)`).exec(markdown) ?? [];
-  const [own = ''] = section.split(new RegExp(`\n#{1,${String(marks.length)}} `), 1);
-  const found = [...own.matchAll(new RegExp(`^${marks}# (.+)$`, 'gm'))].map(([, title = '']) => title);
-  if (found.length === 0) throw new Error(`no headings under ${heading}`);
-  return found;
-}

@@ -13,7 +13,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
     beyond: 'Further ones are ignored.',
   },
   {
-    what: '[guests](../internals/protocol.md#guests) of a pod',
+    what: 'guests of a pod: peers with a valid key that were given up, or are not announced yet',
     constant: ['mesh/protocol/core.ts', 'MAX_GUESTS'],
     beyond: 'Their streams are closed.',
   },
@@ -28,7 +28,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
     beyond: 'Further shards wait.',
   },
   {
-    what: 'ends of calls that a pod [keeps for a silent site](../internals/protocol.md#during-a-partition-the-majority), in two hours',
+    what: 'ends of calls that a pod keeps for a silent site, in two hours',
     constant: ['proxy/calls/record-ends.ts', 'MAX_PROLONGED_ENDS'],
     beyond: 'Further ends are forgotten after ten minutes, so a longer partition can bring their calls back.',
   },
@@ -55,7 +55,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
     beyond: 'They are forgotten, and the call file is written anew when the disk works.',
   },
   {
-    what: 'disk space that the [call file](../operate/operations.md#when-all-pods-restart) leaves free, or a quarter of a small disk',
+    what: 'disk space that the [call file](../operate/changes.md#when-all-pods-restart) leaves free, or a quarter of a small disk',
     constant: ['mesh/node/call-file.ts', 'RESERVE_BYTES'],
     unit: 'bytes',
     beyond:

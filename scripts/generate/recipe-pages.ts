@@ -1,14 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { ROOT, readFile } from '../repository.ts';
 
-const FOLDER = 'docs/configure/recipes';
 const CONFIG = /(<!-- config of (\S+): made by npm run generate -->\n)[\s\S]*?(<!-- end of config -->)/g;
 
-/** Functions that return each recipe that shows a config file of examples/recipes, by path. */
+/** Functions that return each page that shows a config file of examples/recipes, by path. */
 export const RECIPE_PAGES: Readonly<Record<string, () => string>> = Object.fromEntries(
-  readdirSync(ROOT + FOLDER)
-    .map((name) => `${FOLDER}/${name}`)
-    .filter((page) => readFile(page).search(CONFIG) >= 0)
+  readdirSync(`${ROOT}docs`, { encoding: 'utf8', recursive: true })
+    .map((name) => `docs/${name}`)
+    .filter((page) => page.endsWith('.md') && readFile(page).search(CONFIG) >= 0)
     .map((page) => [page, () => withConfigs(readFile(page))]),
 );
 

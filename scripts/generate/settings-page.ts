@@ -1,19 +1,39 @@
-import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
-import type { ObjectMember } from '../../src/schema/base/schema.ts';
-import { markdownTable } from './markdown.ts';
-import { withRewriteOnce } from './rewrite-rows.ts';
+import type { Field } from '../../src/schema/base/schema.ts';
+import { replacementNote } from '../../src/schema/status/replacement-note.ts';
+import { withAdvice } from './leave-alone.ts';
+import { isFirstOfKind, referenceOf } from './rewrite-rows.ts';
+import {
+  defaultText,
+  entriesText,
+  fieldTables,
+  FILE_FIELDS,
+  NAMES_IN_SPEC,
+  sectionOf,
+  SPEC_FIELDS,
+} from './setting-fields.ts';
 import { typeText } from './type-text.ts';
 
 const INTRO = `# Settings
 
-The settings in the config file of \`rehome proxy --config FILE\`, in YAML or JSON. Unknown settings are errors. \`--check\` reports all problems of a file with their lines. There is also
+The settings in the config file of \`rehome proxy --config FILE\`, in YAML or JSON, and in the \`spec\` of a SipCluster. A SipCluster also has [fields that only Kubernetes has](crds.md).
+
+Unknown settings are errors. \`--check\` reports all problems of a file with their lines. There is also
 a [JSON Schema](proxy-config.schema.json) of the usual spelling. [Errors](errors.md) explains the codes of problems, and [examples](../../examples) has complete files.
+
+## How to read the tables
+
+- In the column "type", "at most" gives the most entries of a list or map. A config or spec with more is rejected. The other lists and maps have no such limit.
+- In the column "default", \`–\` marks an optional setting without a default.
+- The column "in a SipCluster" says "yes" if the spec has the setting under the same name. Otherwise it gives the name in the spec, or the field that takes its place, or says "no".
+- In a config file, a reload applies a change, unless the setting, or one that contains it, says that it **needs a restart**.
+- In a SipCluster, running pods take a change within seconds, unless the setting, or one that contains it, says that it **replaces the pods**.
+- **Leave it alone** marks a setting that nearly every cluster should leave out. Change it only if this manual or \`rehome status\` advises that for your case.
+
+## Paths and variables in a config file
 
 - Relative paths are relative to the working directory of the process. A key file that is not there is sought beside the config file.
 - \`$(NAME)\` in a string is replaced by an environment variable: \`POD_NAME\`, \`POD_UID\`, \`POD_IP\`, \`HOST_IP\`, \`NODE_NAME\`, \`ZONE\`, \`PORT_OFFSET\`, or any that starts
   with \`ADVERTISE_\`. Write \`$$(NAME)\` to keep the text.
-- A reload applies a change, unless the setting, or one that contains it, says that it **needs a restart**.
-- In the column "default", \`–\` marks an optional setting without a default.
 
 ## Spellings
 
@@ -30,38 +50,104 @@ A file may be UTF-8 or UTF-16, with any line ends, anchors and merge keys (\`<<\
 | \`true\` or \`false\` | Also \`yes\`, \`no\`, \`on\` and \`off\`, with or without quotes. |
 | empty | The setting counts as left out. A section that turns something on, such as \`probe:\`, must not be empty: write \`probe: {}\` for its defaults. |
 
+A SipCluster has the same spellings of durations, SIP addresses and words such as \`UDP\`. The operator, not the API server, checks the
+range of a duration with a unit, and reports an empty section such as \`probe:\`.
+For kubectl and Helm, write lists as lists, numbers and \`true\` without quotes, and text that looks like a number, such as \`'+49'\`, in quotes. \`rehome plan\` and
+\`rehome local\` accept the other forms, too.
+
 ## All settings
 `;
 
-/** Returns the reference of all settings, generated from the schema. */
+/** The field of a spec that takes the place of a setting, but works in another way. It has its own row in docs/reference/crds.md. */
+const COUNTERPARTS: Readonly<Record<string, string>> = {
+  site: 'sites.self',
+  portOffset: 'portStep',
+  'roster.number': 'sites.rosterNumber',
+  'roster.resets': 'sites.rosterResets',
+  'listeners[].accounts.file': 'listeners[].accounts.secretName',
+  'listeners[].tls.directories': 'listeners[].tls.secretNames',
+  'listeners[].tls.clients.directory': 'listeners[].tls.clients.secretName',
+  'listeners[].advertise.address': 'listeners[].advertise.from',
+  'routes[].hook.tokenFile': 'routes[].hook.secretName',
+  'routes[].hook.caFile': 'routes[].hook.caSecretName',
+  'targets[].credentials.directory': 'targets[].credentials.secretName',
+  'targets[].tls.caDirectory': 'targets[].tls.caSecretName',
+  'targets[].tls.directory': 'targets[].tls.secretName',
+  'drain.forwardFor': 'dns.lag',
+  'cdr.postgres.uriFile': 'cdr.postgres.secretName',
+  'cdr.postgres.caFile': 'cdr.postgres.caSecretName',
+  'cdr.http.tokenFile': 'cdr.http.secretName',
+  'cdr.http.caFile': 'cdr.http.caSecretName',
+};
+
+/** Where both schemas say the same in other words: the one whose description says it all. */
+const DESCRIBED_BY: Readonly<Record<string, 'file' | 'spec'>> = {
+  'listeners[].name': 'spec',
+  'listeners[].advertise.port': 'spec',
+  'routes[]': 'spec',
+  'targets[]': 'spec',
+  'targets[].balance': 'spec',
+  'targets[].credentials': 'file',
+  replication: 'spec',
+  'rebalance.enabled': 'file',
+  'rebalance.maxShardsInFlight': 'file',
+};
+
+/** Returns the reference of all settings, generated from the schemas of a config file and of a SipCluster. */
 export function settingsPage(): string {
-  const rows = withRewriteOnce(settingsUnder(proxySchema.members ?? [], ''));
-  const groups = [...Map.groupBy(rows, ([path = '']) => /\w+/.exec(path)?.[0] ?? '')];
-  const single = groups.flatMap(([, group]) => (group.length === 1 ? group : []));
-  const sections = groups.flatMap(([key, group]) =>
-    group.length > 1 ? `### ${key}\n\n${tableOf(group)}` : [],
-  );
-  return [INTRO, tableOf(single), ...sections].join('\n');
+  const shown = [...FILE_FIELDS].filter(([path]) => isFirstOfKind(path));
+  const rows = new Map(shown.map(([path, field]) => [path, rowOf(path, field)]));
+  const header = ['setting', 'type', 'default', 'in a SipCluster', 'meaning'];
+  return [INTRO, ...fieldTables(header, rows, (section) => `### ${section}`)].join('\n');
 }
 
-function tableOf(rows: readonly (readonly string[])[]): string {
-  return markdownTable(['setting', 'type', 'default', 'meaning'], rows);
+function rowOf(path: string, inFile: Field): string[] {
+  const inSpec = SPEC_FIELDS.get(NAMES_IN_SPEC[path] ?? path);
+  const both = (textOf: (field: Field) => string): string =>
+    inSpec === undefined || textOf(inSpec) === textOf(inFile)
+      ? textOf(inFile)
+      : `${textOf(inFile)}; in a SipCluster: ${textOf(inSpec)}`;
+  const type = both(({ schema }) => typeText(schema.json));
+  const meaning = meaningOf(path, inFile, inSpec) + referenceOf(path, type) + changeNote(inFile, inSpec);
+  return [
+    `\`${path}\``,
+    type + entriesNote(inFile, inSpec),
+    both(defaultText),
+    specText(path),
+    withAdvice(path, meaning),
+  ];
 }
 
-function settingsUnder(members: readonly ObjectMember[], prefix: string): string[][] {
-  return members.flatMap(({ key, field }) => {
-    const { json, members: inner } = field.schema;
-    const path = `${prefix}${key}${json.type === 'array' && inner ? '[]' : ''}`;
-    const row = [`\`${path}\``, typeText(json), defaultText(field), field.doc + restartNote(field)];
-    return inner === undefined ? [row] : [row, ...settingsUnder(inner, `${path}.`)];
-  });
+function entriesNote(inFile: Field, inSpec: Field | undefined): string {
+  const [ofFile, ofSpec] = [entriesText(inFile), inSpec && entriesText(inSpec)];
+  const note = ofFile === undefined ? '' : `, ${ofFile}`;
+  return ofSpec === undefined || ofSpec === ofFile ? note : `${note}; in a SipCluster ${ofSpec}`;
 }
 
-function restartNote({ restart }: ObjectMember['field']): string {
-  return restart === undefined ? '' : ` A change **needs a restart**. ${restart}`;
+/** Throws Error if a name in the tables above is not a field of the spec. */
+function specText(path: string): string {
+  if (SPEC_FIELDS.has(path)) return 'yes';
+  const other = NAMES_IN_SPEC[path] ?? COUNTERPARTS[path];
+  if (other === undefined) return 'no';
+  if (!SPEC_FIELDS.has(other)) throw new Error(`a SipCluster has no field ${other}`);
+  if (path in NAMES_IN_SPEC) return `as \`spec.${other}\``;
+  const anchor = other.includes('.') ? `spec${sectionOf(other).toLowerCase()}` : 'sipcluster-spec';
+  return `[\`spec.${other}\`](crds.md#${anchor}) instead`;
 }
 
-function defaultText(field: ObjectMember['field']): string {
-  if (field.default !== undefined) return `\`${JSON.stringify(field.default)}\``;
-  return field.optional === true ? '–' : 'required';
+/** The description in a config file, followed by the sentences that only the description in the spec has. */
+function meaningOf(path: string, inFile: Field, inSpec: Field | undefined): string {
+  if (inSpec === undefined || DESCRIBED_BY[path] === 'file') return inFile.doc;
+  if (DESCRIBED_BY[path] === 'spec') return inSpec.doc;
+  const own = inSpec.doc.split(/(?<=\.) (?=[A-Z])/).filter((sentence) => !inFile.doc.includes(sentence));
+  return own.length === 0 ? inFile.doc : `${inFile.doc} *In a SipCluster:* ${own.join(' ')}`;
+}
+
+function changeNote({ restart }: Field, inSpec: Field | undefined): string {
+  if (restart !== undefined && restart === inSpec?.restart)
+    return ` A change **needs a restart**, and in a SipCluster **replaces the pods**. ${restart}`;
+  const where = inSpec === undefined ? '' : ' of a config file';
+  const ofFile = restart === undefined ? '' : ` A change${where} **needs a restart**. ${restart}`;
+  const ofSpec = inSpec === undefined ? '' : replacementNote(inSpec);
+  return ofFile + ofSpec.replace('A change', '$& of a SipCluster').replace('replaces the pods', '**$&**');
 }

@@ -36,7 +36,7 @@ function asIndex(path) {
 
 /** Who searches usually has a fault or a task. VitePress sends this function to the browser as text, so it must not use other names of this file. */
 function boostDocument(id) {
-  if (id.includes('/operate/troubleshooting')) return 2;
+  if (/\/(?:operate\/troubleshooting|reference\/problems)/.test(id)) return 2;
   return /\/(?:reference|internals)\//.test(id) ? 0.5 : 1;
 }
 
@@ -67,7 +67,7 @@ export default defineConfig({
   themeConfig: {
     nav: [
       { text: 'Contents', link: '/' },
-      { text: 'Glossary', link: '/reference/glossary' },
+      { text: 'Glossary', link: '/start/concepts#glossary' },
       { text: 'Source', link: REPOSITORY },
     ],
     outline: [2, 3],

@@ -36,7 +36,7 @@ export function keepHeapSmall(): void {
   V8_HEAP.setFlags(flagsFor(QUIET, V8_HEAP));
 }
 
-/** Lets the heap grow as far as the load needs it (docs/operate/tuning.md). */
+/** Lets the heap grow as far as the load needs it (docs/internals/v8.md). */
 export class HeapGrowth {
   readonly #clock: Clock;
   readonly #heap: Heap;

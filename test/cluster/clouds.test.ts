@@ -160,8 +160,7 @@ test('a pod of the recipe waits until its node has a reserved address', async ()
 
   await give('203.0.113.7');
   await untilStatus('calls', 'phase', 'Ready');
-  const [, path = ''] =
-    /-o (jsonpath=.*)/.exec(readFile('docs/configure/recipes/clouds.md').replaceAll("'", '')) ?? [];
+  const [, path = ''] = /-o (jsonpath=.*)/.exec(readFile('docs/start/clouds.md').replaceAll("'", '')) ?? [];
   expect(await fleet.kubectl('get', 'sipcluster', 'calls', '-o', path)).toBe('203.0.113.7');
   expect((await fleet.api.get(SERVICES, ref('calls-ready'))).spec.clusterIP).toBe('None');
 });

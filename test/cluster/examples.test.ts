@@ -40,7 +40,7 @@ test.each(EXAMPLES)('examples/%s is applied without a warning, and again without
   expect(await generations(namespace)).toBe(before);
 });
 
-test('the SipClusters of docs/configure/recipes/clouds.md are applied without a warning', async () => {
+test('the SipClusters of docs/start/clouds.md are applied without a warning', async () => {
   const results = [];
   for (const manifest of cloudManifests())
     results.push(await api.kubectl(['apply', '-n', 'default', '-f', '-'], JSON.stringify(manifest)));

@@ -66,7 +66,7 @@ describe('examples/kustomize', () => {
     try {
       for (const each of ['deploy', EXAMPLE])
         cpSync(join(ROOT, each), join(folder, each), { recursive: true });
-      const [patches] = /^patches:\n[^`]*/m.exec(readFile('docs/reference/installation.md'));
+      const [patches] = /^patches:\n[^`]*/m.exec(readFile('docs/start/install-kubernetes.md'));
       appendFileSync(join(folder, EXAMPLE, 'kustomization.yaml'), patches);
       const patched = await built(join(folder, EXAMPLE));
       expect(policyIn(patched)).toEqual({ hostNetwork: true, secrets: ['telephony/trunk'] });

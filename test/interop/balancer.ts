@@ -63,5 +63,5 @@ function useNodePorts(config: string): string {
   nft('pods', 'add chain pods node_ports { type nat hook prerouting priority -100; }');
   for (const pod of PODS)
     nft('pods', `add rule pods node_ports ip daddr ${pod} tcp dport 30060 dnat to ${pod}:5060`);
-  return config.replace(section, section.exec(readFile('docs/configure/recipes/one-address.md'))[0]);
+  return config.replace(section, section.exec(readFile('docs/start/install-kubernetes.md'))[0]);
 }

@@ -13,8 +13,8 @@ const NAMESPACE = 'rehome-e2e-first-call';
 const START_MS = 300_000;
 const TIMEOUT_MS = 600_000;
 
-const INSTALL = 'docs/start/install.md';
-const TUTORIAL = 'docs/start/tutorial.md';
+const INSTALL = 'docs/start/install-kubernetes.md';
+const TUTORIAL = 'docs/start/try-it.md';
 /** The suite has its own cluster and operator, so it leaves out the section that makes them. */
 const STEPS = ['Start phones and proxies', 'Place a call', 'Kill its proxy'];
 
@@ -25,7 +25,7 @@ function blocksOf(page: string, heading: string): string[] {
     .replaceAll('telephony', NAMESPACE)
     .replaceAll('rehome:0.8.0', image)
     .replaceAll('{ repository: rehome }', JSON.stringify(imageParts(image)))
-    .split(/^## /m);
+    .split(/^#{2,3} /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';
   return [...section.matchAll(/^```\w+\n([\s\S]*?)^```$/gm)].map(([, block = '']) => block);
 }
@@ -69,10 +69,7 @@ describe('the commands of the tutorial', () => {
   test.each(['Helm', 'kubectl'])(
     'place a first call after an install with %s, and it survives a kill of its pod',
     async (tool) => {
-      const kubectlInstall = (blocksOf(INSTALL, 'With rendered charts').at(-1) ?? '').replace(
-        /^kubectl create namespace .*$/m,
-        '',
-      );
+      const kubectlInstall = blocksOf(INSTALL, 'With rendered charts').at(-1) ?? '';
       const commands = STEPS.flatMap((heading) => blocksOf(TUTORIAL, heading)).map((block) =>
         tool === 'kubectl' && block.startsWith('helm install') ? kubectlInstall : block,
       );

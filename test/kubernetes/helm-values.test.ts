@@ -182,7 +182,7 @@ describe.each([
       test(
         'neither does the change to hostNetwork, by the steps of the manual',
         async () => {
-          const manual = readFile('docs/reference/installation.md');
+          const manual = readFile('docs/start/install-kubernetes.md');
           const [, step] = /while sleep 1; do (for [^]*?done); done/.exec(manual);
           const calls = await placeCalls();
           const change = { isOver: false };

@@ -30,7 +30,7 @@ const runs = hasPrograms && nodesCan('kill', 'start') ? describe : describe.skip
 /** The recipe's config for a Service, with these addresses. */
 function haproxyConfig(entrance, nodes) {
   const [defaults] = readFile('examples/recipes/one-address/haproxy.cfg').split('backend pods');
-  const [section] = /^listen outside\n(?: .*\n)+/m.exec(readFile('docs/configure/recipes/one-address.md'));
+  const [section] = /^listen outside\n(?: .*\n)+/m.exec(readFile('docs/start/install-kubernetes.md'));
   // Only root can change its user.
   return (defaults + section)
     .replace(/^ +(?:user|group) haproxy\n/gm, '')

@@ -44,7 +44,7 @@ const DEATHS = Object.entries({
 });
 
 (readSettings().serverImage === '' ? describe.skip : describe)(
-  'docs/configure/recipes/rolling-servers.md',
+  'docs/configure/pbxs-and-voice-agents.md#rolling-updates-of-servers',
   () => {
     beforeAll(async () => {
       farm = await ServerFarm.start();

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
 import { OWN_NETWORK } from '../own-network.ts';
-import { ROOT } from '../../scripts/repository.ts';
+import { ROOT, readFile } from '../../scripts/repository.ts';
 import { RunningDemo } from '../sipp/running-demo.ts';
 import { sampleDocument } from '../unit/schema/sample-document.ts';
 import { copyRepository, installGlobally, installLocally, pack, type Installation } from './installation.ts';
@@ -203,6 +203,11 @@ describe.each(PACKED)('installed from %s', (way) => {
     const unwanted = /^(src|test|workbench|node_modules)\b|(?<!\.d)\.ts$/;
     expect(filesOf(installation).filter((file) => unwanted.test(file))).toEqual([]);
     expect(readFileSync(join(installation.folder, 'build/LICENSES.txt'), 'utf8')).toContain('=== winston ');
+  });
+
+  test.each(['alerts.yaml', 'dashboard.json'])('the package has %s for monitoring', (file) => {
+    const path = `helm/rehome-operator/files/monitoring/${file}`;
+    expect(readFileSync(join(installed[way].folder, path), 'utf8')).toBe(readFile(path));
   });
 
   test('no command has written into the package', () => {

@@ -8,7 +8,7 @@ import { recorded, RELEASES } from './recordings.ts';
 import { resultsOf } from './sip-calls.ts';
 import { sipEntryOf, surfaceOf, type Surface } from './surface.ts';
 
-/** What bf64d3f had and 35dc2ae6 had not, and cannot come back. docs/reference/earlier-releases.md explains each. */
+/** What bf64d3f had and 35dc2ae6 had not, and cannot come back. docs/operate/upgrading.md explains each. */
 const GIVEN_UP = [
   'SipCluster .spec.targets[]: addresses<64',
   'SipCluster .spec.targets[]: addresses[]<275',

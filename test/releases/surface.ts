@@ -34,8 +34,10 @@ export function surfaceOf(root: string): Surface {
     const root = spec.versions[0]?.schema.openAPIV3Schema ?? {};
     return { 'short names': spec.names.shortNames.join(' '), ...fieldsOf(root) };
   };
-  const firstCells = (page: string): string =>
-    matches(read(`docs/reference/${page}.md`), /^\| `([^`]+)`/gm).join(' ');
+  // Up to 0.7, some tables were on other pages.
+  const either = (page: string, former: string): string =>
+    read(`docs/${former}.md`) || read(`docs/${page}.md`);
+  const firstCells = (page: string): string => matches(page, /^\| `([^`]+)`/gm).join(' ');
   // The chart passes `spec` on to the SipCluster, and its schema is made from that of the resource.
   const values = Object.entries(schema('helm/rehome-cluster/values.schema.json'));
   return {
@@ -48,10 +50,10 @@ export function surfaceOf(root: string): Surface {
     'answer of a hook': schema('docs/reference/hook-answer.schema.json'),
     metrics: metricsIn(read('docs/reference/metrics.md')),
     other: {
-      'control API': firstCells('control').replaceAll(' /', '/'),
-      'fields and causes of CDRs': firstCells('cdr'),
+      'control API': firstCells(either('internals/control', 'reference/control')).replaceAll(' /', '/'),
+      'fields and causes of CDRs': firstCells(either('configure/cdrs', 'reference/cdr')),
       'annotations and labels': matches(
-        read('docs/reference/reasons.md'),
+        either('reference/crds', 'reference/reasons'),
         /^\| `(sip\.rehome\.dev\/[^`]+)`/gm,
       ).join(' '),
       'exports of rehome/sip': [...new Set(exportsOf(sipEntryOf(root)))].join(' '),

@@ -1,18 +1,42 @@
 import { describe, expect, test } from '@jest/globals';
-import { parse } from 'yaml';
-import { headingsUnder } from '../../scripts/generate/markdown.ts';
+import { alertRules, entryOf } from '../../scripts/generate/alert-rules.ts';
+import { writtenTextOf } from '../../scripts/generate/problems-page.ts';
 import { readFile } from '../../scripts/repository.ts';
 
 const FOLDER = 'helm/rehome-operator/files/monitoring';
 
-interface Rule {
-  alert: string;
-  expr: string;
-  annotations: { runbook_url: string };
-}
+/** The alerts of releases, without the prefix Rehome. */
+const OF_0_2 = [
+  'AnswersUnprotected',
+  'CallsLost',
+  'CertificateExpiring',
+  'CopiesMissing',
+  'MajorityLost',
+  'MediaRelayDown',
+  'MemberDead',
+  'OperatorFailing',
+  'OperatorMissing',
+  'ShardsUnowned',
+  'TargetDown',
+  'TargetUnregistered',
+];
+const OF_0_3 = [
+  ...OF_0_2,
+  'CallsNotSaved',
+  'CdrsLost',
+  'ClusterDegraded',
+  'NodeHasMajority',
+  'NoPodsReady',
+  'ReceiveBufferCapped',
+  'RemoteCopiesMissing',
+  'RolloutStuck',
+  'ServiceFailing',
+  'SpecRejected',
+  'VoteNotWritable',
+];
+const UP_TO_0_7 = [...OF_0_3, 'CdrsDropped', 'CdrsWaiting', 'CriticalProblem', 'NumberTableRefused'];
 
-const { groups } = parse(readFile(`${FOLDER}/alerts.yaml`)) as { groups: { rules: Rule[] }[] };
-const rules = groups.flatMap((group) => group.rules);
+const rules = alertRules();
 
 /** Names of metrics in a string, without the suffixes of a histogram. */
 function metricsIn(text: string): string[] {
@@ -20,27 +44,34 @@ function metricsIn(text: string): string[] {
 }
 
 describe('the alerts', () => {
-  test('have a section in docs/operate/troubleshooting.md, which their runbook_url leads to', () => {
-    expect(headingsUnder(readFile('docs/operate/troubleshooting.md'), 'Alerts')).toEqual([
-      ...new Set(rules.map(({ alert }) => alert)),
-    ]);
-    for (const { alert, annotations } of rules) {
-      expect(annotations.runbook_url).toMatch(
-        new RegExp(`/docs/operate/troubleshooting.md#${alert.toLowerCase()}$`),
+  test.each(rules)(
+    '$alert links to an entry of docs/reference/problems.md that names it and has a remedy',
+    (rule) => {
+      const page = readFile('docs/reference/problems.md');
+      expect(rule.annotations.runbook_url).toContain('/blob/main/docs/reference/problems.md#');
+      const [, name, facts] = new RegExp(`^### (${entryOf(rule)})\\n\\n((?:- \\*\\*.*\\n)+)`, 'im').exec(
+        page,
       );
-    }
-  });
+      expect(facts).toContain(`**Alert:** \`${rule.alert}\``);
+      expect(facts.includes('**What to do:**') || writtenTextOf(page, name) !== '').toBe(true);
+    },
+  );
 
   test.each([
-    ['0.2', 'docs/operations.md', 12],
-    ['0.3', 'docs/troubleshooting.md', 23],
-  ])('of release %s link to %s, which leads on to their runbooks', (_release, page, count) => {
-    const text = readFile(page);
-    const forwarded = [...new Set(rules.map(({ alert }) => alert))].filter((alert) =>
-      text.includes(`## [${alert}](operate/troubleshooting.md#${alert.toLowerCase()})`),
-    );
-    expect(forwarded).toHaveLength(count);
-  });
+    ['0.2', 'docs/operations.md', 'reference', OF_0_2],
+    ['0.3', 'docs/troubleshooting.md', 'reference', OF_0_3],
+    ['0.4 to 0.7', 'docs/operate/troubleshooting.md', '../reference', UP_TO_0_7],
+  ])(
+    'of release %s link to anchors in %s, which lead on to their entries',
+    (_release, page, folder, names) => {
+      const links = names.map((name) => {
+        const rule = rules.find(({ alert }) => alert === `Rehome${name}`);
+        return `<a id="rehome${name.toLowerCase()}"></a>[Rehome${name}](${folder}/problems.md#${entryOf(rule)})`;
+      });
+      const text = readFile(page);
+      expect(links.filter((link) => !text.includes(link))).toEqual([]);
+    },
+  );
 });
 
 test.each(['alerts.yaml', 'dashboard.json'])('%s uses only existing metrics', (file) => {
@@ -48,4 +79,9 @@ test.each(['alerts.yaml', 'dashboard.json'])('%s uses only existing metrics', (f
   const used = metricsIn(readFile(`${FOLDER}/${file}`));
   expect(used.length).toBeGreaterThan(5);
   expect(used.filter((name) => !known.includes(name))).toEqual([]);
+});
+
+test.each(['alerts.yaml', 'dashboard.json'])('the manual says where the npm package has %s', (file) => {
+  expect(JSON.parse(readFile('package.json')).files).toContain(FOLDER);
+  expect(readFile('docs/operate/monitoring.md')).toContain(`/rehome/${FOLDER}/${file}`);
 });

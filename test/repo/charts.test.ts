@@ -47,9 +47,9 @@ test('the schema of rehome-cluster has every value of the chart', () => {
   expect(paths.filter((path) => !known(path))).toEqual([]);
 });
 
-test('docs/start/install.md lists all permissions of the operator', () => {
-  const page = readFile('docs/start/install.md');
-  const [, table = ''] = /\n## Permissions\n([\s\S]*?)\n## /.exec(page) ?? [];
+test('docs/start/install-kubernetes.md lists all permissions of the operator', () => {
+  const page = readFile('docs/start/install-kubernetes.md');
+  const [, table = ''] = /\n## Permissions\n([\s\S]*?)\n#+ /.exec(page) ?? [];
   const listed = table
     .split('\n')
     .map((line) => line.split('|').map((cell) => cell.trim()))

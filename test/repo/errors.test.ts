@@ -37,9 +37,7 @@ describe('docs/reference/errors.md', () => {
   test.each([
     ['Invalid SIP datagrams', 'src/sip/parse-failure.ts', 'ParseFailureCode'],
     ['Invalid SIP streams', 'src/sip/stream-framing.ts', 'FramingErrorCode'],
-    ['Invalid probes', 'src/mesh/node/probe-seal.ts', 'SealFailure'],
     ['Closed mesh connections', 'src/mesh/node/link.ts', 'LinkEnd'],
-    ['Invalid frames', 'src/mesh/protocol/frame.ts', 'BrokenCode'],
     ['Notes of the mesh', 'src/mesh/protocol/effects.ts', 'NoteCode'],
   ])('lists all codes under "%s"', (heading, file, type) => {
     const words = wordsOf(file, type);
@@ -78,4 +76,13 @@ describe('docs/reference/errors.md', () => {
     const all = new Set([...ofRoom, ...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld, ...ofSockets]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());
   });
+});
+
+test.each([
+  ['Invalid probes', 'src/mesh/node/probe-seal.ts', 'SealFailure'],
+  ['Invalid frames', 'src/mesh/protocol/frame.ts', 'BrokenCode'],
+])('docs/internals/mesh-codes.md lists all codes under "%s"', (heading, file, type) => {
+  const words = wordsOf(file, type);
+  expect(words.length).toBeGreaterThan(1);
+  expect(firstCells(readFile('docs/internals/mesh-codes.md'), heading)).toEqual(words);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { readFile } from '../../scripts/repository.ts';
 
-const BENCHMARKS = 'docs/internals/benchmarks.md';
-const SIZING = 'docs/start/install.md';
+const BENCHMARKS = 'docs/reference/benchmarks.md';
+const SIZING = 'docs/start/concepts.md';
 
 /** Each row of README.md's figures, the page and row that it is taken from, and its position there. */
 const FROM = [
@@ -48,9 +48,9 @@ describe('the recorded harm of the simulation', () => {
     expect(readFile('README.md')).toContain(`about ${Math.round(10 * shareOf('busy'))} in 10 of its calls`);
   });
 
-  test('is in the reference for many failures', () => {
+  test('is in the README of the simulation for many failures', () => {
     const dropped = 'call dropped or half up';
     const rate = ((10_000 * storm.harmedCalls[dropped]) / storm.calls).toFixed(0);
-    expect(figuresOf('docs/reference/promise-limits.md', dropped)).toEqual([rate]);
+    expect(figuresOf('test/sim/README.md', dropped)).toEqual([rate]);
   });
 });

@@ -4,17 +4,13 @@ import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { fieldsOf } from '../../src/schema/base/field-names.ts';
 import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
 import { chartValues } from '../../scripts/generate/chart-readme.ts';
+import { RECIPE_PAGES } from '../../scripts/generate/recipe-pages.ts';
 import { readFile } from '../../scripts/repository.ts';
 
 const PAGES = [
   'README.md',
-  'docs/start/install.md',
-  'docs/configure/recipes/carrier-trunk.md',
-  'docs/configure/recipes/pbx-farm.md',
-  'docs/configure/recipes/browsers.md',
-  'docs/configure/recipes/clouds.md',
-  'docs/configure/recipes/voice-agents.md',
-  'docs/configure/recipes/phones-behind-nat.md',
+  'docs/start/install-kubernetes.md',
+  'docs/start/clouds.md',
   'helm/rehome-operator/README.md',
   'helm/rehome-cluster/README.md',
 ];
@@ -27,16 +23,20 @@ interface Shown {
 }
 
 // A block that begins with `listeners` or `targets` is from a config file, which static-recipes.test.ts checks.
+// One with `patches` is for Kustomize, and one with `data` for Argo CD.
 const shown = PAGES.flatMap((page) =>
-  [...readFile(page).matchAll(/^```yaml\n(?!listeners:|targets:)([\s\S]*?)^```$/gm)].map(
+  [...readFile(page).matchAll(/^```yaml\n(?!listeners:|targets:|patches:|data:)([\s\S]*?)^```$/gm)].map(
     ([, text = '']): [page: string, document: Shown] => [page, parse(text) as Shown],
   ),
 );
 
-test('README.md shows examples/helm-values.yaml as it is', () => {
-  const values = readFile('examples/helm-values.yaml').replace(/^#.*\n/gm, '');
-  expect(readFile('README.md')).toContain(`\`\`\`yaml\n${values}\`\`\`\n`);
-});
+test.each(['README.md', 'docs/start/install-kubernetes.md'])(
+  '%s shows examples/helm-values.yaml as it is',
+  (page) => {
+    const values = readFile('examples/helm-values.yaml').replace(/^#.*\n/gm, '');
+    expect(readFile(page)).toContain(`\`\`\`yaml\n${values}\`\`\`\n`);
+  },
+);
 
 describe('the YAML on the installation pages', () => {
   test('is a valid SipCluster, or valid values for its chart', () => {
@@ -54,11 +54,14 @@ describe('the YAML on the installation pages', () => {
     }
   });
 
-  test.each(PAGES)('%s sets only existing values of the charts', (page) => {
-    const known = ['rehome-operator', 'rehome-cluster'].flatMap(chartValues).map(({ path }) => path);
-    const set = [...readFile(page).matchAll(/--set ([\w.]+)=/g)].map(([, path = '']) => path);
-    // The chart passes all of `spec` on, also the fields that its values leave out.
-    const fields = fieldsOf(sipClusterSchema.json).map((path) => `spec.${path}`);
-    expect(set.filter((path) => !known.includes(path) && !fields.includes(path))).toEqual([]);
-  });
+  test.each([...new Set([...PAGES, ...Object.keys(RECIPE_PAGES)])])(
+    '%s sets only existing values of the charts',
+    (page) => {
+      const known = ['rehome-operator', 'rehome-cluster'].flatMap(chartValues).map(({ path }) => path);
+      const set = [...readFile(page).matchAll(/--set ([\w.]+)=/g)].map(([, path = '']) => path);
+      // The chart passes all of `spec` on, also the fields that its values leave out.
+      const fields = fieldsOf(sipClusterSchema.json).map((path) => `spec.${path}`);
+      expect(set.filter((path) => !known.includes(path) && !fields.includes(path))).toEqual([]);
+    },
+  );
 });

@@ -59,7 +59,7 @@ describe.each(PAGES)('%s', (page) => {
 });
 
 test('the indexes list every page of the manual', () => {
-  const listed = ['docs', 'docs/internals/decisions'].flatMap((folder) =>
+  const listed = ['docs', 'docs/internals', 'docs/internals/decisions'].flatMap((folder) =>
     found(LINK, readFile(`${folder}/README.md`)).map((path) => join(folder, path)),
   );
   expect(PAGES.filter((page) => /^docs\/.+\//.test(page) && !listed.includes(page))).toEqual([]);

@@ -4,7 +4,7 @@ import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
 import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import { MOVE_CAUSES } from '../../src/schema/status/move-causes.ts';
 import { CLUSTER_CONDITIONS, CONDITION_REASONS, SHARD_CONDITIONS } from '../../src/schema/status/reasons.ts';
-import { reasonsPage } from '../../scripts/generate/reasons-page.ts';
+import { crdsPage } from '../../scripts/generate/crds-page.ts';
 import { ROOT, readFile } from '../../scripts/repository.ts';
 
 /** Returns the source code of these folders as one text. */
@@ -45,7 +45,7 @@ test('the tables list every annotation and label in the sources', () => {
 });
 
 test('every annotation and label in the tables is used and documented', () => {
-  const page = reasonsPage();
+  const page = crdsPage();
   for (const key of keys) expect(page).toContain(`| \`${key}\` |`);
   for (const name of Object.keys(ANNOTATIONS)) expect(deciding).toContain(`ANNOTATIONS.${name}`);
   for (const name of Object.keys(LABELS)) expect(deciding).toContain(`LABELS.${name}`);

@@ -1,23 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
-import { parse } from 'yaml';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { previewInvite } from '../../src/proxy/routing/preview.ts';
 import { readFile } from '../../scripts/repository.ts';
 import { configsOfInit } from '../init-files.ts';
+import { specOfRecipe } from '../recipe-files.ts';
 
-test('docs/configure/recipes/rolling-servers.md shows the SipCluster of its manifests', () => {
-  const [, yaml] =
-    /^```yaml\n([\s\S]*?)^```$/m.exec(readFile('docs/configure/recipes/rolling-servers.md')) ?? [];
-  expect(readFile('examples/recipes/rolling-servers/kubernetes.yaml')).toContain(`\n${yaml}---\n`);
-});
-
-test('the carrier of docs/configure/recipes/carrier-trunk.md gets the INVITE that the page shows', () => {
-  const page = readFile('docs/configure/recipes/carrier-trunk.md');
-  const [, yaml = ''] = /^```yaml\n([\s\S]*?)^```$/m.exec(page) ?? [];
+test('the carrier of docs/configure/trunks.md gets the INVITE that the page shows', () => {
+  const page = readFile('docs/configure/trunks.md');
   const [before = '', after = ''] = [...page.matchAll(/^```\n(INVITE [\s\S]*?)^```$/gm)].map(
     ([, text = '']) => text,
   );
-  const parsed = parseSipClusterSpec((parse(yaml) as { spec: unknown }).spec);
+  const parsed = parseSipClusterSpec(specOfRecipe('carrier-trunk'));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const preview = previewInvite(before, parsed.value, { listener: 'inside', address: '10.0.0.20' });
   expect(preview).toMatchObject({ target: 'trunk' });
@@ -30,9 +23,9 @@ test('the carrier of docs/configure/recipes/carrier-trunk.md gets the INVITE tha
   ).toEqual([]);
 });
 
-test.each(['common.yaml', 'par.yaml'])('docs/configure/recipes/two-sites.md shows %s as it is', (file) => {
+test.each(['common.yaml', 'par.yaml'])('docs/configure/sites.md shows %s as it is', (file) => {
   const values = readFile(`examples/recipes/two-sites/${file}`).replace(/^#.*\n/, '');
-  expect(readFile('docs/configure/recipes/two-sites.md')).toContain(`\n${values}\`\`\`\n`);
+  expect(readFile('docs/configure/sites.md')).toContain(`\n${values}\`\`\`\n`);
 });
 
 describe('examples/recipes/one-address/haproxy.cfg', () => {

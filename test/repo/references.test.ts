@@ -52,8 +52,8 @@ describe.each([
     'docs/internals/protocol.md',
     numbersIn(readFile('docs/internals/protocol.md'), /^## (\d+)\. /gm),
   ],
-  ['design', 'docs/internals/design.md', numbersIn(readFile('docs/internals/design.md'), /^## (\d+)\. /gm)],
-  ['promise', 'docs/start/promises.md', numbersIn(readFile('docs/start/promises.md'), /^(\d+)\. /gm)],
+  ['design', 'docs/reference/design.md', numbersIn(readFile('docs/reference/design.md'), /^## (\d+)\. /gm)],
+  ['promise', 'docs/start/guarantees.md', numbersIn(readFile('docs/start/guarantees.md'), /^(\d+)\. /gm)],
   ['trace', 'test/sim/README.md', traces.map((trace) => parseInt(trace, 10).toString())],
 ])('citations of a %s', (what, page, numbers) => {
   test(`lead to a number that ${page} has`, () => {

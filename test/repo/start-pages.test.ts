@@ -1,12 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { nextSteps } from '../../src/cli/init/next-steps.ts';
 import { fieldsOf } from '../../src/schema/base/field-names.ts';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
 import { firstCells } from '../../scripts/generate/markdown.ts';
 import { readFile } from '../../scripts/repository.ts';
+import { setupOf } from '../init-files.ts';
 
-const essentials = readFile('docs/start/essentials.md');
 const comparison = readFile('docs/start/from-opensips.md');
 
 function problemsOf(spec: unknown): readonly unknown[] {
@@ -21,26 +22,31 @@ function unknownFields(names: readonly string[]): string[] {
   return names.filter((name) => !known.includes(plain(name)));
 }
 
-test.each(['essentials', 'from-opensips'])('docs/start/%s.md begins with a valid spec', (page) => {
+test.each(['concepts', 'from-opensips'])('docs/start/%s.md begins with a valid spec', (page) => {
   const [, yaml = ''] = /^```yaml\n([\s\S]*?)^```$/m.exec(readFile(`docs/start/${page}.md`)) ?? [];
   expect(problemsOf(parse(yaml))).toEqual([]);
 });
 
 test('the tutorial writes a valid spec', () => {
-  const [, yaml = ''] = /values\.yaml <<END\n([\s\S]*?)^END$/m.exec(readFile('docs/start/tutorial.md')) ?? [];
+  const [, yaml = ''] = /values\.yaml <<END\n([\s\S]*?)^END$/m.exec(readFile('docs/start/try-it.md')) ?? [];
   const { spec } = parse(yaml.replace('$callee', '10.244.1.7')) as { spec: unknown };
   expect(problemsOf(spec)).toEqual([]);
 });
 
+test('the installation on Linux shows the commands that "rehome init" prints', () => {
+  const printed = nextSteps(setupOf({})).match(/(?<=^ {2})\S.*\n/gm) ?? [];
+  expect(readFile('docs/start/install-linux.md')).toContain(`\`\`\`sh\n${printed.join('')}\`\`\`\n`);
+});
+
 describe('the essentials', () => {
   test('are twenty settings that exist', () => {
-    const names = firstCells(essentials, 'Settings');
+    const names = firstCells(readFile('docs/start/concepts.md'), 'Twenty settings');
     expect(names).toHaveLength(20);
     expect(unknownFields(names)).toEqual([]);
   });
 
   test('are ten metrics that exist', () => {
-    const names = firstCells(essentials, 'Metrics');
+    const names = firstCells(readFile('docs/operate/monitoring.md'), 'Ten metrics to watch');
     const reference = readFile('docs/reference/metrics.md');
     expect(names).toHaveLength(10);
     expect(names.filter((name) => !reference.includes(`| \`${name}\` |`))).toEqual([]);

@@ -1,12 +1,13 @@
-import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { warningsAbout } from '../../src/proxy/base/config-warnings/config-warnings.ts';
 import type { Parsed } from '../../src/schema/base/problem.ts';
 import { facingListeners, parseProxyConfig, type ProxyConfig } from '../../src/schema/config/proxy-config.ts';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
-import { ROOT, readFile } from '../../scripts/repository.ts';
+import { RECIPE_PAGES } from '../../scripts/generate/recipe-pages.ts';
+import { readFile } from '../../scripts/repository.ts';
 import { configsOfInit, withRecipe } from '../init-files.ts';
+import { manifestsOfRecipe, RECIPES, specOfRecipe } from '../recipe-files.ts';
 
 /** Fields that say where something is, which differs between Kubernetes and machines. */
 const PLACES = [
@@ -30,26 +31,6 @@ const PLACES = [
   'replicas',
 ];
 
-/** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
-const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'gitops.md', 'two-sites.md'];
-
-/** This has no SipCluster. test/sipp/cdr-postgres.test.ts runs its queries. */
-const ABOUT_SQL = 'billing.md';
-
-const recipes = readdirSync(`${ROOT}docs/configure/recipes`).filter(
-  (page) => !ABOUT_KUBERNETES.includes(page) && page !== ABOUT_SQL,
-);
-const pages = recipes.map((page) => {
-  const text = readFile(`docs/configure/recipes/${page}`);
-  const blocks = [...text.matchAll(/^```yaml\n(apiVersion: .*\nkind: SipCluster\n[\s\S]*?)^```$/gm)];
-  const links = [...text.matchAll(/\]\(\.\.\/\.\.\/\.\.\/(examples\/recipes\/[\w-]+\.yaml)\)/g)];
-  return {
-    page,
-    specs: blocks.map(([, yaml = '']) => (parse(yaml) as { spec: unknown }).spec),
-    files: links.map(([, file = '']) => file),
-  };
-});
-
 function valueOf<T>(parsed: Parsed<T>): T {
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return parsed.value;
@@ -72,44 +53,46 @@ function behaviourOf(settings, options): object {
   return JSON.parse(text);
 }
 
-describe.each(pages)('docs/configure/recipes/$page', ({ files, page, specs }) => {
-  const setups = page === 'one-address.md' ? [BALANCER] : SETUPS;
+describe.each(RECIPES)('the recipe %s', (recipe) => {
+  const file = `examples/recipes/${recipe}.yaml`;
+  const spec = specOfRecipe(recipe);
+  const setups = recipe === 'one-address' ? [BALANCER] : SETUPS;
 
-  test('links to a file for each of its SipClusters, which handles calls in the same way', () => {
-    expect(files).not.toEqual([]);
-    for (const spec of specs) valueOf(parseSipClusterSpec(spec));
-    expect(files.map((file) => behaviourOf(parse(readFile(file)), setups[0]))).toEqual(
-      specs.map((spec) => behaviourOf(spec, setups[0])),
+  test('is shown on one page, which links to both of its files', () => {
+    const pages = Object.keys(RECIPE_PAGES).filter((page) =>
+      readFile(page).includes(`<!-- config of ${recipe}.yaml:`),
     );
+    expect(pages).toHaveLength(1);
+    for (const path of [file, manifestsOfRecipe(recipe)]) expect(readFile(pages[0])).toContain(`/${path})`);
   });
 
-  describe.each(files)('%s', (file) => {
-    test('repeats nothing about the cluster and its machines', () => {
-      expect(readFile(file)).not.toMatch(/\b(?:roster|mesh|http|dataDir|bind|advertise):/);
-    });
-
-    test.each(setups)('fits the files of "rehome init" with %j, without a warning', (options) => {
-      const config = configOf(file, options);
-      const ports = config.listeners.map(({ port }) => port);
-      expect([warningsAbout(config), [...new Set(ports)]]).toEqual([[], ports]);
-    });
-
-    test('lets each of its targets call the listener that faces it', () => {
-      const config = configOf(file, setups[0]);
-      const facing = facingListeners(config);
-      const refused = config.targets.flatMap(({ addresses, name, sources }) => {
-        const callers = sources ?? addresses.map(({ address }) => address);
-        const listeners = config.listeners.filter((each) => each.sources && facing.get(name)?.has(each.name));
-        return callers.filter((caller) => listeners.some((each) => !each.sources.includes(caller)));
-      });
-      expect(refused).toEqual([]);
-    });
+  test('has a valid SipCluster with the image of the docker push command', () => {
+    valueOf(parseSipClusterSpec(spec));
+    expect(spec.image).toMatch(/^registry\.example\/rehome/);
   });
-});
 
-test('each file in examples/recipes belongs to a recipe', () => {
-  const files = readdirSync(`${ROOT}examples/recipes`).filter((file) => file.endsWith('.yaml'));
-  expect(files.map((file) => `examples/recipes/${file}`).sort()).toEqual(
-    pages.flatMap((page) => page.files).sort(),
-  );
+  test('handles calls in the same way in a config file and in its SipCluster', () => {
+    expect(behaviourOf(parse(readFile(file)), setups[0])).toEqual(behaviourOf(spec, setups[0]));
+  });
+
+  test('repeats nothing about the cluster and its machines', () => {
+    expect(readFile(file)).not.toMatch(/\b(?:roster|mesh|http|dataDir|bind|advertise):/);
+  });
+
+  test.each(setups)('fits the files of "rehome init" with %j, without a warning', (options) => {
+    const config = configOf(file, options);
+    const ports = config.listeners.map(({ port }) => port);
+    expect([warningsAbout(config), [...new Set(ports)]]).toEqual([[], ports]);
+  });
+
+  test('lets each of its targets call the listener that faces it', () => {
+    const config = configOf(file, setups[0]);
+    const facing = facingListeners(config);
+    const refused = config.targets.flatMap(({ addresses, name, sources }) => {
+      const callers = sources ?? addresses.map(({ address }) => address);
+      const listeners = config.listeners.filter((each) => each.sources && facing.get(name)?.has(each.name));
+      return callers.filter((caller) => listeners.some((each) => !each.sources.includes(caller)));
+    });
+    expect(refused).toEqual([]);
+  });
 });

@@ -57,5 +57,5 @@ test("the oldest Kubernetes that CI tests, which is that of the operator's chart
   const { kubeVersion } = parse(readFile('helm/rehome-operator/Chart.yaml'));
   const oldest = /^>=(\d+\.\d+)\./.exec(kubeVersion)?.[1];
   expect(parse(readFile('helm/rehome-cluster/Chart.yaml')).kubeVersion).toBe(kubeVersion);
-  expect(readFile('docs/start/install.md')).toContain(`Kubernetes ${oldest} or newer`);
+  expect(readFile('docs/start/install-kubernetes.md')).toContain(`Kubernetes ${oldest} or newer`);
 });

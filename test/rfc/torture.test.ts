@@ -22,7 +22,7 @@ function each(verdict: Oracle, names: string): [string, Oracle][] {
   return names.split(' ').map((name) => [name, verdict]);
 }
 
-/** Results by section of RFC 4475. Only `regaut01` differs from the RFC: see docs/reference/sip-conformance.md. */
+/** Results by section of RFC 4475. Only `regaut01` differs from the RFC: see docs/reference/sip-behaviour.md. */
 const RFC4475 = new Map<string, Oracle>([
   ...each(
     'accept',

@@ -15,7 +15,7 @@ import { kamailioThere, PASSWORD } from './kamailio.ts';
 import { relaysThere } from './media-relay.ts';
 import { testNetwork } from './network.ts';
 import { PhoneRegistration } from './phone-registration.ts';
-import { specOfRecipe } from './recipe.ts';
+import { specOfRecipe } from '../recipe-files.ts';
 import { Sipp, sippThere } from './sipp.ts';
 import { findChromium, WebPage } from './web-page.ts';
 import { untilReplicated } from './replication.ts';

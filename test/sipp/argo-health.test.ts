@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { settled } from '../unit/reconcile/settled.ts';
 
-const [, block] = /```yaml\n([^]*?)```/.exec(readFileSync('docs/configure/recipes/gitops.md', 'utf8'));
+const [, block] = /```yaml\n(data:[^]*?)```/.exec(readFileSync('docs/start/install-kubernetes.md', 'utf8'));
 const script = parse(block).data['resource.customizations.health.sip.rehome.dev_SipCluster'];
 
 function inLua(value): string {

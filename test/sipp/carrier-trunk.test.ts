@@ -9,7 +9,7 @@ import { pemIn, TestAuthority } from '../test-authority.ts';
 import { Carrier } from './carrier.ts';
 import { ENDS, Fleet, hangUp, holdAndResume } from './fleet.ts';
 import { testNetwork } from './network.ts';
-import { carrierOfRecipe } from './recipe.ts';
+import { carrierOfRecipe } from '../recipe-files.ts';
 import { untilReplicated } from './replication.ts';
 
 const TIMEOUT_MS = 180_000;

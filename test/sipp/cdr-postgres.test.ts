@@ -134,9 +134,9 @@ test.each([
 });
 
 test('the statements in the docs work, with CDRs that came over TLS', async () => {
-  const statementsOf = (page: string): string[] =>
-    [...readFile(page).matchAll(/^```sql\n([^`]*)/gm)].map(([, sql]) => sql);
-  await database.query(statementsOf('docs/reference/cdr-delivery.md')[0]);
+  const statements = readFile('docs/configure/cdrs.md').matchAll(/^```sql\n([^`]*)/gm);
+  const [bill, rates, retention, table] = [...statements].map(([, sql]) => sql);
+  await database.query(table);
   const tried = (target: string, status: number): object => ({
     target,
     status,
@@ -160,7 +160,6 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
     { start: '2020-01-01T00:00:00Z', answer: '' },
   ].map((each, index) => ({ ...call, cdr: String(index), ...each }));
   expect(await send(calls, { caFile: database.caFile })).toBeUndefined();
-  const [bill, rates, retention] = statementsOf('docs/configure/recipes/billing.md');
   expect(await database.query(bill)).toMatchObject([
     {
       customer: '201',
@@ -194,9 +193,7 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
 
 test('a table that is partitioned by month keeps one row for each CDR, with the highest revision', async () => {
   await send([]);
-  await database.query(
-    /^```sql\n(CREATE TABLE monthly[^`]*)/m.exec(readFile('docs/reference/cdr-delivery.md'))[1],
-  );
+  await database.query(/^```sql\n(CREATE TABLE monthly[^`]*)/m.exec(readFile('docs/configure/cdrs.md'))[1]);
   const starts = ['2027-01-31T23:59:59.999Z', '2027-02-01T00:00:00.001Z'];
   const sent = [1, 3, 2, 1].map((revision) =>
     send([{ revision, start: starts[Number(revision === 3)] }, { cdr: 'b' }], { table: 'monthly_cdrs' }),

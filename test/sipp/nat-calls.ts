@@ -16,7 +16,7 @@ import { Baresip } from './baresip.ts';
 import { Kamailio, PASSWORD } from './kamailio.ts';
 import { NAME_SERVER, PHONE, POD_HOSTS, RELAY, ROUTER } from './nat-hosts.ts';
 import { PhoneRegistration } from './phone-registration.ts';
-import { specOfRecipe } from './recipe.ts';
+import { specOfRecipe } from '../recipe-files.ts';
 
 /** What became of a call. */
 export interface NatCall {

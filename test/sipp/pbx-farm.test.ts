@@ -5,7 +5,7 @@ import { Phone } from '../../workbench/phones/phone.ts';
 import { until } from '../../workbench/until.ts';
 import { Fleet, hangUp } from './fleet.ts';
 import { testNetwork } from './network.ts';
-import { targetOfRecipe } from './recipe.ts';
+import { targetOfRecipe } from '../recipe-files.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;

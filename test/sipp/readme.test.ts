@@ -6,11 +6,11 @@ const TIMEOUT_MS = 300_000;
 
 const runs = sippThere() ? describe : describe.skip;
 
-runs('docs/start/by-hand.md', () => {
+runs('docs/start/try-it.md', () => {
   test(
-    'has commands under "Run it by hand" that work as written and lose no call',
+    'has commands under "A failover by hand" that work as written and lose no call',
     async () => {
-      const output = await runCommandsOf('docs/start/by-hand.md', 'Run it by hand');
+      const output = await runCommandsOf('docs/start/try-it.md', 'A failover by hand');
       const counts = [...output.matchAll(/^edge-\d: (\d+) calls?$/gm)].map(([, count]) => Number(count));
       const [atFirst, ...later] = counts;
       expect(output).toContain('all 10 calls ended well');

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { REPLACING } from '../../workbench/agents/agent-farm.ts';
 import { REHOME } from '../../workbench/rehome-command.ts';
 import { nightlyTest } from '../nightly.ts';
-import { targetOfRecipe } from './recipe.ts';
+import { targetOfRecipe } from '../recipe-files.ts';
 
 test('the demo of servers has the settings of the recipe for voice agents', () => {
   expect(targetOfRecipe('voice-agents', 'servers')).toMatchObject(REPLACING);

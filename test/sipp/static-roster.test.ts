@@ -21,7 +21,7 @@ async function stop(pod: StaticPod): Promise<void> {
   expect(await pod.ended()).toBe(0);
 }
 
-nightlyDescribe('the steps of docs/start/static-mode.md that change the machines, during calls', () => {
+nightlyDescribe('the steps of docs/operate/linux.md that change the machines, during calls', () => {
   const calls: HeldCall[] = [];
   let fleet: Fleet;
   let members: unknown[];

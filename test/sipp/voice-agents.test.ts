@@ -7,7 +7,7 @@ import { hostPort, type SocketAddress } from '../../workbench/phones/phone-addre
 import { until } from '../../workbench/until.ts';
 import { Fleet, hangUp } from './fleet.ts';
 import { testNetwork } from './network.ts';
-import { specOfRecipe, targetOfRecipe } from './recipe.ts';
+import { specOfRecipe, targetOfRecipe } from '../recipe-files.ts';
 
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;

@@ -79,14 +79,16 @@ function startPod(pod: string): void {
   Object.assign(env, { REHOME_URL: http.bind, REHOME_TOKEN: http.adminToken });
 }
 
-test('docs/start/walk-through.md leads from rehome init to the bill for a call that has passed a drill', async () => {
+test('docs/start/install-linux.md leads from rehome init to the bill for a call that has passed a drill', async () => {
   const network = await testNetwork();
-  const page = readFile('docs/start/walk-through.md')
+  // The test stands in for the package and for systemd.
+  const [steps] = /^## 2\. [^]*?^## After the installation$/m.exec(readFile('docs/start/install-linux.md'));
+  const page = steps
     .replaceAll(/10\.0\.0\.|198\.51\.100\./g, `127.0.${network}.`)
     .replaceAll('/etc/rehome/config.yaml', 'edge-0/config.yaml')
     .replaceAll('/etc/rehome', folder)
     .replaceAll(/sudo (?:-u rehome )?/g, '');
-  const [init, status, check, calls, drill, bill] = blocksOf(page, 'sh');
+  const [init, , status, check, calls, drill, bill] = blocksOf(page, 'sh');
   const [carrier, pbx] = await Promise.all([9, 21].map((host) => Phone.open(at(network, host, 5060))));
   const database = new Postgres(`127.0.${network}.30`);
   closing.push(() => Promise.all([carrier.close(), pbx.close(), database.remove()]));
@@ -116,7 +118,7 @@ test('docs/start/walk-through.md leads from rehome init to the bill for a call t
   });
   expect(drilled).toMatch(/^PASSED/m);
 
-  writeFileSync(join(folder, 'bill.sql'), blocksOf(readFile('docs/configure/recipes/billing.md'), 'sql')[0]);
+  writeFileSync(join(folder, 'bill.sql'), blocksOf(readFile('docs/configure/cdrs.md'), 'sql')[0]);
   await untilPrinted(bill, /\(1 row\)/);
   const [, , row] = (await shell(bill)).split('\n');
   const [count, minutes, cost, unrated] = row.split('|').slice(2).map(Number);

@@ -12,7 +12,7 @@ const MEDIA = ['--use-fake-ui-for-media-stream', '--use-fake-device-for-media-st
 /** Options of Chromium with which it starts quickly and asks no other server. */
 export const OFFLINE = ['--disable-background-networking', '--no-first-run', '--disable-gpu'];
 
-/** The script of docs/configure/recipes/browsers.md, with a call. `window` has the JsSIP user agent and the session. */
+/** The script of docs/configure/phones.md#calls-from-browsers, with a call. `window` has the JsSIP user agent and the session. */
 const SCRIPT = `
 import JsSIP from 'jssip';
 window.call = (urls, target) => {

@@ -17,7 +17,7 @@ export interface BalancedPods {
 
 /**
  * One IPv4 address in front of pods on loopback, for UDP and TCP. It does for a demo what HAProxy and the NAT do in
- * docs/configure/recipes/one-address.md, and like them it does not read SIP.
+ * docs/start/concepts.md#behind-one-address, and like them it does not read SIP.
  */
 export class LocalBalancer {
   readonly #pods: BalancedPods;

@@ -1,4 +1,4 @@
-# docs/configure/recipes/rolling-servers.md. Set both images, and apply it to one namespace.
+# docs/configure/pbxs-and-voice-agents.md#rolling-updates-of-servers. Set both images, and apply it to one namespace.
 apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: edge }

@@ -1,4 +1,4 @@
-# Values of the chart rehome-cluster that all three locations share (docs/configure/recipes/two-sites.md).
+# Values of the chart rehome-cluster that all three locations share (docs/configure/sites.md#two-kubernetes-clusters).
 image: { repository: registry.example/rehome }
 spec:
   sites:

@@ -1,7 +1,7 @@
 import { printable } from '../../common/printable.ts';
 import { KubeError } from '../../kube/api.ts';
 
-/** The name that the operator's chart gives the role, if it is installed as in docs/start/install.md. */
+/** The name that the operator's chart gives the role, if it is installed as in docs/start/install-kubernetes.md. */
 const ROLE = 'rehome-system:rehome-operator-commands';
 
 /** The API server does not let the user list the pods or read their pages. */

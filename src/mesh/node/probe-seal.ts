@@ -13,7 +13,7 @@ const COUNTERS_PER_MS = 64;
 /** No UDP datagram is longer. */
 const MAX_PACKET_BYTES = 65_536;
 
-/** Why a datagram is not a valid probe; docs/reference/errors.md explains each value. */
+/** Why a datagram is not a valid probe; docs/internals/mesh-codes.md explains each value. */
 export type SealFailure = 'malformed' | 'key' | 'mac' | 'receiver' | 'replay';
 
 /** The sender and payload of a datagram, or why it was rejected. */

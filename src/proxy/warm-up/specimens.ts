@@ -14,7 +14,7 @@ const LEG_START_MS = 10;
 
 /**
  * Creates objects of the classes that calls and takeovers use only briefly. In a quiet process, V8 runs a garbage collection that returns
- * memory to the system. It discards compiled code that refers to a class without a live object, and would thus undo the warm-up (docs/operate/tuning.md).
+ * memory to the system. It discards compiled code that refers to a class without a live object, and would thus undo the warm-up (docs/internals/v8.md).
  */
 export function newSpecimens(runtime: Runtime, rehoming: RehomingPolicy): readonly unknown[] {
   const message = parseMessage(inviteFor(0));

@@ -50,7 +50,7 @@ const BUSY_PAUSE_MS = 1_000;
  */
 const PAUSE_FACTOR = 29;
 
-/** Simulates takeovers, so that V8 has compiled their code before another pod dies (docs/operate/tuning.md). Real work goes first. */
+/** Simulates takeovers, so that V8 has compiled their code before another pod dies (docs/internals/v8.md). Real work goes first. */
 export class WarmUp {
   readonly #options: WarmUpOptions;
   /** Created for the first step, so that an idle pod does not pay for it. */

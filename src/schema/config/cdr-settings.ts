@@ -6,7 +6,7 @@ import { checkAuthority, serviceFiles, serviceSecrets, serviceUrl } from '../rou
 
 const SQL_NAME = '[a-z_][a-z0-9_]{0,62}';
 const CDR_DOC =
-  'The receiver of CDRs: `postgres` or `http`. A CDR has replicas until the receiver has confirmed it (docs/reference/cdr-delivery.md).';
+  'The receiver of CDRs: `postgres` or `http`. A CDR has replicas until the receiver has confirmed it (docs/configure/cdrs.md#delivery-to-a-receiver).';
 const POSTGRES_DOC = 'Writes each CDR to a row of a PostgreSQL table.';
 const HTTP_DOC = 'Posts CDRs in batches, as lines of JSON. A 2xx response confirms them.';
 const URI_DOC = 'the connection URI, such as `postgresql://USER:PASSWORD@HOST/DATABASE`';

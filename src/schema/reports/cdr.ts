@@ -54,7 +54,7 @@ export const cdrSchema = object({
   },
   revision: {
     schema: count,
-    doc: 'Higher for a record that knows more about the call; see [revisions](cdr-delivery.md#guessed-ends-and-revisions).',
+    doc: 'Higher for a record that knows more about the call; see [revisions](#guessed-ends-and-revisions).',
   },
   cluster: { schema: anyText, doc: 'Name of the cluster.' },
   start: {
@@ -82,7 +82,7 @@ export const cdrSchema = object({
   cause: { schema: choice(...causes), doc: 'Why the call ended; see [causes](#causes).' },
   rule: {
     schema: anyText,
-    doc: 'The rule by which the pod refused the call or gave it up; see [rules](#rules). Empty if there is none.',
+    doc: 'The rule by which the pod refused the call or gave it up; see [rules](#rules-for-refusals). Empty if there is none.',
   },
   endedBy: {
     schema: choice('caller', 'callee', 'pod'),
@@ -205,7 +205,7 @@ export const cdrSchema = object({
   },
   diagnosis: {
     schema: choice(...(Object.keys(DIAGNOSES) as Diagnosis[])),
-    doc: 'How the call went; see [diagnoses](diagnoses.md). Later releases may add values.',
+    doc: 'How the call went; see [diagnoses](../reference/problems.md#diagnoses). Later releases may add values.',
   },
   suspect: {
     schema: anyText,

@@ -12,8 +12,12 @@ export const CONTROL_CODES = {
     action:
       'Nothing, if the operator was installed again within the last minutes: the pod reads its new key soon. Otherwise, a key of the mesh may have leaked. Replace the keys.',
   },
-  CONTROL_PATH: { status: 404, meaning: 'Unknown path.', action: 'See control.md.' },
-  CONTROL_METHOD: { status: 405, meaning: 'The path has another method.', action: 'See control.md.' },
+  CONTROL_PATH: { status: 404, meaning: 'Unknown path.', action: 'See docs/internals/control.md.' },
+  CONTROL_METHOD: {
+    status: 405,
+    meaning: 'The path has another method.',
+    action: 'See docs/internals/control.md.',
+  },
   CONTROL_STALE: {
     status: 409,
     meaning: 'A state with a higher (term, revision) is in force.',

@@ -7,7 +7,7 @@ import { until } from '../../../workbench/until.ts';
 import { pemIn, TestAuthority } from '../../test-authority.ts';
 import { Carrier } from '../carrier.ts';
 import { testNetwork } from '../network.ts';
-import { carrierOfRecipe } from '../recipe.ts';
+import { carrierOfRecipe } from '../../recipe-files.ts';
 
 const TIMEOUT_MS = 400_000;
 const WITHIN_MS = 180_000;

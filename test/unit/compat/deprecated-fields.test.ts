@@ -51,8 +51,8 @@ test('resources may name Secrets with keys and a tag, and are told what to do', 
   ]);
 });
 
-test.each(Object.values(fields).flat())('docs/reference/earlier-releases.md lists $path', ({ path }) => {
-  expect(readFile('docs/reference/earlier-releases.md')).toContain(`\`${path}\``);
+test.each(Object.values(fields).flat())('docs/operate/upgrading.md lists $path', ({ path }) => {
+  expect(readFile('docs/operate/upgrading.md')).toContain(`\`${path}\``);
 });
 
 describe('a listener without sources', () => {

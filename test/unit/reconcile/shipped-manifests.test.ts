@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import { readFile } from '../../../scripts/repository.ts';
+import { manifestsOfRecipe, RECIPES } from '../../recipe-files.ts';
 import { SimulatedSite, SITES } from './sim-site.ts';
 import { SimulatedCluster } from './world.ts';
 
@@ -30,8 +31,10 @@ function specsIn(file: string): Record<string, unknown>[] {
 
 const SPECS = [
   ...filesIn('examples', '.yaml'),
-  ...filesIn('docs/configure/recipes', '.md'),
-  'docs/start/install.md',
+  ...RECIPES.map(manifestsOfRecipe),
+  'examples/recipes/two-sites/common.yaml',
+  'docs/start/clouds.md',
+  'docs/start/install-kubernetes.md',
 ].flatMap((file) => specsIn(file).map((spec) => [file, spec] as const));
 
 test.each(SPECS)('the SipCluster of %s rolls out on three nodes', (_, spec) => {

@@ -1,4 +1,4 @@
-# Alerts of proxies and operators. docs/operate/troubleshooting.md says what to do about each of them.
+# Alerts of proxies and operators. docs/reference/problems.md says what to do about each of them.
 groups:
   - name: rehome
     rules:
@@ -8,7 +8,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} lost calls ({{ $labels.reason }})'
           description: '{{ $value | printf "%.0f" }} calls were lost in the last five minutes.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecallslost
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomecallslost
       # The time of the loss is used, because increase() misses a loss if Prometheus has no sample from before it.
       - alert: RehomeCallsLost
         expr: >-
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: '{{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} lost {{ $value | printf "%.0f" }} calls'
           description: No replica of these calls was left, or their pod had to stop without a successor.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecallslost
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomecallslost
       - alert: RehomeNoPodsReady
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster) (rehome_operator_cluster_pods{state="ready"}) == 0
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: 'no pod of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is ready'
           description: The cluster accepts no new calls.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomenopodsready
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nopodready
       - alert: RehomeMajorityLost
         expr: >-
           max by (namespace, job) (rehome_mesh_members{state="alive"})
@@ -38,7 +38,7 @@ groups:
         annotations:
           summary: 'no pod of {{ $labels.job }} reaches a quorum'
           description: Existing calls continue. Calls of dead pods are not taken over, and new calls are rejected.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomemajoritylost
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nomajority
       - alert: RehomeShardsUnowned
         expr: >-
           sum by (namespace, job) (rehome_shards_acting)
@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: 'shards of {{ $labels.job }} have no working owner'
           description: '{{ $value | printf "%.0f" }} shards have an owner. In-dialog requests for the other shards are held, and then fail.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeshardsunowned
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#shardsoutofservice
       # With sites, Prometheus may scrape only some of the owners.
       - alert: RehomeShardsUnowned
         expr: max by (namespace, job, site) (rehome_shards_unowned) > 0
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: 'shards of {{ $labels.job }} have no working owner that site {{ $labels.site }} reaches'
           description: 'Requests that arrive there for calls of {{ $value | printf "%.0f" }} shards are held, and then fail.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeshardsunowned
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#shardsoutofservice
       - alert: RehomeMemberDead
         expr: >-
           max by (namespace, job) (rehome_mesh_members{state="dead"}) > 0
@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: 'a pod of {{ $labels.job }} is dead and was not replaced'
           description: Its calls have moved. The next loss may cost the quorum.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomememberdead
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#memberdown
       # The standbys of a site with one pod are in other sites, which Prometheus may not scrape.
       - alert: RehomeCopiesMissing
         expr: >-
@@ -80,7 +80,7 @@ groups:
         annotations:
           summary: 'calls of {{ $labels.job }} have no replica on another pod'
           description: If their pod dies now, they are lost.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecopiesmissing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nocopy
       - alert: RehomeRemoteCopiesMissing
         expr: count by (namespace, job) (rehome_shard_remote_copies == 0)
         for: 5m
@@ -88,7 +88,7 @@ groups:
         annotations:
           summary: '{{ $value | printf "%.0f" }} shards of {{ $labels.job }} have no replica in another site'
           description: If their site dies now, their calls are lost.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeremotecopiesmissing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#noremotecopy
       - alert: RehomeAnswersUnprotected
         expr: >-
           sum by (namespace, job) (increase(rehome_unprotected_answers_total[10m]))
@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: 'standbys of {{ $labels.job }} lag'
           description: More than 1 % of the answers were relayed before a standby had a replica of the call.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeanswersunprotected
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomeanswersunprotected
       - alert: RehomeVoteNotWritable
         expr: min by (namespace, job, pod) (rehome_voter_file_writable) == 0
         for: 1m
@@ -106,7 +106,7 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.job }} cannot write its vote'
           description: Shards change their owner only while a quorum of the pods can vote.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomevotenotwritable
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#diskfailing
       - alert: RehomeCallsNotSaved
         expr: max by (namespace, job, pod) (rehome_call_file_failing) == 1
         for: 5m
@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.job }} cannot save its calls to disk'
           description: They may not survive a restart of all pods.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecallsnotsaved
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#diskfailing
       # The second part counts the lines that a new pod has lost before its first scrape.
       - alert: RehomeCdrsLost
         expr: >-
@@ -125,7 +125,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} lost call detail records'
           description: The standard output of a pod was blocked, full or closed.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecdrslost
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#outputfailing
       - alert: RehomeCdrsWaiting
         expr: >-
           count by (namespace, job) (rehome_cdr_buffer_ratio > 0.1
@@ -135,14 +135,14 @@ groups:
         annotations:
           summary: 'the receiver of {{ $labels.job }} does not take its call detail records'
           description: They wait in the pods, which drop some once cdr.buffer is full.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecdrswaiting
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#cdrswaiting
       - alert: RehomeCdrsDropped
         expr: sum by (namespace, job) (increase(rehome_cdr_deliveries_total{result="dropped"}[10m])) > 0
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} dropped call detail records'
           description: They will never reach the receiver. Only the standard output of the pods has them.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecdrsdropped
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#cdrsdropped
       - alert: RehomeReceiveBufferCapped
         expr: >-
           count by (namespace, job, socket) (rehome_udp_receive_buffer_bytes < rehome_udp_receive_buffer_wanted_bytes)
@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: 'the kernel has capped the receive buffers of {{ $labels.job }} ({{ $labels.socket }})'
           description: A pod that stalls for a moment can lose UDP packets.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomereceivebuffercapped
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomereceivebuffercapped
       - alert: RehomeServiceFailing
         expr: >-
           sum by (namespace, job, kind) (rate(rehome_service_questions_total{result!~"routed|rejected|cancelled"}[5m]))
@@ -161,7 +161,7 @@ groups:
         annotations:
           summary: 'More than 5% of the requests to routes[].{{ $labels.kind }} in {{ $labels.job }} fail'
           description: These calls take the route's own target, or get 503, as onFailure says.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeservicefailing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#servicefailing
       - alert: RehomeCriticalProblem
         expr: max by (namespace, job, kind) (rehome_problems{severity="critical"}) > 0
         for: 5m
@@ -169,7 +169,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} has a problem of the kind {{ $labels.kind }}'
           description: '"rehome status" describes the impact, and says what to do.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecriticalproblem
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomecriticalproblem
       - alert: RehomeTargetDown
         expr: max by (namespace, job, target, address) (rehome_target_up) == 0
         for: 2m
@@ -177,7 +177,7 @@ groups:
         annotations:
           summary: '{{ $labels.address }} of the target {{ $labels.target }} does not answer'
           description: 'No pod of {{ $labels.job }} gets an answer to its probes. New calls try this address last.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehometargetdown
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#serverdown
       - alert: RehomeTargetUnregistered
         expr: max by (namespace, job, target) (rehome_target_registered) == 0
         for: 2m
@@ -185,7 +185,7 @@ groups:
         annotations:
           summary: 'no pod is registered at the target {{ $labels.target }}'
           description: 'No calls come in from there to {{ $labels.job }}.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehometargetunregistered
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#targetunregistered
       - alert: RehomeMediaRelayDown
         expr: min by (namespace, job, relay) (rehome_media_relay_up) == 0
         for: 2m
@@ -193,7 +193,7 @@ groups:
         annotations:
           summary: 'the media relay {{ $labels.relay }} does not answer every pod of {{ $labels.job }}'
           description: Its calls have moved to the other relays. If there are none, new calls are rejected.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomemediarelaydown
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#relaydown
       - alert: RehomeCertificateExpiring
         expr: min by (namespace, job, directory) (rehome_certificate_expiration_timestamp_seconds) - time() < 2 * 86400
         for: 5m
@@ -201,7 +201,7 @@ groups:
         annotations:
           summary: 'a certificate of {{ $labels.job }} expires in less than two days'
           description: 'The pods read it from {{ $labels.directory }}. New TLS connections will fail.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomecertificateexpiring
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#certificateexpiring
       - alert: RehomeSpecRejected
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster)
@@ -211,7 +211,7 @@ groups:
         annotations:
           summary: 'the spec of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is rejected'
           description: The last valid spec stays in force, if there is one.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomespecrejected
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#specinvalid
       # Pods also report a table that the operator has refused.
       - alert: RehomeNumberTableRefused
         expr: max by (namespace, job, table) (rehome_number_table_refused) == 1
@@ -220,7 +220,7 @@ groups:
         annotations:
           summary: 'the number table in {{ $labels.table }} of {{ $labels.job }} is refused'
           description: The last good content stays in force, if there is one.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomenumbertablerefused
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#tablerefused
       - alert: RehomeRolloutStuck
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster)
@@ -230,7 +230,7 @@ groups:
         annotations:
           summary: 'the rollout of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is stuck'
           description: Pods with an older template keep running.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomerolloutstuck
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rolloutstuck
       - alert: RehomeNodeHasMajority
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster)
@@ -240,7 +240,7 @@ groups:
         annotations:
           summary: 'a majority of the voters of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} runs on one node'
           description: If that node dies, its calls are not taken over.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomenodehasmajority
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nodehasmajority
       - alert: RehomeClusterDegraded
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster, condition) (rehome_operator_cluster_condition
@@ -250,7 +250,7 @@ groups:
         annotations:
           summary: 'the condition {{ $labels.condition }} of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is False'
           description: The message of the condition says why.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeclusterdegraded
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomeclusterdegraded
       - alert: RehomeOperatorMissing
         expr: absent(rehome_operator_leading == 1)
         for: 5m
@@ -258,7 +258,7 @@ groups:
         annotations:
           summary: no operator is the leader
           description: Failover continues. Pods are not replaced, and drains and upgrades wait.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeoperatormissing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#operatorsilent
       - alert: RehomeOperatorFailing
         expr: sum by (namespace, job, type) (increase(rehome_operator_steps_total{outcome="failed"}[15m])) > 5
         for: 5m
@@ -266,4 +266,4 @@ groups:
         annotations:
           summary: 'the operator cannot perform steps of the type {{ $labels.type }}'
           description: Its log has the reason, with the code STEP_FAILED.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operate/troubleshooting.md#rehomeoperatorfailing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomeoperatorfailing

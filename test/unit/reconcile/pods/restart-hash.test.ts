@@ -11,6 +11,7 @@ import { proxySchema } from '../../../../src/schema/config/proxy-config-schema.t
 import type { Field, ObjectMember } from '../../../../src/schema/base/schema.ts';
 import { sipClusterSchema } from '../../../../src/schema/resources/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../../../../src/schema/resources/sip-cluster.ts';
+import { NAMES_IN_SPEC } from '../../../../scripts/generate/setting-fields.ts';
 import { fullSpec } from '../../../cluster/full-spec.ts';
 import { METADATA, specOf } from '../sample-cluster.ts';
 
@@ -124,10 +125,12 @@ describe('the reference', () => {
       .split('\n')
       .filter((row) => row.startsWith('| `') && row.includes(mark))
       .map((row) => row.split('`')[1]?.replace(/^spec\./, '') ?? '');
+  const inSpec = (path: string): string => NAMES_IN_SPEC[path] ?? path;
 
   it('marks the fields of a SipCluster that replace pods', () => {
     const marked = FIELDS.filter(({ field }) => field.restart ?? field.mount);
-    expect(rowsWith('crds.md', '**replaces the pods**').toSorted()).toEqual(pathsOf(marked).toSorted());
+    const rows = ['settings.md', 'crds.md'].flatMap((page) => rowsWith(page, '**replaces the pods**'));
+    expect(rows.map(inSpec).toSorted()).toEqual(pathsOf(marked).toSorted());
   });
 
   it('marks the settings that need a restart', () => {

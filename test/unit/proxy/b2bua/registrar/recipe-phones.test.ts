@@ -8,7 +8,7 @@ const PHONE = { ...CALLER, address: '192.0.2.2' };
 
 /** A pod with the routes under a heading of the recipe, at which phone 201 has registered. */
 async function podFor(heading: string): Promise<AccountPod> {
-  const [, section] = readFile('docs/configure/recipes/accounts.md').split(`## ${heading}\n`);
+  const [, section] = readFile('docs/configure/phones.md').split(`## ${heading}\n`);
   const [, yaml] = /```yaml\n([^`]*)/.exec(section);
   const { routes, targets } = parse(yaml.replaceAll('customers', 'public').replaceAll('outside', 'trunk'));
   const pod = new AccountPod(
