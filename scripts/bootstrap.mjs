@@ -31,6 +31,9 @@ const SUITES = ['unit', 'wire', 'sim', 'integration', 'repo', 'releases', ...APA
 /** The tests of test/sipp without the endpoints, registrars and media relays of other projects. */
 const NO_INTEROP = '/test/sipp/(?!baresip|chromium|media|registrar|replaced-servers)';
 
+/** The path of a folder of tests. Jest reads it as a regular expression, so it must have no special characters. */
+const TEST_FOLDER = /^test\/[\w/-]+$/;
+
 /** Suites whose pods, operators and commands run a bundle instead of the sources. */
 const BUNDLED = ['test:sipp', 'test:interop', 'test:cluster'];
 
@@ -132,6 +135,11 @@ function checkNode() {
     fail(`node_modules/.bin/node is ${stdout.trim()}, and ${OLDEST_NODE.join('.')} or newer is needed`);
 }
 
+/** Whether test files run in their groups (test/groups/folders.mjs). They do unless an argument is not a folder of tests. */
+function runsGroups(name, args) {
+  return name === 'test' && args.every((each) => TEST_FOLDER.test(each) && existsSync(join(ROOT, each, '/')));
+}
+
 /** Variables that make a command faster. Those of the user come first. */
 function variablesOf(name, args) {
   if (BUNDLED.includes(name)) return { REHOME_BUNDLED: 'true' };
@@ -140,7 +148,7 @@ function variablesOf(name, args) {
   if (counts || !['test', 'sim'].includes(name)) return {};
   return {
     NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/node'),
-    REHOME_GROUPS: String(args.length === 0),
+    ...(runsGroups(name, args) && { REHOME_GROUPS: 'true', REHOME_FOLDERS: args.join(' ') }),
   };
 }
 
@@ -166,4 +174,5 @@ const reason = staleReason();
 if (reason !== undefined) install(reason);
 checkNode();
 if (BUNDLED.includes(name)) await (await import('./bundle-program.mjs')).bundleProgram(join(ROOT, 'dist'));
-run([...command, ...args, ...(LAST[name] ?? [])], variablesOf(name, args));
+const groups = args.length > 0 && runsGroups(name, args) ? ['test/groups/'] : [];
+run([...command, ...args, ...groups, ...(LAST[name] ?? [])], variablesOf(name, args));

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import Sequencer from '@jest/test-sequencer';
+import { filesOf, ROOT } from './groups/folders.mjs';
 
 /**
  * The files that take longest, longest first: started last, one would run alone at the end. Those of `rehome local` stay away from those of
@@ -56,6 +57,23 @@ export default class LongFirst extends Sequencer {
   shard(tests, { shardCount, shardIndex }) {
     return this.sort(tests).filter((_, at) => at % shardCount === shardIndex - 1);
   }
+
+  /** Remembers the result of a group for each of its files, because `--onlyFailures` runs without groups. */
+  cacheResults(tests, results) {
+    const testResults = results.testResults.flatMap(resultsByFile);
+    const files = testResults.map(({ testFilePath }) => ({ ...tests[0], path: testFilePath }));
+    super.cacheResults(files, { ...results, testResults });
+  }
+}
+
+function resultsByFile(result) {
+  if (!result.testFilePath.endsWith('.group.ts')) return [result];
+  const failed = result.testResults.filter(({ status }) => status === 'failed');
+  return filesOf(basename(result.testFilePath, '.group.ts')).map((file) => ({
+    ...result,
+    testFilePath: ROOT + file,
+    numFailingTests: failed.filter(({ ancestorTitles }) => ancestorTitles[0] === file).length,
+  }));
 }
 
 function place(path) {

@@ -44,7 +44,7 @@ function writeProgram(path: string, text: string): void {
 function writeNode(version: string): void {
   writeProgram(
     'fake-node',
-    `#!/bin/sh\n[ "$1" = --version ] && echo ${version} && exit\necho "ran $@"\nexit 7\n`,
+    `#!/bin/sh\n[ "$1" = --version ] && echo ${version} && exit\necho "ran $@"\necho "groups=$REHOME_GROUPS folders=$REHOME_FOLDERS"\nexit 7\n`,
   );
 }
 
@@ -66,6 +66,20 @@ describe('bootstrap', () => {
     expect(ran).toMatchObject({ status: 7, stderr: '' });
     expect(ran.stdout).toContain(INSTALLING);
     expect(ran.stdout).toContain('ran --no-warnings src/main.ts demo --calls 50\n');
+  });
+
+  test.each([
+    ['', 'groups=true folders='],
+    ['test/unit/sip', 'groups=true folders=test/unit/sip'],
+    ['test/unit test/unit/sip/', 'groups=true folders=test/unit test/unit/sip/'],
+    ['test/unit/sip/uri.test.ts', 'groups= folders='],
+    ['test/unit/sip/uri', 'groups= folders='],
+    ['test/unit/sip -t parses', 'groups= folders='],
+    ['--onlyFailures', 'groups= folders='],
+  ])('runs groups only if all arguments are folders: npm test -- %s', (line, variables) => {
+    mkdirSync(join(dir, 'test/unit/sip'), { recursive: true });
+    writeFileSync(join(dir, 'test/unit/sip/uri.test.ts'), '');
+    expect(bootstrap('test', ...line.split(' ').filter(Boolean)).stdout).toContain(`\n${variables}\n`);
   });
 
   test('installs nothing twice', () => {
