@@ -28,7 +28,11 @@ interface FakeShard {
   dialogs: number;
 }
 
-/** The results of the mesh without its protocol: one owner per shard, majorities, standbys that synchronise, and handovers that take time. */
+/**
+ * The results of the mesh without its protocol: one owner per shard, majorities, standbys that synchronise, and handovers that take time.
+ * The tests of the running operator need rules that `SimMesh` of the unit tests lacks. A restarted process loses its shards, a handover needs
+ * a majority, a takeover is reported before it ends, and the claim is `dead` even if the lost owner had no standby.
+ */
 export class FakeMesh {
   readonly shards: Map<string, FakeShard> = new Map<string, FakeShard>();
   readonly members: Map<string, FakeMember> = new Map<string, FakeMember>();

@@ -1,11 +1,12 @@
 import type { MeshEffect, PeerConfig } from '../../../src/mesh/protocol/index.ts';
 import type { Observed, ObservedPod } from '../../../src/reconcile/views/observed.ts';
-import type { Step } from '../../../src/reconcile/step.ts';
+import type { Step, StepOf } from '../../../src/reconcile/step.ts';
+import { SimObjects, type StoredShard } from '../../unit/reconcile/sim-objects.ts';
 import { World } from '../world.ts';
 import type { Conditions } from '../network.ts';
-import { SimObjects, rfc3339, type StepOf } from './objects.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimPod } from './sim-pod.ts';
+import { rfc3339 } from './wall-time.ts';
 
 const START_MS: [number, number] = [200, 1200];
 
@@ -30,7 +31,8 @@ export class SimCluster {
       shards: [],
       ...(options.conditions && { conditions: options.conditions }),
     });
-    this.objects = new SimObjects(options.written ?? {}, options.nodes ?? ['n1', 'n2', 'n3']);
+    this.objects = new SimObjects({ shards: 5, ...options.written });
+    for (const name of options.nodes ?? ['n1', 'n2', 'n3']) this.objects.addNode(name);
     this.world.listener = (pod, effect) => {
       this.#receive(pod, effect);
     };
@@ -63,8 +65,10 @@ export class SimCluster {
   }
 
   observedObjects(): Omit<Observed, 'pods' | 'operator'> {
+    const cluster = this.objects.observedCluster();
+    if (cluster.spec === undefined) throw new Error(JSON.stringify(cluster.problems));
     return {
-      cluster: this.objects.cluster(),
+      cluster,
       shards: this.objects.observedShards(),
       nodes: [...this.objects.nodes],
     };
@@ -86,10 +90,10 @@ export class SimCluster {
         this.pod(step.name, step.uid)?.setReady(step.ready);
         return true;
       case 'applyObject':
-        this.objects.apply(step);
+        this.objects.apply(step.object);
         return true;
       case 'writeKeys':
-        this.objects.keys = { ...this.objects.keys, [step.ring]: step.to };
+        this.objects.storeKeys(step);
         return true;
       case 'createShard':
         this.#createShard(step);
@@ -120,7 +124,7 @@ export class SimCluster {
     return problems;
   }
 
-  #shardProblems({ metadata, status }: SimObjects['shards'][number]): string[] {
+  #shardProblems({ metadata, status }: StoredShard): string[] {
     const actor = this.world.actor(metadata.name);
     const owner = status && this.pod(status.owner, status.ownerUid)?.member;
     if (status?.phase !== 'Active') return [`${metadata.name} is ${status?.phase ?? 'new'}`];
@@ -173,9 +177,9 @@ export class SimCluster {
     return true;
   }
 
-  #createShard(step: StepOf<'createShard'>): void {
-    this.objects.createShard(step, this.world.nowMs);
-    const { name } = step.object.metadata;
+  #createShard({ object }: StepOf<'createShard'>): void {
+    this.objects.createShard(object.metadata, object.spec, rfc3339(this.world.nowMs));
+    const { name } = object.metadata;
     if (!this.world.shards.includes(name)) this.world.shards.push(name);
   }
 

@@ -3,7 +3,7 @@ import { stateDigest } from '../../../src/reconcile/digest.ts';
 import type { Observed } from '../../../src/reconcile/views/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
-import { EPOCH_MS } from './objects.ts';
+import { EPOCH_MS } from './wall-time.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import { SimWitness, type WriteOutcome } from './sim-witness.ts';
 

@@ -6,7 +6,7 @@ import type { MeshReport, ShardReport, TakenOver } from '../../../src/mesh/proto
 import type { ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import type { SimNode } from '../node.ts';
 import type { World } from '../world.ts';
-import { EPOCH_MS, rfc3339 } from './objects.ts';
+import { EPOCH_MS, rfc3339 } from './wall-time.ts';
 
 /** Interval at which a pod works on its desired state. */
 const WORK_INTERVAL_MS = 100;

@@ -2,7 +2,7 @@ import { decodeVoterFile } from '../../../src/mesh/protocol/index.ts';
 import type { PeerConfig, RosterConfig } from '../../../src/mesh/protocol/index.ts';
 import type { SimNode } from '../node.ts';
 import type { World } from '../world.ts';
-import type { SimObjects } from './objects.ts';
+import type { SimObjects } from '../../unit/reconcile/sim-objects.ts';
 
 const ANSWER_MS: [number, number] = [2, 30];
 const RETRY_MS = 300;

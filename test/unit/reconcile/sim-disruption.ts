@@ -1,3 +1,7 @@
+import { KubeError } from '../../../src/kube/api.ts';
+import type { Pod, PodDisruptionBudget } from '../../../src/kube/objects.ts';
+import { checkEviction } from '../../../workbench/kubernetes/api/disruption.ts';
+
 /** What the eviction API looks at. */
 interface EvictedPod {
   metadata: { uid: string; deletionTimestamp?: string };
@@ -8,18 +12,22 @@ interface EvictedPod {
 
 interface Budget {
   minAvailable: number;
-  unhealthyPodEvictionPolicy?: string;
+  unhealthyPodEvictionPolicy?: string | undefined;
 }
 
-/** The eviction API of Kubernetes, and its disruption controller, which works on objects that are `lagTicks` old. */
+/** The budget and the healthy pods at one tick. */
+interface Count {
+  minAvailable: number;
+  healthy: Pod[];
+}
+
+/** Applies the workbench's rules for evictions to the count of a disruption controller that is `lagTicks` behind. */
 export class SimDisruption {
   readonly #lagTicks: number;
-  /** States that the controller has not seen yet, oldest first. */
-  readonly #seen: { minAvailable: number; healthy: string[] }[] = [];
-  #allowed = 0;
-  #isHealthy = false;
-  #observed = -1;
-  readonly #disrupted = new Set<string>();
+  /** The controller has not seen these counts yet. The oldest comes first. */
+  readonly #unseen: Count[] = [];
+  #seen: Count = { minAvailable: Infinity, healthy: [] };
+  readonly #disrupted = new Set<string | undefined>();
 
   constructor(lagTicks: number) {
     this.#lagTicks = lagTicks;
@@ -27,28 +35,42 @@ export class SimDisruption {
 
   /** Lets a tick pass. */
   look(pods: readonly EvictedPod[], minAvailable: number): void {
-    const healthy = pods
-      .filter((pod) => pod.ready && pod.metadata.deletionTimestamp === undefined)
-      .map(({ metadata }) => metadata.uid);
-    this.#seen.push({ minAvailable, healthy });
-    if (this.#seen.length <= this.#lagTicks) return;
-    const seen = this.#seen.shift();
-    if (seen === undefined) return;
-    this.#observed = seen.minAvailable;
-    const count = seen.healthy.filter((uid) => !this.#disrupted.has(uid)).length;
-    this.#isHealthy = count >= seen.minAvailable;
-    this.#allowed = Math.max(0, count - seen.minAvailable);
+    const healthy = pods.filter((pod) => pod.ready && pod.metadata.deletionTimestamp === undefined);
+    this.#unseen.push({ minAvailable, healthy: healthy.map((pod) => apiPod(pod)) });
+    if (this.#unseen.length <= this.#lagTicks) return;
+    const seen = this.#unseen.shift() ?? this.#seen;
+    this.#seen = {
+      ...seen,
+      healthy: seen.healthy.filter(({ metadata }) => !this.#disrupted.has(metadata.uid)),
+    };
   }
 
-  /** Whether the pod can be evicted. Nothing can while the controller has not seen the latest budget. */
-  allows(pod: EvictedPod, { minAvailable, unhealthyPodEvictionPolicy }: Budget): boolean {
+  /** Whether the pod can be evicted. An eviction that needs a spare pod uses it up, and waits until the controller has seen the budget. */
+  allows(pod: EvictedPod, budget: Budget): boolean {
     if (pod.metadata.deletionTimestamp !== undefined) return false;
-    // A pod that does not run yet needs no budget.
-    if (pod.startsIn > 0) return true;
-    if (!pod.ready && (unhealthyPodEvictionPolicy === 'AlwaysAllow' || this.#isHealthy)) return true;
-    if (this.#observed !== minAvailable || this.#allowed < 1) return false;
-    this.#allowed--;
+    const { minAvailable, healthy } = this.#seen;
+    const seenBudget = { minAvailable, unhealthyPodEvictionPolicy: budget.unhealthyPodEvictionPolicy };
+    const withoutSpare = healthy.slice(0, minAvailable);
+    if (mayEvict(pod, withoutSpare, seenBudget)) return true;
+    if (minAvailable !== budget.minAvailable || !mayEvict(pod, healthy, seenBudget)) return false;
+    healthy.pop();
     this.#disrupted.add(pod.metadata.uid);
     return true;
   }
+}
+
+/** The budget has no selector, so it covers all pods. */
+function mayEvict(pod: EvictedPod, counted: readonly Pod[], spec: Budget): boolean {
+  try {
+    checkEviction(apiPod(pod), counted, [{ metadata: { name: 'edge' }, spec } as PodDisruptionBudget]);
+    return true;
+  } catch (error) {
+    if (error instanceof KubeError) return false;
+    throw error;
+  }
+}
+
+function apiPod({ metadata: { uid }, ready, startsIn }: EvictedPod): Pod {
+  const conditions = [{ type: 'Ready', status: ready ? 'True' : 'False' }];
+  return { metadata: { uid }, status: { phase: startsIn > 0 ? 'Pending' : 'Running', conditions } } as Pod;
 }

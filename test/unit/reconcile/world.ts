@@ -1,21 +1,11 @@
 import type { ControlReport } from '../../../src/schema/reports/control.ts';
-import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/resources/dialog-shard.ts';
+import { parseDialogShardSpec } from '../../../src/schema/resources/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../../../src/schema/resources/object-type.ts';
-import {
-  lastValidSpec,
-  type SipClusterSpec,
-  type SipClusterStatus,
-} from '../../../src/schema/resources/sip-cluster.ts';
+import type { SipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
-import type {
-  Observed,
-  ObservedNode,
-  ObservedPod,
-  ObservedShard,
-} from '../../../src/reconcile/views/observed.ts';
+import type { Observed, ObservedNode, ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Plan, Step, StepOf } from '../../../src/reconcile/step.ts';
-import { EMPTY_STATUS } from './empty-status.ts';
 import { SimMesh } from './sim-mesh.ts';
 import { SimObjects } from './sim-objects.ts';
 import { readSpec } from './read-spec.ts';
@@ -27,14 +17,8 @@ export const TICK_MS = 1000;
 /** A minimal simulation: pods reach their desired state within a few ticks, and the mesh fails over at once. */
 export class SimulatedCluster extends SimObjects {
   nowMs = 1_800_000_000_000;
-  written: Record<string, unknown>;
-  generation = 1;
-  annotations: Record<string, string> = {};
-  status: SipClusterStatus | undefined;
   nodesHidden: string | undefined;
-  readonly shards: { metadata: ObjectMeta; written: unknown; status: DialogShardStatus | undefined }[] = [];
   readonly pods: SimPod[] = [];
-  readonly nodes: ObservedNode[];
   readonly #mesh = new SimMesh(this);
   readonly ownership = this.#mesh.ownership;
   readonly events: StepOf<'event'>[] = [];
@@ -54,20 +38,13 @@ export class SimulatedCluster extends SimObjects {
   #uids = 0;
 
   constructor(written: Record<string, unknown> = {}, nodes: readonly string[] = ['n1', 'n2', 'n3']) {
-    super();
-    this.written = { replicas: 3, shards: 12, listeners: [{ name: 'public', port: 5060 }], ...written };
-    this.nodes = nodes.map(newNode);
+    super({ shards: 12, ...written }, nodes.map(newNode));
   }
 
   get spec(): SipClusterSpec {
     const parsed = readSpec(this.written);
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
     return parsed.value;
-  }
-
-  change(written: Record<string, unknown>): void {
-    this.written = { ...this.written, ...written };
-    this.generation++;
   }
 
   plan(): Plan {
@@ -122,12 +99,6 @@ export class SimulatedCluster extends SimObjects {
     return Object.values(this.owned()).map((shards) => shards.length);
   }
 
-  shard(name: string): (typeof this.shards)[number] {
-    const found = this.shards.find((shard) => shard.metadata.name === name);
-    if (found === undefined) throw new Error(`no shard ${name}`);
-    return found;
-  }
-
   /** Removes the processes and the object of a pod at once. */
   kill(name: string): void {
     const pod = this.pod(name);
@@ -174,29 +145,9 @@ export class SimulatedCluster extends SimObjects {
   }
 
   observed(): Observed {
-    const parsed = readSpec(this.written);
-    const accepted = this.status?.specInForce;
-    const acceptedSpec = accepted && readSpec(lastValidSpec(this.status));
     return {
-      cluster: {
-        metadata: {
-          name: 'edge',
-          namespace: 'default',
-          uid: 'cluster-uid',
-          generation: this.generation,
-          annotations: { ...this.annotations },
-        },
-        spec: parsed.ok ? parsed.value : undefined,
-        problems: parsed.ok ? [] : parsed.problems,
-        written: this.written,
-        accepted:
-          accepted && acceptedSpec?.ok
-            ? { generation: accepted.generation, spec: acceptedSpec.value }
-            : undefined,
-        status: this.status,
-        ...this.observedObjects,
-      },
-      shards: this.shards.map((shard) => this.#observedShard(shard)),
+      cluster: this.observedCluster(),
+      shards: this.observedShards(),
       pods: this.pods.map((pod) => this.#observedPod(pod)),
       ...this.#observedNodes(),
       operator: {
@@ -213,16 +164,6 @@ export class SimulatedCluster extends SimObjects {
   #observedNodes(): Pick<Observed, 'nodes' | 'nodesHidden'> {
     if (this.nodesHidden === undefined) return { nodes: this.nodes };
     return { nodes: [], nodesHidden: this.nodesHidden };
-  }
-
-  #observedShard({ metadata, written, status }: (typeof this.shards)[number]): ObservedShard {
-    const parsed = parseDialogShardSpec(written);
-    return {
-      metadata,
-      status,
-      spec: parsed.ok ? parsed.value : undefined,
-      problems: parsed.ok ? [] : parsed.problems,
-    };
   }
 
   #observedPod(pod: SimPod): ObservedPod {
@@ -266,7 +207,7 @@ export class SimulatedCluster extends SimObjects {
         this.apply(step.object);
         break;
       case 'writeKeys':
-        this.keys = { ...this.keys, [step.ring]: step.to };
+        this.storeKeys(step);
         break;
       case 'deleteObject':
         this.remove(step.uid);
@@ -275,16 +216,16 @@ export class SimulatedCluster extends SimObjects {
         this.addShard(step.object.metadata, (step.object as KubeObject & { spec: unknown }).spec);
         break;
       case 'storeRoster':
-        this.#storeRoster(step);
+        if (!this.storeRoster(step)) throw new Error('conflict');
         break;
       case 'sendState':
         this.#send(step);
         break;
       case 'clusterStatus':
-        this.status = { ...step.status, ...(this.status?.roster && { roster: this.status.roster }) };
+        this.storeClusterStatus(step);
         break;
       case 'shardStatus':
-        this.shard(step.name).status = step.status;
+        this.storeShardStatus(step);
         break;
       case 'removeAnnotation':
         delete this.shard(step.name).metadata.annotations?.[step.key];
@@ -297,19 +238,9 @@ export class SimulatedCluster extends SimObjects {
     }
   }
 
-  #storeRoster({ status, previousNumber }: StepOf<'storeRoster'>): void {
-    if (previousNumber !== (this.status?.roster?.number ?? 0)) throw new Error('conflict');
-    this.status = { ...(this.status ?? EMPTY_STATUS), roster: status };
-  }
-
   addShard(metadata: ObjectMeta, written: unknown): void {
-    if (this.shards.some((shard) => shard.metadata.name === metadata.name)) throw new Error('AlreadyExists');
-    const creationTimestamp = new Date(this.nowMs).toISOString();
-    this.shards.push({
-      metadata: { creationTimestamp, uid: `uid-${metadata.name}`, ...metadata },
-      written,
-      status: undefined,
-    });
+    if (!this.createShard(metadata, written, new Date(this.nowMs).toISOString()))
+      throw new Error('AlreadyExists');
     const parsed = parseDialogShardSpec(written);
     if (parsed.ok && !this.ownership.has(metadata.name))
       this.ownership.set(metadata.name, { owner: '', epoch: 0, standbys: [], inSync: [], dialogs: 0 });
