@@ -60,21 +60,21 @@ export class CertificateAuthority {
   }
 }
 
-const ECDSA_WITH_SHA256 = '2a8648ce3d040302';
+export const ECDSA_WITH_SHA256 = '2a8648ce3d040302';
 const COMMON_NAME = '550403';
 const ORGANIZATION = '55040a';
-const BASIC_CONSTRAINTS = '551d13';
-const SUBJECT_ALT_NAME = '551d11';
+export const BASIC_CONSTRAINTS = '551d13';
+export const SUBJECT_ALT_NAME = '551d11';
 
-function newKeys(): { publicKey: KeyObject; privateKey: KeyObject } {
+export function newKeys(): { publicKey: KeyObject; privateKey: KeyObject } {
   return generateKeyPairSync('ec', { namedCurve: 'P-256' });
 }
 
-function pemOf(key: KeyObject): string {
+export function pemOf(key: KeyObject): string {
   return key.export({ type: 'pkcs8', format: 'pem' }) as string;
 }
 
-function nameOf({ commonName, organization }: Holder): Buffer {
+export function nameOf({ commonName, organization }: Holder): Buffer {
   const part = (id: string, text: string): Buffer =>
     tagged(0x31, sequence(objectId(id), tagged(0x0c, Buffer.from(text))));
   return sequence(
@@ -99,7 +99,7 @@ function generalName(name: string): Buffer {
 }
 
 /** DER (X.690): a tag, a length and a content. */
-function tagged(tag: number, ...contents: Buffer[]): Buffer {
+export function tagged(tag: number, ...contents: Buffer[]): Buffer {
   const content = Buffer.concat(contents);
   const { length } = content;
   const size =
@@ -107,19 +107,19 @@ function tagged(tag: number, ...contents: Buffer[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...size]), content]);
 }
 
-function sequence(...items: Buffer[]): Buffer {
+export function sequence(...items: Buffer[]): Buffer {
   return tagged(0x30, ...items);
 }
 
-function integer(value: number): Buffer {
+export function integer(value: number): Buffer {
   return tagged(0x02, Buffer.from([value]));
 }
 
-function objectId(hex: string): Buffer {
+export function objectId(hex: string): Buffer {
   return tagged(0x06, Buffer.from(hex, 'hex'));
 }
 
-function time(ms: number): Buffer {
+export function time(ms: number): Buffer {
   return tagged(
     0x17,
     Buffer.from(
