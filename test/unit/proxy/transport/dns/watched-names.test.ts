@@ -98,6 +98,16 @@ test('a name that is removed during its lookup is not asked for again', async ()
   expect([open.length, names.failing]).toEqual([1, []]);
 });
 
+test('a name that is removed and added again during its lookup is renewed only once in each interval', async () => {
+  const names = watch();
+  names.of('target').keep([]);
+  names.of('target').keep(['pbx.example']);
+  await pass(1_000);
+  lookups = 0;
+  await pass(65_000);
+  expect(lookups).toBe(2);
+});
+
 test('a name with two uses is looked up once, and stays as long as one of them', async () => {
   const names = watch();
   await pass(1_000);
