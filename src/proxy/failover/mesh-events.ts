@@ -42,7 +42,7 @@ const COUNTS_ONLY: ReadonlySet<ProgramEffect['kind']> = new Set<ProgramEffect['k
 
 /**
  * Acts on what the mesh reports. Each effect goes, in this order, to
- * 1. the mesh view, so that all others see the new state,
+ * 1. the mesh view, so that all other parts of the pod see the new state,
  * 2. the calls of the shard or pod, and then the requests that were held for them,
  * 3. the report for the operator.
  */
@@ -55,7 +55,7 @@ export class MeshEvents {
     this.#parts = parts;
   }
 
-  /** Never throws, so that the mesh can go on with its next effect. */
+  /** Handles one effect of the mesh. Never throws, so that the mesh can go on with its next effect. */
   dispatch(effect: ProgramEffect): void {
     this.#parts.mesh.update(effect);
     try {

@@ -12,9 +12,9 @@ import type { Successors } from '../takeover/successors.ts';
 import type { MoveResults } from '../call-moves/move-results.ts';
 import { Canary, canaryCalls } from './canary.ts';
 
-/** A shard with more calls is no trial by itself while another pod can take single calls. */
+/** A shard with more calls than this is not moved whole as a canary while another pod can take single calls. */
 const SMALL_SHARD = 10;
-/** Trial calls are chosen among so many of each peer in each shard. */
+/** Canary calls are chosen among at most this many calls of each peer in each shard. */
 const MAX_CANDIDATES = 50;
 
 /** A shard that is to go to a pod, with its answered calls. */
@@ -22,7 +22,7 @@ export interface Load {
   readonly shard: string;
   readonly to: string;
   readonly calls: readonly Call[];
-  /** The calls of those peers that have more calls on this pod than a trial takes. */
+  /** The shard's calls by peer, but only for peers that have more calls on this pod than a canary takes. */
   readonly byPeer: ReadonlyMap<string, readonly Call[]>;
 }
 
@@ -37,12 +37,15 @@ export interface CanariesParts {
   readonly runtime: Runtime;
 }
 
-/** Tries each peer at each pod that is to get its calls, at one pod at a time. */
+/**
+ * Runs the canaries of a planned move: moves a few calls of each peer to each pod that is to get that peer's calls.
+ * Only one canary runs at a time.
+ */
 export class Canaries {
   readonly #parts: CanariesParts;
-  /** The pods at which each peer was tried. */
+  /** For each peer, the pods at which its canary is over. */
   readonly #tried = new Map<string, Set<string>>();
-  /** No call is chosen twice. */
+  /** The calls that have been canary calls, so that none is chosen twice. */
   readonly #chosen = new WeakSet<Call>();
   #current: Canary | undefined;
 
@@ -51,18 +54,24 @@ export class Canaries {
     parts.outcomes.listen((outcome) => this.#current?.learn(outcome));
   }
 
-  /** The pods that stay, and that report outcomes. Calls that go to another site may get no re-INVITE at all. */
+  /**
+   * The pods that can get canary calls: those of this site that are not leaving. They report outcomes, whereas calls
+   * that go to another site may get no re-INVITE at all.
+   */
   get receivers(): string[] {
     return this.#parts.reach.sitePods.filter((pod) => !this.#parts.leaving.has(pod));
   }
 
-  /** Earlier trials say nothing about the moves that begin now. */
+  /** Forgets earlier canaries, which say nothing about the moves that begin now. */
   reset(): void {
     this.#tried.clear();
     this.#current = undefined;
   }
 
-  /** Returns the shards that have to wait, and begins the next trial. Without `mayHandOver`, only single calls move. */
+  /**
+   * Begins the next canary, and returns the shards that have to wait. Without `mayHandOver`, only single calls move,
+   * never a whole shard.
+   */
   advance(loads: readonly Load[], mayHandOver: boolean): string[] {
     const { receivers } = this;
     this.#finish(receivers);
@@ -74,7 +83,7 @@ export class Canaries {
         waiting.filter(({ to }) => to === smallest.to),
         mayHandOver,
       );
-    // While single calls are on trial, all shards wait, even if those calls were their last ones.
+    // While a canary of single calls runs, all shards wait, even if those calls were their last ones.
     const canary = this.#current;
     const held = canary && canary.shard === undefined ? loads : waiting;
     return held.map(({ shard }) => shard).filter((shard) => shard !== canary?.shard);
@@ -96,7 +105,10 @@ export class Canaries {
     return [...byPeer.keys()].filter((peer) => this.#tried.get(peer)?.has(to) !== true);
   }
 
-  /** A new pod has no shard that could take single calls, so it gets the smallest shard first. */
+  /**
+   * Starts a canary, with single calls or with this whole shard. A new pod has no shard that could take single calls,
+   * so it gets the smallest shard first.
+   */
   #begin({ calls, shard, to }: Load, loads: readonly Load[], mayHandOver: boolean): Canary | undefined {
     const peers = [...new Set(loads.flatMap((load) => this.#untried(load)))];
     const whole = (): Canary =>
@@ -124,7 +136,10 @@ export class Canaries {
     return undefined;
   }
 
-  /** Undefined if no call can move there now. The newest calls are the least likely to have lost their endpoints. */
+  /**
+   * Moves a few calls of each peer to `pod` as a canary; undefined if no call can move there now. It prefers the newest
+   * calls, which are the least likely to have lost their endpoints.
+   */
   #moveSome(loads: readonly Load[], peers: readonly string[], pod: string): Canary | undefined {
     const { callMoves, runtime } = this.#parts;
     const candidates = loads
@@ -141,7 +156,7 @@ export class Canaries {
   #move(call: Call, canary: Canary): void {
     const { callMoves, successors, moveResults, messenger, runtime } = this.#parts;
     const { id } = call.record;
-    // The trial has yet to learn the outcome that has settled the call.
+    // Deferred by a timer, so that the canary first learns the outcome that has settled the call.
     const leaveOut = (): unknown => runtime.wheel.set(0, canary.leaveOut.bind(canary, publicPartOf(id)));
     this.#chosen.add(call);
     callMoves.move(call, canary.pod, (result) => {

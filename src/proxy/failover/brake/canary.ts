@@ -15,7 +15,7 @@ export function peersOfCall({ record: { legs } }: Call): string[] {
   return caller === callee ? [caller] : [caller, callee];
 }
 
-/** A few of these calls for each of the peers, at different endpoints if there are several. */
+/** Chooses a few canary calls for each of the peers, at different endpoints if there are several. */
 export function canaryCalls(calls: readonly Call[], peers: readonly string[]): Call[] {
   const chosen = new Set<Call>();
   for (const peer of peers) {
@@ -62,7 +62,10 @@ export class Canary {
     }
   }
 
-  /** The peers that need no further trial at this pod. A single failure, a dead call, or a call that has stayed, shows nothing. */
+  /**
+   * The peers that need no further canary at this pod. A single failure, a dead call, or a call that has not moved does
+   * not decide anything about its peer.
+   */
   get decided(): string[] {
     return [...this.#byPeer]
       .filter(
@@ -94,7 +97,7 @@ export class Canary {
     return true;
   }
 
-  /** No further outcome of this call will come. */
+  /** Stops waiting for a call of which no further outcome will come. */
   leaveOut(id: string): void {
     for (const { open } of this.#byPeer.values()) open.delete(id);
   }

@@ -23,8 +23,9 @@ import { RollCall, type RollCallParts } from './roll-call.ts';
 
 /**
  * How the brake treats the moves of each cause.
- * - `optional`: nobody waits for the move. It begins with a trial, and waits ever longer for the next trial of a peer that has failed.
- * - `tried`: the move begins with a trial.
+ * - `optional`: nobody waits for the move. It begins with a canary. If a peer has failed, the pauses before its next
+ * canaries grow.
+ * - `tried`: the move begins with a canary.
  * - `free`: the move has no brake. For example, it leaves a pod that is worse off, or a user has named its shard.
  */
 const BRAKING: Readonly<Record<MoveCause, 'free' | 'optional' | 'tried'>> = {
@@ -49,9 +50,9 @@ const BRAKING: Readonly<Record<MoveCause, 'free' | 'optional' | 'tried'>> = {
 
 const TRYING: BrakeWait = { state: 'Trying', why: BRAKE_TEXTS.Trying };
 
-/** Moves after a longer pause get trials of their own, in ms. */
+/** Moves that begin after a pause of at least this length get new canaries, in ms. */
 const PAUSE_MS = 3_000;
-/** How long a list of the calls is used, in ms. */
+/** How long the list of answered calls by shard is cached, in ms. */
 const CENSUS_MS = 500;
 const POLL_MS = 100;
 
@@ -85,7 +86,7 @@ export class MoveBrake {
   stopsAtMs: number | undefined;
   readonly #parts: MoveBrakeParts;
   readonly #canaries: Canaries;
-  /** The peers that have had more calls here than a trial takes, since the present moves began. */
+  /** The peers that have had more calls here than a canary takes, since the present moves began. */
   readonly #busyPeers = new Set<string>();
   readonly #rollCalls = new Map<string, RollCall>();
   /** The peers that had a fault in the last review. */
@@ -108,7 +109,7 @@ export class MoveBrake {
     return this.#isOn && isReviewed ? this.#wait : undefined;
   }
 
-  /** The reason of that wait in words; '' if no move waits. */
+  /** Why moves wait now, as text; '' if no move waits. */
   get why(): string {
     return this.wait?.why ?? '';
   }
@@ -117,7 +118,9 @@ export class MoveBrake {
     return this.wait?.state === 'Holding';
   }
 
-  /** Returns why each of these shards has to wait, if it has. It must be called again and again for as long as they are due. */
+  /**
+   * Returns the shards that have to wait, each with its reason. Call this repeatedly for as long as the moves are due.
+   */
   review(moves: readonly BrakedMove[], mayHandOver = true): Map<string, BrakeWait> {
     const braked = moves.filter(({ cause }) => BRAKING[cause] !== 'free');
     if (braked.length === 0 || !this.#isOn) return new Map();
@@ -141,7 +144,10 @@ export class MoveBrake {
     return (call) => this.#isOn && peersOfCall(call).some((peer) => failing.has(peer));
   }
 
-  /** Makes the trials for a restart while the pod can still refuse it. Resolves to why the calls have to stay; undefined if they can go. */
+  /**
+   * Runs the canaries for a restart while the pod can still refuse the restart. Resolves to why the calls have to stay;
+   * undefined if they can go.
+   */
   async rehearse(): Promise<BrakeWait | undefined> {
     const { mesh, runtime } = this.#parts;
     const { receivers } = this.#canaries;
@@ -177,7 +183,10 @@ export class MoveBrake {
     this.#rollCalls.clear();
   }
 
-  /** Asks the calls of each peer whose failures would stop the moves if they were proven. */
+  /**
+   * Starts a roll call for each peer whose doubtful failures would stop the moves if they were proven. Returns whether
+   * a roll call still waits for answers.
+   */
   #awaitsRollCall(): boolean {
     const { config, outcomes } = this.#parts;
     for (const peer of peersIn(config).filter((each) => !this.#rollCalls.has(each))) {
@@ -212,8 +221,9 @@ export class MoveBrake {
   }
 
   /**
-   * A pod that is emptied may not come back, so it keeps the calls for which it would be the only gateway. Without an operator, a pod that
-   * shuts down usually restarts in place, and should do so soon.
+   * Holds back the shards with calls whose server only this pod reaches, since a pod that is emptied may not come back
+   * to be their gateway. Without an operator, a pod that shuts down holds none: it usually restarts in place, and
+   * should do so soon.
    */
   #pathHolds(moves: readonly BrakedMove[]): [string, BrakeWait][] {
     if (this.stopsAtMs !== undefined && !this.#parts.config.managed) return [];
@@ -225,7 +235,10 @@ export class MoveBrake {
     });
   }
 
-  /** The trials also count by themselves, so that good moves just before them do not outweigh them. */
+  /**
+   * The fault of a peer that stops the moves, if any. The outcomes since the present moves began are also judged alone,
+   * so that good moves just before do not outweigh failed canary calls.
+   */
   #faultOf(peer: string, isOptional: boolean): Fault | undefined {
     const all = this.#parts.outcomes.of(peer).filter(({ outcome }) => isOptional || outcome.isPlanned);
     if (isOptional && this.#parts.runtime.monotonicMs() >= nextCanaryMs(all, RECENT_MS)) return undefined;
@@ -251,7 +264,7 @@ export class MoveBrake {
     });
   }
 
-  /** A dead call is of no use in a trial. */
+  /** Leaves out the calls that the peer's roll call has not found alive, since a dead call is of no use as a canary. */
   #liveAmong(calls: readonly Call[], peer: string): readonly Call[] {
     const rollCall = this.#rollCalls.get(peer);
     return rollCall ? calls.filter((call) => rollCall.isAlive(call)) : calls;

@@ -12,7 +12,7 @@ import type { CounterCheckParts } from '../../calls/rehoming/counter-check.ts';
 import type { PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';
 import type { Rehoming } from '../../calls/rehoming/rehoming.ts';
 
-/** By then, a re-INVITE has been sent three times, in ms. */
+/** How long to wait for a response to a re-INVITE, in ms. It has been sent three times by then. */
 const REFRESH_MS = 1_800;
 
 export interface RollCallParts extends CounterCheckParts {
@@ -49,7 +49,9 @@ export class RollCall {
     return this.#isAlive.get(publicPartOf(record.id)) === true;
   }
 
-  /** Asks each call once. A call that is newer than the roll call needs no question. */
+  /**
+   * Asks the peer whether it still knows this call, once only. A call that is newer than the roll call counts as alive.
+   */
   add(call: Call): void {
     const { answeredMs, id, legs } = call.record;
     if (this.#isAlive.has(publicPartOf(id))) return;
@@ -64,10 +66,13 @@ export class RollCall {
     }
   }
 
-  /** If a live call seems dead after its move, the counter-check does not work with its endpoint. All failures of that endpoint then count. */
+  /**
+   * Notes the outcome of a move. If a call that was found alive seems dead after its move, the counter-check does not
+   * work with its endpoint, so all failures of that endpoint count from then on.
+   */
   learn({ address, call, doubt, isPlanned, result }: RehomeOutcome): void {
     if (!isPlanned || this.#isAlive.get(call) !== true) return;
-    // The answer says nothing about later moves of the call.
+    // What the roll call has found says nothing about later moves of the call.
     if (result === 'followed') this.#isAlive.delete(call);
     if (doubt === 'unproven' && !this.isOpen) this.#parts.outcomes.removeDoubts(this.#peer, address);
   }

@@ -30,8 +30,8 @@ export class CallMoves {
   }
 
   /**
-   * Whether nothing is under way in a call that a move would disturb, the next owner of its shard would learn of the move, and the pod has shards. A
-   * pod that has just started has none.
+   * Whether a call can move to `pod` now. Nothing may be under way in the call that a move would disturb, a standby
+   * must be in sync to learn of the move, and `pod` must own a shard. A pod that has just started owns none.
    */
   mayMove(call: Call, pod: string): boolean {
     const { mesh, operations } = this.#parts;
@@ -40,7 +40,9 @@ export class CallMoves {
     return isReady && this.#shardsAt(pod, shard).length > 0;
   }
 
-  /** One of `pods` with a shard for the call that is at home there. Calls spread evenly over them. */
+  /**
+   * Chooses one of `pods` whose shard for this call has its home in the pod's site. Calls spread evenly over such pods.
+   */
   homePodFor(call: Call, pods: readonly string[]): string | undefined {
     const { siteReach } = this.#parts;
     const able = pods.filter((pod) => {
@@ -50,7 +52,7 @@ export class CallMoves {
     return able[parseInt(call.record.id.slice(-6, -3), 16) % able.length];
   }
 
-  /** Moves a call that may move. */
+  /** Moves a call to a shard of `pod`. Check `mayMove` first. */
   move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
     const { copies, mesh, moved, operations, siteReach, writer } = this.#parts;
     const { record } = call;
@@ -85,22 +87,31 @@ export class CallMoves {
     return siteReach.isAnyGone && siteReach.mayHaveRemoteCopy(call.record) && !this.#hasStandby(call);
   }
 
-  /** A remote standby that took the shard over without knowing of the move could move the call a second time. */
+  /**
+   * Whether a standby would learn of the move. If the call may have a remote copy, it must be a remote standby: after
+   * taking the shard over without knowing of the move, that standby could move the call a second time.
+   */
   #hasStandby({ record }: Call): boolean {
     const { mesh, siteReach } = this.#parts;
     if (siteReach.mayHaveRemoteCopy(record)) return (mesh.remoteCopies(record.shard)?.inSync ?? 0) > 0;
     return mesh.inSyncStandbys(record.shard) > 0;
   }
 
-  /** None of its former shards gets a call back: they have copies that say that the call has left. */
+  /**
+   * Chooses the shard of `pod` for a call. Shards that the call was in before are left out, because their copies say
+   * that the call has left.
+   */
   #shardFor({ record }: Call, pod: string): string | undefined {
     const { formerShards, id, shard } = record;
     const free = this.#shardsAt(pod, shard).filter((each) => !formerShards.includes(each));
-    // The ids are random, so the calls spread over all of them.
+    // Call ids are random, so the calls spread over all these shards.
     return free[parseInt(id.slice(-4), 16) % free.length];
   }
 
-  /** The pod's shards of the same group. A shard that is not at home there would take the call along when it returns, so it is the last choice. */
+  /**
+   * The shards of `pod` in the same group as `shard`. A shard whose home is another site would take the call along when
+   * it returns home, so it is the last choice.
+   */
   #shardsAt(pod: string, shard: string): string[] {
     const { mesh, shards, siteReach } = this.#parts;
     const all = shards.inGroup(shards.groupOf(shard)).filter((each) => mesh.ownerOf(each)?.pod === pod);

@@ -12,7 +12,7 @@ export interface MoveNoticeParts {
   readonly owners: OwnerChanges;
 }
 
-/** Takes what the owners of two shards tell each other of a call that has moved between them (protocol §5). */
+/** Handles the notices that the owners of two shards exchange about a call that has moved between them (protocol §5). */
 export class MoveNotices {
   readonly #parts: MoveNoticeParts;
 

@@ -11,7 +11,7 @@ import { hasFailed, RESULT_WITHIN_MS } from '../../calls/rehoming/peer-verdicts.
 
 const ROUND_MS = 500;
 
-/** Gets the outcome of an endpoint that has not followed; undefined if none is known. */
+/** Called with the outcome of an endpoint that has not followed, or with undefined if no failure is known. */
 type Done = (failure: RehomeOutcome | undefined) => void;
 
 interface Awaited {
@@ -46,7 +46,7 @@ export class MoveResults {
     });
   }
 
-  /** The call has just left for `pod`. */
+  /** Waits for the outcomes of a call that has just moved to `pod`, and then calls `done`. */
   await(call: Call, pod: string, done: Done): void {
     const { messenger, runtime } = this.#parts;
     const id = publicPartOf(call.record.id);

@@ -1,3 +1,6 @@
+// Carries out a move of calls that a user has requested: selects the calls by a filter, and moves them at a limited
+// rate to a pod, site, server or media relay.
+
 import { splitHostPort } from '../../../common/host-port.ts';
 import { TokenBucket } from '../../../common/token-bucket.ts';
 import type { DialogRecord } from '../../../dialog/record.ts';
@@ -38,14 +41,14 @@ export interface RequestedMoveParts {
   readonly targetRegistrations: TargetRegistrations;
 }
 
-/** `pod`: the pod that has got the call, and re-homes it now. */
+/** Called when the move of one call is over. `pod` is the pod that has got the call, and re-homes it now. */
 type Settled = (result: MoveResult, reason: string, pod?: string) => void;
 
 /** Where calls move to. */
 interface Destination {
   /** Whether the call is somewhere else, and can go there in principle. */
   isAway(record: DialogRecord): boolean;
-  /** Whether it can go there now. */
+  /** Whether the call can go to this destination now. */
   mayMove(call: Call): boolean;
   move(call: Call, settled: Settled): void;
 }
@@ -54,12 +57,12 @@ interface Destination {
 const MAX_MOVING = 200;
 /** How often the next calls are moved, in ms. */
 const CHECK_MS = 250;
-/** How long a list of the selected calls is used, in ms. */
+/** How long the list of selected calls is cached, in ms. */
 const SELECTION_MS = 1_000;
-/** Longer than the time between two checks, so that they reach the full rate. */
+/** The burst of the rate limit, in ms. It is longer than `CHECK_MS`, so that the moves reach the full rate. */
 const BURST_MS = 500;
 
-/** The move of calls that an operator has requested last. */
+/** Runs the latest move of calls that has been requested. A new request replaces the earlier one. */
 export class RequestedMoves {
   readonly #runtime: Runtime;
   readonly #parts: RequestedMoveParts;
@@ -75,7 +78,7 @@ export class RequestedMoves {
     });
   }
 
-  /** Undefined ends the move; calls that are moving go on. */
+  /** Starts or adjusts the requested move. Undefined ends it, but calls that are already moving finish their move. */
   replace(request: StartedCallMove | undefined): void {
     if (request === undefined) this.#current = undefined;
     else if (this.#current?.id === request.id) this.#current.adjust(request);
@@ -91,15 +94,15 @@ export class RequestedMoves {
     this.#current = new RequestedMove(this.#runtime, this.#parts, request);
   }
 
-  /** The progress. With `isFresh`, calls that have just come to this pod are included. */
+  /** The progress of the current move. With `isFresh`, calls that have just come to this pod are included. */
   report(isFresh: boolean): CallMoveReport | undefined {
     return this.#current?.report(isFresh);
   }
 }
 
 /**
- * Moves selected calls to one pod, site or server, or their media to one relay. What is left to do follows from the records of the calls, so the next owner of a
- * call goes on.
+ * Moves selected calls to one pod, site or server, or their media to one relay. What is left to do follows from the
+ * records of the calls, so the next owner of a call continues the move.
  */
 class RequestedMove {
   readonly id: string;
@@ -256,12 +259,15 @@ function podNamed(name: string, parts: RequestedMoveParts): Destination {
   };
 }
 
-/** The shards whose home is this site, at its pods. A call in one of them stays there, or returns with it. */
+/**
+ * The site with this name: its pods, and their shards whose home it is. A call in such a shard stays in the site, or
+ * returns there with the shard.
+ */
 function siteNamed(name: string, parts: RequestedMoveParts): Destination {
   const { callMoves, mesh, sites } = parts;
   const podFor = (call: Call): string | undefined => {
     const pods = [mesh.pod, ...mesh.alivePods()].filter((pod) => sites.siteOf(pod) === name).sort();
-    // A move to a pod that has no shard left for the call says so.
+    // If no pod has a shard left for the call, one is chosen anyway, so that the move fails with that reason.
     return callMoves.homePodFor(call, pods) ?? pods.find((pod) => callMoves.mayMove(call, pod));
   };
   return {
@@ -270,7 +276,7 @@ function siteNamed(name: string, parts: RequestedMoveParts): Destination {
   };
 }
 
-/** A call waits while there is no pod for it. */
+/** Moves each call to the pod that `podFor` names. A call waits while there is no such pod. */
 function toPod(
   podFor: (call: Call) => string | undefined,
   { callMoves, sites }: RequestedMoveParts,
@@ -286,7 +292,7 @@ function toPod(
       const bound = site === sites.own ? undefined : bindingOf(call.record, site, sites);
       if (callMoves.awaitsHealing(call))
         settled('failed', 'its remote replica is in a site that is dead or out of reach');
-      // Commands reach a relay through a pod of its site.
+      // A relay in another site is no obstacle: commands reach it through a pod of its site.
       else if (bound === undefined || bound.part === 'relay')
         callMoves.move(call, pod, (result, reason) => {
           settled(result, reason, pod);

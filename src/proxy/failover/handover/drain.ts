@@ -1,3 +1,5 @@
+// The shutdown of a pod, from the signal until the process may exit. `Drain.run` has the steps in order.
+
 import type { DialogRecord } from '../../../dialog/record.ts';
 import type { OwnRegistration } from '../../../policy/leaving/may-leave.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
@@ -31,7 +33,10 @@ const STUCK_MS = 33_000;
 const VOTE_STAY_MS = 40_000;
 /** How long after its handovers this pod waits for re-homing and for responses, in ms. It overlaps the wait for ringing calls, so the grace period covers it. */
 const STAY_LIMIT_MS = RINGING_GRACE_MS;
-/** How long this pod relays at least after the last leg has moved, in ms: a request is sent four times by then (RFC 3261 §17.1.2.2). */
+/**
+ * The minimum time for which this pod relays messages after the last leg has moved, in ms. A request has been sent four
+ * times by then (RFC 3261 §17.1.2.2).
+ */
 const LAST_REQUESTS_MS = 4_000;
 /** How much longer than `drain.deletionWait` the brake may keep calls, in ms. Calls ring on meanwhile, so the grace period covers it. */
 const BRAKE_OVERTIME_MS = RINGING_GRACE_MS;
@@ -64,9 +69,10 @@ export interface DrainParts extends FinalByesParts {
 }
 
 /**
- * Drains a pod that shuts down (design §8). It accepts new calls until its callers have noticed, hands over its shards, lets
- * ringing calls finish, and relays late messages. Calls whose peer does not follow stay for as long as the grace period allows. If no pod can take its calls, it keeps them for `drain.deletionWait` and
- * then ends them on both sides, unless other pods may have taken them over.
+ * Drains a pod that shuts down (design §8). The pod accepts new calls until its callers have noticed, hands over its
+ * shards, lets ringing calls finish, and relays late messages. Calls whose peer does not follow stay for as long as the
+ * grace period allows. If no pod can take its calls, it keeps them for `drain.deletionWait` and then ends them on both
+ * sides, unless other pods may have taken them over.
  */
 export class Drain {
   readonly #runtime: Runtime;
@@ -103,7 +109,8 @@ export class Drain {
     this.#parts.handovers.stopsAtMs =
       this.#beganMs + this.#parts.config.drain.deletionWaitMs + BRAKE_OVERTIME_MS;
     const owned = mesh.ownedShards();
-    // Without shards, too: an operator drains and deletes an idle pod faster than its Service removes it.
+    // Even a pod without shards waits here: an operator drains and deletes an idle pod faster than its Service removes
+    // it.
     await this.#until(CORDON_GRACE_MS, () => placement.isPastGrace() || !this.#hasSuccessor());
     this.#handoverBeganMs = this.#runtime.monotonicMs();
     const hadCalls = calls.size + this.#parts.choices.waiting > 0;
@@ -141,9 +148,10 @@ export class Drain {
   }
 
   /**
-   * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds or has forwarded await responses: these
-   * leave through its sockets. A pod without calls waits only for such responses.
+   * Relays late messages until no shard has needed this pod for `drain.relayWait`. A shard comes back, and is handed
+   * over again, when its new owner falls silent. The pod stays longer while other pods still re-home its calls, and
+   * while requests that it holds or has forwarded await responses, which have to leave through its sockets. A pod
+   * without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
     const { config, messenger } = this.#parts;
@@ -191,7 +199,7 @@ export class Drain {
     });
   }
 
-  /** Until then, callers may send new calls here although the pod is unready. */
+  /** The time until which callers may send new calls here, although the pod is unready. */
   get #forwardsUntilMs(): number {
     return this.#beganMs + (this.#parts.config.drain.forwardForMs ?? 0);
   }
@@ -274,7 +282,10 @@ export class Drain {
     return this.#parts.choices.waiting > 0;
   }
 
-  /** Subscriptions are not ended: their endpoints subscribe again elsewhere. */
+  /**
+   * Whether the record is a call that this pod owns. Subscriptions do not count: their endpoints subscribe again
+   * elsewhere.
+   */
   #isCallHere({ shard, subscription }: DialogRecord): boolean {
     return !subscription && this.#parts.mesh.owns(shard);
   }
@@ -315,7 +326,10 @@ export class Drain {
     log.error('some calls could not be terminated', { code: 'CALLS_LEFT', calls: finalByes.left });
   }
 
-  /** Whether other pods may act for the calls of this one: they are silent, which proves nothing, or have given it up. */
+  /**
+   * Whether other pods may act for this pod's calls: they have removed this pod, or are silent and so may still be
+   * alive.
+   */
   #mayLiveElsewhere(): boolean {
     const { mesh } = this.#parts;
     return mesh.isRemoved || mesh.silentPods().length > 0;
@@ -362,5 +376,5 @@ export class Drain {
   }
 }
 
-/** Makes what drains the pod before it stops; `planned` returns the moves that an operator has planned. */
+/** Creates the `Drain` of a pod that is about to stop. `planned` returns the moves that an operator has planned. */
 export type NewDrain = (planned: () => readonly PlannedMove[], siteRemainder?: SiteRemainder) => Drain;

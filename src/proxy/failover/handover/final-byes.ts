@@ -6,7 +6,7 @@ import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 
-/** Why a call ends whose endpoints did nothing (RFC 3326). */
+/** The cause and the Reason header (RFC 3326) of the calls that a shutdown ends. */
 const SHUTDOWN: Ending = {
   cause: 'shutdown',
   reason: formatReason({ protocol: 'SIP', cause: 503, text: 'Service Unavailable' }),
@@ -23,11 +23,11 @@ export interface FinalByesParts {
 export class FinalByes {
   /** The number of calls whose BYEs are not over. */
   left = 0;
-  /** Those of them that have not been ended yet. */
+  /** How many of the calls in `left` have not been sent their BYEs yet. */
   unsent = 0;
   /** When a BYE was last sent or answered, in ms of the monotonic clock. */
   progressMs: number;
-  /** No further call is ended. */
+  /** Once this is set, no further call is ended. */
   isStopped = false;
   readonly #parts: FinalByesParts;
 

@@ -1,3 +1,6 @@
+// Carries out the planned handovers of this pod's shards. Each handover waits for the brake, for a successor that is in
+// sync, and for a moment without open exchanges.
+
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import type { BrakeState } from '../../../schema/reports/brake-state.ts';
 import type { MoveCause } from '../../../schema/status/move-causes.ts';
@@ -14,10 +17,12 @@ import type { MoveBrake } from '../brake/move-brake.ts';
 const BUSY_LIMIT_MS = 4_000;
 /** When a handover that did not happen is tried again, in ms. */
 const RETRY_MS = 2_000;
-/** A trial that ends sooner than this is not reported as a refusal, in ms. */
+/** A wait for a canary is reported as a refusal only once it has lasted this long, in ms. */
 const QUIET_CANARY_MS = 3_000;
 const CHECK_INTERVAL_MS = 50;
-/** Handovers in progress. Their calls are held, and receivers could not claim many more in time. */
+/**
+ * The most handovers in progress at once. Their calls are held, and receivers could not claim many more shards in time.
+ */
 const MAX_PAUSED = 64;
 
 /** A shard that this pod has to hand over while it owns it. */
@@ -30,7 +35,7 @@ export interface PlannedMove {
   reason: string;
   /** `to` has just become a standby. The handover begins as soon as its copy is complete. */
   awaitsCopy?: boolean;
-  /** This pod cannot wait any longer, so one without its number tables will do. */
+  /** This pod cannot wait any longer, so the shard may go to a pod that lacks its number tables. */
   isOverdue?: boolean;
 }
 
@@ -60,7 +65,7 @@ interface Work extends PlannedMove {
   /** When the mesh was last told to hand over; -Infinity before that. */
   triedMs: number;
   hasBegun: boolean;
-  /** Since when the brake has made it wait. */
+  /** Since when the brake has made this handover wait. */
   brakedMs?: number;
 }
 
@@ -83,12 +88,12 @@ export class Handovers {
     this.#parts = parts;
   }
 
-  /** Whether shards stay here because a peer is on trial, or would not follow. */
+  /** Whether shards stay here because a canary is running, or because a peer does not follow. */
   get areBraked(): boolean {
     return this.#parts.brake.wait !== undefined;
   }
 
-  /** The pod shuts down, and may hold shards only until this time. */
+  /** Tells the brake that the pod shuts down, and may hold shards only until this time. */
   set stopsAtMs(atMs: number) {
     this.#parts.brake.stopsAtMs = atMs;
   }
@@ -103,13 +108,16 @@ export class Handovers {
     this.#follow();
   }
 
-  /** Replaces the moves that win over those of `plan`. */
+  /** Replaces the overriding moves, which take precedence over the moves given to `plan`. */
   override(moves: readonly PlannedMove[]): void {
     this.#overriding = moves;
     this.#follow();
   }
 
-  /** Replaces the moves of a pod that has stepped back. They win over all others, since only this pod knows who reaches what it misses. */
+  /**
+   * Replaces the moves of a pod that has stepped back. They take precedence over all other moves, since only this pod
+   * knows which pods reach what it cannot reach.
+   */
   evacuate(moves: readonly PlannedMove[]): void {
     this.#evacuating = moves;
     this.#follow();
@@ -132,7 +140,7 @@ export class Handovers {
     this.#check();
   }
 
-  /** A handover has ended: `owner` has the shard now, or this pod again if left out. */
+  /** Logs and counts the end of a handover. `owner` has the shard now; undefined means that this pod has kept it. */
   settled(shard: string, owner: string | undefined): void {
     const work = this.#work.get(shard);
     if (!work?.hasBegun) return;
@@ -165,7 +173,7 @@ export class Handovers {
     }
   }
 
-  /** The wait for open exchanges begins when the brake lets a shard go. */
+  /** Returns the handovers that the brake lets go. Their wait for open exchanges begins only then. */
   #unbraked(due: readonly Work[]): Work[] {
     const nowMs = this.#runtime.monotonicMs();
     const waits = this.#parts.brake.review(
@@ -204,8 +212,8 @@ export class Handovers {
   }
 
   /**
-   * A remote standby gets the shard only if no local pod stays, or none gets in sync in time. If all standbys leave, a pod
-   * that stays becomes one.
+   * Chooses the next owner of a shard. A remote standby gets the shard only if no local pod stays, or none gets in sync
+   * in time. If all standbys leave, a pod that stays is made a standby.
    */
   #successor(work: Work): string | undefined {
     const { successors, leaving, mesh, siteReach } = this.#parts;

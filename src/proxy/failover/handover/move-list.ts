@@ -37,12 +37,12 @@ export class MoveList {
     return [...this.#moves.values()].filter((move) => move.planner === planner);
   }
 
-  /** The pod that has a shard when the moves have ended; '' if there is none. */
+  /** The pod that will own a shard once the planned moves have ended; '' if there is none. */
   nextOwnerOf(shard: string): string {
     return this.#moves.get(shard)?.to ?? this.#mesh.ownerOf(shard)?.pod ?? '';
   }
 
-  /** The receiver becomes a standby. */
+  /** Plans a move, and makes its receiver a standby of the shard. */
   add(planner: Planner, move: PlannedMove & { to: string }): void {
     const epoch = this.#mesh.ownerOf(move.shard)?.epoch ?? 0;
     this.#moves.set(move.shard, { ...move, planner, epoch, sinceMs: this.#monotonicMs() });
@@ -54,7 +54,10 @@ export class MoveList {
     this.#mesh.setNextOwner(shard, undefined);
   }
 
-  /** Forgets the moves that are done or no longer wanted, and returns those that their receivers have let fail. */
+  /**
+   * Forgets the moves that are done, no longer wanted or failed. Returns the failed ones: the shard came back, or the
+   * receiver did not take it in time.
+   */
   dropEnded(planner: Planner, isWanted: (move: Move) => boolean): Move[] {
     const failed: Move[] = [];
     for (const move of this.of(planner)) {

@@ -6,15 +6,16 @@ import type { Order } from '../../../schema/reports/orders.ts';
 export const MAX_ORDERS = 2_048;
 
 /**
- * What people have asked of the cluster. Every pod has all orders. Of those with the same kind and name, the highest version wins, so pods
- * agree in whatever sequence they learn them. An order that was withdrawn stays without a value, so that no pod brings it back.
+ * The orders that people have given to the cluster, such as cordons and moves. Every pod has all orders. Among orders
+ * with the same kind and name, the highest version wins, so pods agree in whatever sequence they learn them. An order
+ * that was withdrawn stays without a value, so that no pod brings it back.
  */
 export class Orders {
   readonly #orders = new Map<string, Order>();
   readonly #listeners: ((changed: readonly Order[]) => void)[] = [];
   #digest = '';
 
-  /** The same on two pods if they have the same orders. */
+  /** A hash of all orders. It is equal on two pods if they have the same orders. */
   get digest(): string {
     return this.#digest;
   }
@@ -65,7 +66,10 @@ export class Orders {
     for (const listener of this.#listeners) listener(changed);
   }
 
-  /** A cordon ends the moves to its pod, also after it has been withdrawn. A `force` ends with the cordon before it. */
+  /**
+   * Whether a later cordon order has cancelled this order. A cordon cancels earlier moves to its pod, even after it has
+   * been withdrawn. A `force` ends when the cordon that it applied to changes.
+   */
   #isOverruled({ kind, name, value = '', version }: Order): boolean {
     if (kind === 'force') return (this.find('cordon', name)?.version ?? 0) > version;
     return kind === 'move' && (this.find('cordon', value)?.version ?? 0) > version;

@@ -4,7 +4,7 @@ export const STEADY_MS = 15_000;
 const COUNTS_MS = 600_000;
 const LONGEST_WAIT_MS = 240_000;
 
-/** What has failed lately, and so has to wait longer for shards. */
+/** Counts the recent failures of each pod or site, which then has to wait longer before it gets shards. */
 export class RecentFailures {
   readonly #nowMs: () => number;
   #failures: { name: string; atMs: number }[] = [];
@@ -25,7 +25,7 @@ export class RecentFailures {
     return this.#failures.filter((each) => each.name === name && this.#nowMs() - each.atMs < withinMs).length;
   }
 
-  /** The wait that is `usualMs` long up to the first failure. */
+  /** How long `name` has to wait: `usualMs`, doubled for each recent failure after the first, up to a limit. */
   waitMs(name: string, usualMs: number): number {
     return Math.min(LONGEST_WAIT_MS, usualMs * 2 ** Math.max(0, this.countOf(name) - 1));
   }

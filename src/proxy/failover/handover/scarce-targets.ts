@@ -40,7 +40,9 @@ export class ScarceTargets {
     }).wake();
   }
 
-  /** One target stands for all that the same pods miss. */
+  /**
+   * The scarce targets, with those that most pods miss first. Of targets that the same pods miss, only one is listed.
+   */
   get list(): ScarceTarget[] {
     this.#noteUse();
     const scarce = [...this.#usedMs.keys()]
@@ -77,7 +79,10 @@ export class ScarceTargets {
     return others.filter((pod) => working.every((row) => this.#misses(pod, row))).sort();
   }
 
-  /** The entry of a server that ignores OPTIONS turns silent with each check, but the broken paths of others have proven that it is there. */
+  /**
+   * Whether this pod reaches the server. A server that ignores OPTIONS looks silent after each check. It still counts
+   * if it has worked before and another pod's path to it is broken, which proves that it is there.
+   */
   #works({ entry, hasWorked, key, verdict }: ReachRow, others: readonly string[]): boolean {
     const isProven = (): boolean => others.some((pod) => this.#parts.reach.entryOf(pod, key)?.isBroken);
     return !verdict && (entry.state === 'reached' || (hasWorked && isProven()));

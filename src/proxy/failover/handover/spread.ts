@@ -7,15 +7,16 @@ export interface SpreadShard {
   /** Shards of one kind are spread evenly. */
   readonly kind: string;
   readonly owner: string;
-  /** The pod that it goes to, whatever the shares are. */
+  /** The pod that the shard goes to, regardless of the pods' shares. */
   readonly pinnedTo?: string | undefined;
-  /** The pod that it goes to if that has room in its share. */
+  /** The pod that the shard goes to if that pod has less than its share. */
   readonly formerOwner?: string | undefined;
 }
 
 /**
- * The pod that each shard goes to, unless one of `pods` has it. Several pods hand over shards at once, and know nothing of each other's
- * plans. So shards are dealt out in a fixed order as far as possible, which does not depend on those that have arrived.
+ * Assigns to one of `pods` each shard that none of them owns yet. Several pods hand over shards at once, and know
+ * nothing of each other's plans. So shards are dealt out in a fixed order as far as possible, which does not depend on
+ * which shards have already arrived.
  */
 export function spread(shards: readonly SpreadShard[], pods: readonly string[]): Map<string, string> {
   const sorted = sortedBy(shards, ({ kind, shard }) => [kind, shard]);

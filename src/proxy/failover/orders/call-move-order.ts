@@ -63,10 +63,10 @@ export class CallMoveOrder {
     const order = orders.find('moveCalls', '');
     if (move === undefined || order === undefined) return;
     if (![mesh.pod, ...mesh.alivePods()].every((pod) => statuses.of(pod)?.doneMove === move.id)) return;
-    // The lowest version that will do, so that this cannot replace the next move.
+    // Takes the lowest version that replaces the order, so that it cannot also replace the order for the next move.
     const version = order.version + 1;
     orders.merge([{ ...order, value: JSON.stringify({ ...move, ended: 'Finished' }), version }]);
-    // Whoever sees the end here may give the next move to another pod at once.
+    // A client that sees the end at this pod may order the next move at another pod at once, so all pods are told now.
     statuses.spreadOrders();
   }
 }

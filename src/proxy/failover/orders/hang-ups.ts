@@ -12,7 +12,9 @@ import { peersOf, type Pacer, type Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 
-/** Not a 5xx, after which a carrier would try the call elsewhere. */
+/**
+ * The response to a ringing call that is hung up. It is not a 5xx, after which a carrier would try the call elsewhere.
+ */
 const DECLINE = 603;
 const ENDING: Ending = {
   cause: 'hangup',
@@ -23,10 +25,13 @@ const STANDS_MS = 60_000;
 const MAX_WANTED = 20_000;
 /** How long after the death of its pod a call rings again, if its callee ignores the CANCEL and the BYE, in ms. */
 const RINGS_AGAIN_MS = 5_000;
-/** A BYE should not overtake an answer (RFC 3261 §15), but no endpoint may keep a call by withholding its ACK. In ms. */
+/**
+ * How long a hang-up waits for an open exchange, in ms. A BYE should not overtake an answer (RFC 3261 §15), but no
+ * endpoint may keep a call up by withholding its ACK.
+ */
 const EXCHANGE_WAIT_MS = 5_000;
 
-/** Names a call by the caller's Call-ID and tag. Its id would change when it rings again after a failover. */
+/** Names a call by the caller's Call-ID and tag. The call's own id would change if it rang again after a failover. */
 export function hangUpKey(record: DialogRecord): string {
   const { callId, remoteTag } = firstCallerOf(record);
   return hex32(fnv1a(callId)) + hex32(fnv1a(`${remoteTag} ${callId}`));
@@ -42,7 +47,10 @@ export interface HangUpsParts {
   readonly stalled: StalledPods;
 }
 
-/** Ends the calls that a person has named. Every pod gets all their keys, so the next owner of a call goes on. */
+/**
+ * Ends the calls that a person has named. Every pod gets the keys of all these calls, so a call is still ended if it
+ * changes its owner meanwhile.
+ */
 export class HangUps {
   readonly #parts: HangUpsParts;
   readonly #wanted: BoundedMap<string, true>;
@@ -61,7 +69,7 @@ export class HangUps {
     return stalled.areCallsUnconfirmed || monotonicMs() - this.#lastDeathMs < RINGS_AGAIN_MS;
   }
 
-  /** A request may be repeated. */
+  /** Hangs up the calls with these keys (see `hangUpKey`). Repeating a request does no harm. */
   request(keys: readonly string[], client: string): void {
     const { calls, runtime } = this.#parts;
     const added = new Set(keys.filter((key) => !this.#wanted.has(key)));
@@ -88,7 +96,7 @@ export class HangUps {
     pacer.add({ priority: 'hangUp', peers: peersOf(record), run });
   }
 
-  /** False if this pod cannot end the call now. */
+  /** Hangs up or declines the call. Returns false if this pod cannot end it now. */
   #end(call: Call, isPatient: boolean): boolean {
     const { closer, mesh } = this.#parts;
     const { phase, record } = call;

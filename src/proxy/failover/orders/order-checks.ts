@@ -1,3 +1,6 @@
+// Validates the orders of static mode (cordon, move, admit and others) against the state of the cluster, and words the
+// refusals and warnings that the user sees.
+
 import type { Problem } from '../../../schema/base/problem.ts';
 import type { StartedCallMove } from '../../../schema/reports/control.ts';
 import { didYouMean } from '../../../schema/base/did-you-mean.ts';
@@ -40,7 +43,10 @@ export class OrderChecks {
     this.#parts = parts;
   }
 
-  /** The new voter learns from the others which epochs it may have granted before, so they must be a majority by themselves. */
+  /**
+   * Why a pod cannot be admitted as a voter. A new voter learns from the other voters which epochs it may have granted
+   * before, so they must be a majority by themselves.
+   */
   admit({ name }: OrderRequest): string | undefined {
     const report = this.#parts.mesh.report();
     const all = [{ ...report, alive: true }, ...report.members];
@@ -58,7 +64,7 @@ export class OrderChecks {
   }
 
   cordon({ name, value }: OrderRequest): string | undefined {
-    // The pod may have left the roster since.
+    // A cordon in force can always be withdrawn, since its pod may have left the roster.
     if (value === undefined && this.#parts.orders.valueOf('cordon', name) !== undefined) return undefined;
     return isPodName(name) ? (this.#proxy(name) ?? this.#release(name)) : this.#server(name);
   }
@@ -69,7 +75,7 @@ export class OrderChecks {
   }
 
   cordonSite({ name, value }: OrderRequest): string | undefined {
-    // The site may have left the roster since.
+    // A cordon in force can always be withdrawn, since its site may have left the roster.
     if (value === undefined && this.#parts.orders.valueOf('cordonSite', name) !== undefined) return undefined;
     const cordon = parseSiteCordon(value ?? '');
     const to = cordon.ok ? cordon.value.to : undefined;
@@ -127,7 +133,7 @@ export class OrderChecks {
     return { changed: false, warning: `${name} stays drained while its config files have sites.drainTo` };
   }
 
-  /** What is in the way of an order that was taken. */
+  /** A warning for an accepted order that cannot take effect yet, or not as it was given. */
   obstacle({ kind, name, value }: OrderRequest): string | undefined {
     const { mesh, siteStatuses, steadyPods } = this.#parts;
     if (kind === 'cordonSite') return this.#obstacleToDrain(name, value);
@@ -168,7 +174,7 @@ export class OrderChecks {
     return isOpen ? undefined : `no pod of ${site} takes calls: they are down, cordoned or drained`;
   }
 
-  /** The shard would return at once. */
+  /** Refuses to move a shard to a site that is neither its home nor its owner's site, since it would return at once. */
   #foreign(shard: string, owner: string, pod: string): string | undefined {
     const { sites } = this.#parts;
     const [home, site] = [sites.homeOf(shard), sites.siteOf(pod)];

@@ -39,7 +39,10 @@ export class OrderDesk {
     this.#parts = parts;
   }
 
-  /** `client` is the address that has sent `body`. Resolves when the order is on disk. */
+  /**
+   * Checks, stores and distributes the order in `body`, which the address `client` has sent. Resolves when the order is
+   * on disk.
+   */
   async take(body: string, client: string): Promise<OrderReceipt | OrderRefusal> {
     const { checks, orders, statuses, steering } = this.#parts;
     const parsed = parseOrderRequest(body);
@@ -57,7 +60,7 @@ export class OrderDesk {
     return { changed: true, ...(warning !== undefined && { warning }) };
   }
 
-  /** This order is not kept: the voter files have its effect. */
+  /** Admits a pod as a voter. This order is not stored, because the voter files record its effect. */
   #admit(name: string, client: string): OrderReceipt {
     const { mesh, runtime } = this.#parts;
     const report = mesh.report();
@@ -80,7 +83,7 @@ export class OrderDesk {
     return { status: 503, problem: 'this pod is isolated: it cannot reach a quorum' };
   }
 
-  /** The request as it is stored. */
+  /** Validates a request, and returns it in the form in which it is stored, or a refusal. */
   #checked(request: OrderRequest): OrderRequest | OrderRefusal {
     if (request.kind === 'moveCalls') return this.#checkedCallMove(request.value);
     const { checks } = this.#parts;
@@ -91,7 +94,10 @@ export class OrderDesk {
     return problem === undefined ? stored : conflict(problem);
   }
 
-  /** A request with the id of the move under way changes its pace. One without a value cancels it. */
+  /**
+   * Validates a request to move calls. With the id of the move under way, it changes that move's pace. Without a value,
+   * it cancels the move.
+   */
   #checkedCallMove(value: string | undefined): OrderRequest | OrderRefusal {
     const { callMove, checks } = this.#parts;
     const { underWay } = callMove;

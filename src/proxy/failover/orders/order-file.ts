@@ -19,7 +19,7 @@ export class OrderFile {
     return this.#writes.done.then((failure = '') => failure);
   }
 
-  /** None if the file cannot be read; the other pods have them, too. */
+  /** Reads the stored orders. An unreadable file yields none, since the other pods also have the orders. */
   async read(): Promise<readonly Order[]> {
     try {
       const bytes = await this.#store.read();

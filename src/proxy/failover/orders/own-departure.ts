@@ -21,7 +21,10 @@ export interface OwnDepartureParts {
   readonly targetRegistrations: TargetRegistrations;
 }
 
-/** Gathers the facts from which `mayLeave` judges this pod, if it has no operator. Its brake adds the calls that have to stay. */
+/**
+ * Gathers the facts from which `mayLeave` judges whether this pod may leave, if it has no operator. Calls that have to
+ * stay are not among these facts: the brake reports them.
+ */
 export class OwnDeparture {
   /** Why the cordon of this pod has not begun or cannot end; undefined if nothing keeps the pod, or if there is no cordon. */
   cordonWait: Wait | undefined;

@@ -34,7 +34,10 @@ export interface OrderServices {
   leave(planned: (() => readonly PlannedMove[]) | undefined): Promise<void>;
   readonly orders: Orders;
   readonly siteDrain: SiteDrain;
-  /** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
+  /**
+   * Starts the steering loops. Without an operator, a proxy follows orders and evens out the shards with the other
+   * proxies. The steering between sites runs in both modes.
+   */
   startSteering(process: SteeredProcess & SiteProcess): Promise<void>;
 }
 

@@ -60,7 +60,7 @@ export class Steering {
     return this.#file?.written ?? Promise.resolve('');
   }
 
-  /** Resolves when the orders that the last process had are in force. */
+  /** Loads the orders from disk and starts the rounds. Resolves when the stored orders are in force. */
   async start(process: SteeredProcess): Promise<void> {
     const { log, wheel } = this.#parts.runtime;
     const { orders } = this.#parts;
@@ -80,7 +80,7 @@ export class Steering {
     }).wake();
   }
 
-  /** The pod shuts down, so its drain hands over the shards from now on. Returns what tells the drain where they should go. */
+  /** Leaves all further handovers to the drain, as the pod shuts down. Returns a function that plans their receivers. */
   leave(): () => readonly PlannedMove[] {
     this.#isLeaving = true;
     return () => this.#parts.moves.planExit(SHUTDOWN);
@@ -94,7 +94,10 @@ export class Steering {
     this.#planHandovers(this.#followCordon(process));
   }
 
-  /** Returns the reason of the cordon that is in force. One that has not begun waits until this pod may leave. */
+  /**
+   * Applies this pod's cordon order, and returns the cordon's reason if it is in force. A cordon begins only once this
+   * pod may leave.
+   */
   #followCordon({ readiness }: SteeredProcess): string | undefined {
     const { brake, departure, mesh, orders, runtime } = this.#parts;
     const ordered = orders.valueOf('cordon', mesh.pod);

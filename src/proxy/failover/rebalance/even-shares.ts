@@ -6,9 +6,9 @@ export interface HeldShard {
   readonly shard: string;
   readonly group: string;
   readonly owner: string;
-  /** The pod at which it belongs, whatever the shares are. */
+  /** The pod at which the shard belongs, regardless of the pods' shares. */
   readonly home: string | undefined;
-  /** Whether it counts in the share of its owner. */
+  /** Whether the shard counts in the share of its owner. */
   readonly counts: boolean;
 }
 
@@ -19,8 +19,9 @@ export interface ShardMove {
 }
 
 /**
- * The next moves, at most `count`, that take shards to their homes and even out the others over `pods`. Every pod computes the same ones.
- * Each move lowers the sum of the squares of the shares in its group, or keeps that and lowers that of all groups together, so the moves end.
+ * The next moves, at most `count`, that take shards to their homes and even out the other shards over `pods`. Every pod
+ * computes the same moves. The moves come to an end: each lowers the sum of the squares of the shares in its group, or
+ * keeps that sum and lowers the same sum over all groups together.
  */
 export function nextMoves(shards: readonly HeldShard[], pods: readonly string[], count: number): ShardMove[] {
   let planned = sortedBy(shards, ({ shard }) => [shard]);

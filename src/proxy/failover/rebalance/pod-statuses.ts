@@ -26,7 +26,7 @@ export class PodStatuses {
     this.#parts = parts;
   }
 
-  /** Undefined if the pod has announced none lately, or has other orders than this one. */
+  /** The status of a pod; undefined if it has announced none lately, or if its orders differ from this pod's. */
   of(pod: string): AnnouncedStatus | undefined {
     const { status, atMs = -Infinity } = this.#heard.get(pod) ?? {};
     const isValid =
@@ -34,7 +34,7 @@ export class PodStatuses {
     return isValid ? status : undefined;
   }
 
-  /** Whether a pod has lately announced that it accepts no calls. Pods of 0.6 never do. */
+  /** Whether a pod has lately announced that it accepts no calls. Pods of 0.6 never announce this. */
   isUnready(pod: string): boolean {
     const { status, atMs = -Infinity } = this.#heard.get(pod) ?? {};
     return this.#parts.monotonicMs() - atMs < VALID_MS && status?.isUnready === true;
@@ -59,7 +59,7 @@ export class PodStatuses {
     this.#broadcast({ kind: 'orders', orders: this.#parts.orders.all });
   }
 
-  /** Pods of earlier releases would count these messages as malformed. */
+  /** Sends to all living pods except those of earlier releases, which would count the message as malformed. */
   #broadcast(message: PodMessage): void {
     const { mesh, messenger } = this.#parts;
     for (const pod of mesh.alivePods()) if (!messenger.isOutdated(pod)) messenger.send(pod, message);

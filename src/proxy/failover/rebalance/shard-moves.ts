@@ -45,7 +45,7 @@ export class ShardMoves {
     return config.rebalance.enabled && isIdle && steadyPods.isSteady && steadyPods.areShardsAtRest;
   }
 
-  /** A person has asked to move this shard. */
+  /** Notes that a person has asked to move this shard. */
   asked(shard: string): void {
     this.#asked.set(shard, this.#parts.monotonicMs());
   }
@@ -55,7 +55,7 @@ export class ShardMoves {
     const { list, steadyPods } = this.#parts;
     const { receivers } = steadyPods;
     for (const { to } of this.#dropEnded(receivers)) steadyPods.failed(to);
-    // What is left of a cordon that has been withdrawn.
+    // Drops the moves that are left over from a cordon that has been withdrawn.
     for (const move of list.of(PLANNER)) if (move.cause === 'PodCordoned') list.drop(move);
     this.#addAsked(receivers);
     if (this.#isRebalanceDue(receivers)) this.#addRebalance(receivers);
@@ -98,7 +98,7 @@ export class ShardMoves {
     this.#add({ shard, to, cause: 'ByHand', reason: `a move to ${to} was requested` });
   }
 
-  /** Every receiver has to agree, and no other pod may still have shards of the pool. */
+  /** A rebalance is due if every receiver agrees, and the receivers own all shards of the pool. */
   #isRebalanceDue(receivers: readonly string[]): boolean {
     const { mesh, statuses, steadyPods } = this.#parts;
     if (!this.mayRebalance || !receivers.every((pod) => statuses.of(pod)?.mayRebalance)) return false;
@@ -118,7 +118,10 @@ export class ShardMoves {
     }
   }
 
-  /** A shard that a person has moved does not count, so that no other one goes back in its place. */
+  /**
+   * Describes a shard for `nextMoves`. A shard that a person has moved does not count in its owner's share, so that no
+   * other shard goes back in its place.
+   */
   #held(shard: string, receivers: readonly string[]): HeldShard {
     const { config, list, orders, shards, sites } = this.#parts;
     const movedTo = orders.valueOf('move', shard);

@@ -24,8 +24,8 @@ export interface SteadyPodsParts {
 }
 
 /**
- * The pool is the pods of this site, which share shards evenly; without sites, all pods. Tells which of them can get shards, and whether
- * they and the owners of the shards have stayed the same for long enough.
+ * Watches the pool: the pods of this site, which share shards evenly, or all pods if there are no sites. Tells which of
+ * them can get shards, and whether they and the owners of the shards have stayed the same for long enough.
  */
 export class SteadyPods {
   readonly #parts: SteadyPodsParts;
@@ -44,7 +44,10 @@ export class SteadyPods {
     this.#failures = new RecentFailures(parts.monotonicMs);
   }
 
-  /** The shards of the pool: the site's own, and those that it has of a site to which they have long been unable to return. */
+  /**
+   * The shards of the pool: those whose home is this site, and those that it holds for a site to which they have long
+   * been unable to return.
+   */
   get shards(): string[] {
     const { mesh, monotonicMs, shards, sites } = this.#parts;
     return shards.all.filter((shard) => {
@@ -93,7 +96,7 @@ export class SteadyPods {
     this.#epochs = epochs;
   }
 
-  /** A pod has died, has stalled, or has not taken a shard. */
+  /** Notes that a pod has died, has stalled, or has not taken a shard, which delays the next rebalance. */
   failed(pod: string): void {
     this.#failures.add(pod);
     this.#waitAgain();

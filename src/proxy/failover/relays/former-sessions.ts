@@ -10,8 +10,9 @@ export interface FormerSessionsParts extends FormerRelaysParts {
 }
 
 /**
- * Ends the session at a relay that a call has left, once no endpoint sends there or has yet to accept the next relay. `hasMoved`: both
- * endpoints have followed. No later owner of the call would then use a removed relay again, or know that it has a session to end.
+ * Ends the session at a relay that a call has left, once no endpoint sends there or has yet to accept the next relay.
+ * `hasMoved` says that both endpoints have followed. If the relay has also been removed from the config, the session is
+ * then ended directly: no later owner of the call would use that relay again, or know that it has a session to end.
  */
 export function leaveWhenUnused(
   parts: FormerSessionsParts,

@@ -4,7 +4,10 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { MediaRelays } from '../../media/relays.ts';
 
-/** Number of calls whose sessions each check asks for: normally, and after a lost one, because then the relay has probably restarted. */
+/**
+ * How many sessions each check queries: `STEADY` normally, and `FAST` after a lost session, because then the relay has
+ * probably restarted.
+ */
 const STEADY = 8;
 const FAST = 250;
 
@@ -17,7 +20,10 @@ export interface LostSessionsParts {
 /** Finds calls that a working relay does not know: it was restarted, or has dropped a session without packets. */
 export class LostSessions {
   readonly #parts: LostSessionsParts;
-  /** Ids of the calls that this round still has to ask for. An iterator that waits for its next step would keep all calls that end. */
+  /**
+   * Ids of the calls that this round still has to check. A paused iterator over the calls would keep ended calls in
+   * memory.
+   */
   #waiting: string[] = [];
   /** Number of calls that are still to be checked at the higher rate. */
   #toCheckFast = 0;
@@ -50,7 +56,7 @@ export class LostSessions {
       // A replacement may delete the session and begin it again.
       if (isThere || call.record.media !== session || call.slot.current?.kind === 'switching') return;
       media.noteLost(call);
-      // Endpoints still send to the ports of their former sessions, which it would give to others.
+      // New calls avoid this relay: it would give them the ports of lost sessions, to which endpoints still send.
       relays.avoid(relay);
       this.#toCheckFast = calls.size;
     });

@@ -1,3 +1,6 @@
+// Decides which calls have to change their media relay, and starts those moves: at once for a call that has lost its
+// relay, and through `PlannedMoves` for a call whose relay is being emptied.
+
 import type { Leg } from '../../../dialog/record.ts';
 import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
 import type { Runtime } from '../../base/runtime.ts';
@@ -14,7 +17,7 @@ import type { MoveEnd } from './planned-move.ts';
 import type { PlannedMoves } from './planned-moves.ts';
 import type { RelaySwitch, RelaySwitches } from './relay-switch.ts';
 
-/** How long a call stays as it is after all relays have refused it, or one has lost it, in ms. */
+/** How long a call waits before its next move, after all relays have refused it or one has lost it, in ms. */
 const PAUSE_MS = 1_000;
 /** Interval of the searches through all calls while nothing changes, in ms. They find calls whose relay was removed just as it accepted them. */
 const SEARCH_MS = 5_000;
@@ -29,15 +32,15 @@ export interface MediaMovesParts extends FormerSessionsParts {
 }
 
 /**
- * Finds the calls that need another relay. Those whose relay is silent or has lost them move at once, since they have no audio to lose. All other
- * moves are planned.
+ * Finds the calls that need another relay. A call whose relay is silent or has lost its session moves at once, since it
+ * has no audio to lose. All other moves are planned moves.
  */
 export class MediaMoves {
   readonly #parts: MediaMovesParts;
   /** Steps that wait for the next check. */
   #postponed: (() => void)[] = [];
   readonly #lost: LostSessions;
-  /** Changes of relays and lost sessions until the last search. */
+  /** How many changes of relays and losses of sessions had been counted at the last search. */
   #changesSeen = 0;
   #nextSearchMs = -Infinity;
 
@@ -47,8 +50,9 @@ export class MediaMoves {
   }
 
   /**
-   * Starts the moves that are needed; to be called repeatedly. While the pod is handing its calls over, those whose relay is being removed wait for the next
-   * owner, so that one re-INVITE tells an endpoint both.
+   * Starts the moves that are needed; to be called repeatedly. While the pod is handing its calls over, calls whose
+   * relay is being removed wait for their next owner, so that one re-INVITE tells an endpoint both the new pod and the
+   * new relay.
    */
   check(isHandingOver: boolean): void {
     const { switches } = this.#parts;
@@ -60,8 +64,9 @@ export class MediaMoves {
   }
 
   /**
-   * Whether a call that has just come to this pod needs another relay, or may need one because its relay may have died with its former pod. It is
-   * re-homed when it has one, or its own relay answers. With a `target`, one of its relays gets the descriptions again in any case.
+   * Whether a call that has just come to this pod needs another relay, or may need one because its relay may have died
+   * with its former pod. If so, the call is re-homed once it has a new relay, or its own relay answers. With a
+   * `target`, a relay of that target is sent the call's SDP again in any case.
    */
   mayNeedRelay(call: Call, target: string, isPodDead: boolean): boolean {
     const { plannedMoves, relays, switches } = this.#parts;
@@ -77,7 +82,7 @@ export class MediaMoves {
     if (!media) return false;
     if (!relays.isUsable(media.target, relayOf(media)))
       return switches.mayBegin(call) && relays.forCall(media.target, call.record).length > 0;
-    // After a failover, the endpoints do not wait for a trial.
+    // After a failover, the endpoints do not wait for the canary of a relay move.
     if (!isPodDead) return plannedMoves.isDue(call) && switches.mayBegin(call) && plannedMoves.isLikely(call);
     relays.confirm(media, () => {
       offersOf(call)?.notify({ type: 'relay' });
@@ -91,7 +96,7 @@ export class MediaMoves {
     return plannedMoves.mayBegin(call) && !switches.lacksRelay(call);
   }
 
-  /** Moves a call that may move to another relay, without the brake. */
+  /** Moves a call to `relay`, without the brake. Check `mayMove` first. */
   move(call: Call, relay: RelayAddress, settled: (result: MoveEnd['result'], reason: string) => void): void {
     const done = (end: MoveEnd): void => {
       settled(end.result, end.result === 'failed' ? end.reason : '');
@@ -99,7 +104,10 @@ export class MediaMoves {
     this.#parts.plannedMoves.begin(call, relay, { done });
   }
 
-  /** Begins the moves that are due. While no call waits for its move, a search waits for a change, since it visits all calls. */
+  /**
+   * Goes through all calls, and begins the moves that are due. That is costly, so while no call waits for its move, it
+   * happens only after a change or after `SEARCH_MS`.
+   */
   #search(isHandingOver: boolean): void {
     const { media, plannedMoves, relays, runtime, switches } = this.#parts;
     const changes = relays.changes + media.losses;
@@ -115,7 +123,10 @@ export class MediaMoves {
     this.#nextSearchMs = goesOn ? -Infinity : nowMs + SEARCH_MS;
   }
 
-  /** Finds the calls without a relay, and those that are to leave theirs. Removed relays stay known for as long as calls need them. */
+  /**
+   * Finds the calls that have no working relay (`lacking`), and those whose relay is being emptied (`due`). It also
+   * keeps removed relays known for as long as calls need them.
+   */
   #sortCalls(): { due: Call[]; lacking: Call[] } {
     const { calls, plannedMoves, relays, switches } = this.#parts;
     const lacking: Call[] = [];
@@ -132,7 +143,10 @@ export class MediaMoves {
     return { due, lacking };
   }
 
-  /** An endpoint that is partitioned may still have audio, and keeps its relay until it responds. */
+  /**
+   * Whether an endpoint of the call is behind a network partition. It may still have audio, so the call keeps its relay
+   * until the endpoint responds.
+   */
   #isStranded(call: Call): boolean {
     const { calls, siteReach } = this.#parts;
     const isAway = (leg: Leg, index: number): boolean =>
@@ -155,13 +169,15 @@ export class MediaMoves {
     if (this.#mustMove(call)) this.#moveTo(call, target, this.#parts.relays.forCall(target, call.record));
   }
 
-  /** Describes a call that is being re-homed to its relay again, or to another one if it has none that works. */
+  /**
+   * Sends the SDP of a call that is being re-homed to its relay again, or to another relay if it has none that works.
+   */
   #renew(call: Call, target: string): void {
     const { relays, switches } = this.#parts;
     if (!call.slot.offers) return;
     const { media } = call.record;
     const isCarried = media && relays.isUsable(target, relayOf(media));
-    // Its death would be noticed before a command to it fails.
+    // The renewal waits while the relay is silent: if it has died, that is noticed sooner than a command times out.
     const isSilent = isCarried && !relays.isAnswering(relayOf(media));
     if (isSilent || !switches.mayBegin(call)) {
       this.#postponed.push(this.#renew.bind(this, call, target));
@@ -191,7 +207,7 @@ export class MediaMoves {
     const { media, muteCalls, runtime, switches } = this.#parts;
     const former = call.record.media;
     if (switches.lacksRelay(call)) muteCalls.watch(call);
-    // The next relay may lose the call, too, and the endpoints would get one re-INVITE after the other.
+    // The call pauses, since the next relay may lose it too, and the endpoints would get one re-INVITE after another.
     if (call.hasLostMedia) this.#pause(call);
     if (!former || media.isAt(call.record, relay)) return {};
     leaveWhenUnused(this.#parts, call, relayOf(former));

@@ -34,12 +34,12 @@ export class MoveOutcomes {
     this.#dated = [this.#newOutcome(0, relay), this.#newOutcome(1, relay)];
   }
 
-  /** Tells all pods that the call is on trial. */
+  /** Tells all pods that this is a canary call whose outcomes are pending. */
   open(): void {
     for (const leg of BOTH_LEGS) this.#note(leg, 'checking');
   }
 
-  /** Nothing more will be learned about the endpoints that are still on trial. */
+  /** Marks the outcomes that are still pending as unproven, since nothing more will be learned about them. */
   close(): void {
     for (const leg of BOTH_LEGS) this.#giveUp(leg);
   }
@@ -49,8 +49,8 @@ export class MoveOutcomes {
   }
 
   /**
-   * Asks the endpoints of a trial that send no audio whether they know the call. Afterwards, a peer that ends a call upon its re-INVITE would look
-   * like a peer that had left before.
+   * Asks those endpoints of a canary call that send no audio whether they know the call. This has to precede the move:
+   * afterwards, a peer that ends a call upon its re-INVITE would look like a peer that had left before.
    */
   askSilent(done: () => void): void {
     const leg = BOTH_LEGS.find((each) => !this.#life[each] && this.#dated[each].outcome.doubt === 'checking');
@@ -66,7 +66,7 @@ export class MoveOutcomes {
     });
   }
 
-  /** Notes a result, and returns whether it counts. */
+  /** Notes the result of one leg, and returns whether it is proven, and so counts for or against the peer. */
   settle(leg: LegIndex, result: FollowResult, status = 0): boolean {
     const isProven = this.#isProven(leg, result, status);
     Object.assign(this.#dated[leg].outcome, { result, status });

@@ -42,7 +42,10 @@ export class MovedAudio {
     this.#listen(relay, PAUSE_MS, isEnough, done);
   }
 
-  /** An endpoint that was silent before the move may stay silent, but its packets must not be discarded. */
+  /**
+   * Listens at the new relay, and reports what arrives there. An endpoint that was silent before the move may stay
+   * silent, but the relay must be able to decrypt any packets that it sends.
+   */
   listenAfter(relay: RelayAddress, use: (arrival: Arrival) => void): void {
     const unheard = new Set(mayBeSilent(this.#call.record) ? this.sending : this.#talkers);
     let fault: Arrival | undefined;
@@ -59,7 +62,10 @@ export class MovedAudio {
     });
   }
 
-  /** `use` gets the legs whose missing audio is back at once. These endpoints had not just fallen silent. */
+  /**
+   * Listens at the former relay after a return. `use` gets the legs whose missing audio is back at once, which proves
+   * that these endpoints had not simply fallen silent.
+   */
   listenAfterReturn(relay: RelayAddress, use: (resumed: readonly LegIndex[]) => void): void {
     let resumed: LegIndex[] = [];
     const isEnough = (receptions: Receptions): boolean => {

@@ -11,7 +11,10 @@ import { nameOfRelay } from '../../media/relay-client.ts';
 
 /** Interval of the checks of a call, in ms. */
 const CHECK_MS = 5_000;
-/** An endpoint may send nothing during a pause in its speech. Such silence counts from this check on. */
+/**
+ * Silence counts as missing audio only from this check on, since an endpoint may send nothing during a pause in its
+ * speech.
+ */
 const SILENT_CHECKS = 3;
 /** People soon hang up on a mute call, so it is reported for this long after its last check, in ms. */
 const REMEMBERED_MS = 300_000;
@@ -42,7 +45,7 @@ export class MuteCalls {
   readonly #parts: MuteCallsParts;
   /** The number of checks of each call since its last move. */
   readonly #checks = new WeakMap<Call, number>();
-  /** By call and leg. */
+  /** The legs without audio, by call id and leg index. */
   readonly #mute: BoundedMap<string, Omit<MuteReport, 'calls'>>;
   #loggedMs = -Infinity;
 
@@ -62,7 +65,7 @@ export class MuteCalls {
     );
   }
 
-  /** The endpoints of this call have been offered a relay, and it has no other relay to return to. */
+  /** Starts to watch a call whose endpoints have been offered a new relay, and that has no other relay to return to. */
   watch(call: Call): void {
     if (!this.#checks.has(call)) this.#checkLater(call);
     this.#checks.set(call, 0);

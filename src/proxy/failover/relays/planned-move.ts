@@ -1,3 +1,6 @@
+// The state machine for the planned move of one call to another media relay. Its states are `preparing` (listening at
+// the former relay), `offered` (re-INVITEs are out), `returning` (undoing a failed move) and `over`.
+
 import type { LegIndex, MediaSession } from '../../../dialog/record.ts';
 import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
 import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
@@ -12,7 +15,7 @@ import type { MuteCalls } from './mute-calls.ts';
 import type { RelaySwitch, RelaySwitches } from './relay-switch.ts';
 import { isDecrypted, mayLoseSrtp } from './srtp-rollover.ts';
 
-/** A return looks at this interval whether the call is free, in ms. */
+/** How often a call that has to return to its former relay checks whether it is free to do so, in ms. */
 const RETRY_MS = 100;
 
 /** How a planned move ended. After `failed`, the call is at its former relay, if that relay still works. */
@@ -21,7 +24,10 @@ export type MoveEnd =
   | {
       readonly result: 'failed';
       readonly reason: string;
-      /** `soon`: the relay has refused the call, or the failure is unproven. `never`: another attempt would endanger the audio. */
+      /**
+       * When to try again. `soon`: the relay has refused the call, or the failure is unproven. `never`: another attempt
+       * would endanger the audio.
+       */
       readonly retry: 'soon' | 'later' | 'never';
     };
 
@@ -34,7 +40,7 @@ export interface MovePlan {
   readonly call: Call;
   readonly from: MediaSession;
   readonly to: RelayAddress;
-  /** Whether other calls wait for its outcome. */
+  /** Whether this is a canary call, whose outcome other calls wait for. */
   readonly isCanary: boolean;
   readonly done: (end: MoveEnd) => void;
 }

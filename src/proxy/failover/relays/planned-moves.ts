@@ -9,9 +9,12 @@ import { pauseLonger } from './move-pauses.ts';
 import { PlannedMove, type MoveEnd, type PlannedMoveParts } from './planned-move.ts';
 import { RelayBrake, type RelayBrakeParts, type RelayVerdict } from './relay-brake.ts';
 
-/** So many moves begin in one round, since each asks its relay first. */
+/** The most moves that begin in one round. They are limited because each move first queries its relay. */
 const PER_ROUND = 100;
-/** The first pause after a failure, in ms. One that has reached an endpoint costs it a re-INVITE each time. */
+/**
+ * The first pause after a failure, by its kind of `retry`, in ms. A failure that has reached an endpoint pauses longer,
+ * since each attempt costs that endpoint a re-INVITE.
+ */
 const PAUSE_MS = { soon: 5_000, later: RECENT_MS, never: Infinity };
 const PAUSE = 'plannedRelayMove';
 
@@ -42,7 +45,7 @@ export class PlannedMoves {
     this.#brake = new RelayBrake(parts);
   }
 
-  /** As of the last round. */
+  /** The relays that could not be emptied, as of the last round. */
   get unemptied(): readonly UnemptiedRelay[] {
     return this.#unemptied;
   }

@@ -20,15 +20,21 @@ import {
   type Fault,
 } from '../../calls/rehoming/peer-verdicts.ts';
 
-/** For so long, a trial that a peer has passed lets its other calls move, in ms. */
+/** How long a passed canary lets the other calls of its peer move, in ms. */
 const PASSED_MS = 60_000;
-/** All pods learn of a removed relay at once. Each waits this much longer than the one before it, so that it knows their trials, in ms. */
+/**
+ * How much longer each pod waits than the pod before it, in ms. All pods learn of a removed relay at once, and take
+ * turns so that each knows the canaries of the earlier ones.
+ */
 const TURN_MS = 300;
 const MAX_TURNS = 8;
-/** Trials after a longer pause are the first ones again, in ms. */
+/** After a pause of this length without a canary to start, a pod waits for its turn again, in ms. */
 const PAUSE_MS = 3_000;
 
-/** What the brake says about the move of a call. `wait`: other calls are on trial. */
+/**
+ * What the brake says about the move of a call. `wait`: other calls are moving as canaries, or it is not yet this pod's
+ * turn.
+ */
 export type RelayVerdict =
   | { readonly kind: 'go' | 'canary'; readonly relay: RelayAddress }
   | { readonly kind: 'wait' }
@@ -43,10 +49,13 @@ export interface RelayBrakeParts {
   readonly runtime: Runtime;
 }
 
-/** Applies the verdicts on peers to the emptying of a relay. The trial of a peer consists of the first calls that any pod moves. */
+/**
+ * The brake for emptying a relay: holds back the calls of peers that do not follow. The canary of a peer consists of
+ * the first calls that any pod moves.
+ */
 export class RelayBrake {
   readonly #parts: RelayBrakeParts;
-  /** By peer and relay, until the next outcome or round. */
+  /** The cached verdicts, by peer and relay. They last until the next outcome or round. */
   readonly #verdicts = new Map<string, PeerVerdict>();
   #turnMs = 0;
   #wantedMs = -Infinity;
@@ -56,7 +65,7 @@ export class RelayBrake {
     parts.relayOutcomes.listen(this.nextRound.bind(this));
   }
 
-  /** Time has passed. */
+  /** Clears the cached verdicts, because time has passed or an outcome has arrived. */
   nextRound(): void {
     this.#verdicts.clear();
   }

@@ -24,11 +24,13 @@ export interface RelaySwitch {
   readonly relay: RelayAddress;
   /** The endpoints that get a re-INVITE; both by default. */
   readonly legs?: readonly LegIndex[];
-  /** See `Description`. */
+  /** Whether the relay is to restart the call's streams; see `Description`. */
   readonly restartsStreams?: boolean;
-  /** The relay has taken the call. Returns the observer of the re-INVITEs. */
+  /** Called when the relay has taken the call. Returns the observer of the re-INVITEs. */
   taken(): RehomeObserver;
-  /** The call is as it was. `interrupted`: it has ended or changed, or another pod acts for it. */
+  /**
+   * Called if the call stays unchanged. `interrupted`: it has ended or changed meanwhile, or another pod acts for it.
+   */
   failed(cause: 'interrupted' | 'refused' | 'undescribed'): void;
 }
 
@@ -40,7 +42,10 @@ export interface RelaySwitchesParts extends FormerRelaysParts {
   readonly writer: CallWriter;
 }
 
-/** Describes calls to other relays, and offers their endpoints what those relays have for them (RFC 3264 §8.3.1). */
+/**
+ * Switches calls to other relays: sends the new relay the SDP of both endpoints, and offers the endpoints the SDP that
+ * it returns (RFC 3264 §8.3.1).
+ */
 export class RelaySwitches {
   readonly #parts: RelaySwitchesParts;
   /** The number of calls that are being described to a relay. */
@@ -92,7 +97,7 @@ export class RelaySwitches {
         asRelayed(record, change).legs.every(({ sdpOriginal }, index) => sdpOriginal === described[index]);
       if (isSame && descriptions) this.#offer(call, change, descriptions);
       else change.failed(isSame ? 'refused' : 'interrupted');
-      // A call that was to return may still use its former session.
+      // After a return (`legs` is set), the session is kept even on failure, since an endpoint may still use it.
       if (!change.legs) leaveRelay(this.#parts, call, change.relay);
       this.#next();
     };

@@ -7,15 +7,18 @@ import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../../d
  * A relay that only passes packets through needs no counter, and DTLS starts anew at each relay.
  */
 
-/** A sender that begins just before a rollover has its second one after 65,536 packets. The rest is the time for a move. */
+/**
+ * The number of packets up to which a move is safe. A sender that begins just before a rollover has its second one
+ * after 65,536 packets. The difference leaves time for the move.
+ */
 const SAFE_PACKETS = 64_000;
-/** RFC 3551 §4.2. */
+/** The packet time if the SDP names none (RFC 3551 §4.2). */
 const DEFAULT_PTIME_MS = 20;
 const KEY = /^a=crypto:\S+ \S+ inline:([\w+/]+)/gm;
 
 /** What is known about the streams of a call at its relay. */
 export interface RelayedStreams {
-  /** From the caller and from the callee. */
+  /** How many packets the relay has received from the caller and from the callee. */
   readonly packets: readonly number[];
   /** Whether the relay may change the packets. */
   readonly mayRewrite: boolean;

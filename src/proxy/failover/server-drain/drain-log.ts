@@ -3,7 +3,7 @@ import { LOG_INTERVAL_MS } from '../../base/limit-reports.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { ServerSelector } from '../../cluster/server-messages.ts';
 
-/** Lines of each kind in `LOG_INTERVAL_MS`. */
+/** The most lines of each kind within `LOG_INTERVAL_MS`. */
 const MAX_LINES = 20;
 
 /** Logs drain requests. Anybody may send them, so lines over a bound are only counted, as `skipped` in the next one. */

@@ -35,7 +35,10 @@ export class DrainQuestions {
     });
   }
 
-  /** The servers begin to drain before their calls are counted, so that no call follows the answer. `asker`: the pod with the requests. */
+  /**
+   * This pod's answer to the pod `asker`, which has the drain requests. The servers begin to drain before their calls
+   * are counted, so that no new call follows the answer.
+   */
   answer(selectors: readonly ServerSelector[], asker: string): DrainAnswer {
     const { mesh, stalled } = this.#parts;
     const acting = mesh.ownedShards().filter((shard) => mesh.mayAct(shard));
@@ -49,7 +52,7 @@ export class DrainQuestions {
   #isBusy(selector: ServerSelector, asker: string): boolean {
     const selected = this.#parts.servers.select(selector, asker);
     if (selector.drains) for (const server of selected) this.#drain(server);
-    // The operator has not seen the pod terminate yet.
+    // If no server of the target is selected, the operator has not seen the server's pod terminate yet.
     if (this.#parts.servers.hasTarget(selector.target) && selected.length === 0)
       return this.#parts.siteReach.isNear(asker);
     return selected.some((server) => server.ownCalls > 0 || server.mayGetCalls);

@@ -9,9 +9,12 @@ import { DrainQuestions, type DrainQuestionsParts } from './drain-questions.ts';
 const ROUND_MS = 400;
 /** Rounds in a row in which no pod may have a call: one that moves between two pods counts at neither for a moment. */
 const QUIET_ROUNDS = 3;
-/** The same for a whole target, whose asking pod the operator may not have seen terminate yet. */
+/**
+ * `QUIET_ROUNDS` for a request that names a whole target. The operator may not yet have seen the asking server's pod
+ * terminate.
+ */
 const QUIET_ROUNDS_OF_TARGET = 12;
-/** Waits that drain their servers, and as many of those that anybody may begin. */
+/** The most waits of each kind: those that drain their servers, and those that only watch, which anybody may begin. */
 export const MAX_DRAIN_WAITS = 256;
 /** How long a wait lasts at most, in ms. */
 const MAX_WAIT_MS = 24 * 3_600_000;
@@ -65,7 +68,10 @@ export class DrainWaits {
     });
   }
 
-  /** Calls `done` once, unless the function that this returns is called before. */
+  /**
+   * Waits until the selected servers have no calls, and then calls `done` once. Returns a function that cancels the
+   * wait.
+   */
   wait(selector: ServerSelector, done: (outcome: DrainOutcome) => void): () => void {
     const nowMs = this.#runtime.monotonicMs();
     const wait = {
@@ -82,13 +88,13 @@ export class DrainWaits {
     return () => this.#waits.delete(wait);
   }
 
-  /** The pod is stopping: its clients have to ask another one. */
+  /** Ends all waits because the pod is stopping. Their clients have to ask another pod. */
   stop(): void {
     this.#isStopped = true;
     for (const wait of this.#waits) this.#finish(wait, 'stopping');
   }
 
-  /** Returns whether there are waits. */
+  /** Judges the answers to the last question, and asks all pods again. Returns whether any waits are left. */
   #round(): boolean {
     const { mesh, messenger } = this.#parts;
     this.#judge();
@@ -135,7 +141,10 @@ export class DrainWaits {
     return 'a shard has no acting owner, or a silent pod may still have calls';
   }
 
-  /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of release 0.2 give none. */
+  /**
+   * Whose calls the answers cover: those of `all` shards, or only of the sites that are still `heard`. Each living pod
+   * must have answered, and some pod must act for each of these shards. Pods of release 0.2 never answer.
+   */
   #coverage(): 'all' | 'heard' | 'unknown' {
     const { mesh, shards, siteReach } = this.#parts;
     const { answers } = this.#question;

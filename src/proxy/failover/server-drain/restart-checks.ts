@@ -32,8 +32,9 @@ export interface RestartChecksParts {
 }
 
 /**
- * Finds servers that have restarted between two probes. As often as a server is probed, it gets a request within its oldest call. If it
- * no longer knows that one, it is asked for each of the others, because a single lost BYE has the same effect.
+ * Finds servers that have restarted between two probes. As often as a server is probed, it gets a request within its
+ * oldest call. If it no longer knows that call, it is asked about each of its other calls, since a single lost BYE
+ * would look the same as a restart.
  */
 export class RestartChecks {
   readonly #runtime: Runtime;
@@ -55,12 +56,12 @@ export class RestartChecks {
     });
   }
 
-  /** Returns whether there are servers to check. */
+  /** Checks each busy server whose check is due. Returns whether there are servers left to check. */
   #round(): boolean {
     const nowMs = this.#runtime.monotonicMs();
     const busy = [...this.#parts.serverCalls.busy].filter(({ isWatched }) => isWatched);
     for (const server of busy) {
-      // One that has never answered a probe may take an OPTIONS for an error, and end the call.
+      // A server that has never answered a probe may take an OPTIONS for an error, and end the call.
       if (!server.hasAnswered || server.silences > 0) continue;
       const schedule = this.#scheduleOf(server);
       const { name } = this.#parts.dialogChecks.methods.ofServer(server);
@@ -73,7 +74,10 @@ export class RestartChecks {
     return busy.length > 0;
   }
 
-  /** Until the method is proven, the newest call is asked: the older ones may be from before a restart. */
+  /**
+   * Asks the server about one call; false if no call can be asked. Until the check method is proven to work, it takes
+   * the newest call, since older ones may date from before a restart.
+   */
   #askOne(server: Server, nowMs: number): boolean {
     const { dialogChecks, lostCalls, serverCalls } = this.#parts;
     const schedule = this.#scheduleOf(server);
@@ -107,7 +111,10 @@ export class RestartChecks {
     for (const call of this.#parts.serverCalls.at(server)) this.#ask(call, server, 'check');
   }
 
-  /** Some servers take a re-INVITE in a forgotten call for a new call. */
+  /**
+   * Asks the server whether it knows a call. It avoids re-INVITEs, which some servers take for a new call if they have
+   * forgotten the dialog.
+   */
   #ask(call: Call, server: Server, priority: 'call' | 'check', answered?: (answer: Answer) => void): void {
     const index = legAt(call, server);
     const leg = call.record.legs[index];

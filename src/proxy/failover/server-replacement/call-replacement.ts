@@ -24,7 +24,7 @@ export type ReplacementResult = 'replaced' | 'interrupted' | Failure;
 export interface ReplacementRequest {
   readonly leg: LegIndex;
   readonly cause: ReplacementCause;
-  /** host:port of the server; any if left out. */
+  /** host:port of the new server; any server if left out. */
   readonly wanted?: string | undefined;
   /** The server counts as lost only because it is partitioned. The call is not ended if it gets no other one. */
   readonly isStranded?: boolean;
@@ -69,14 +69,17 @@ export class CallReplacement implements Operation {
     else if (this.#run.isCurrent) this.#stage?.step();
   }
 
-  /** A BYE ends a search at once. After the commit it may still be challenged, and the call then goes on. */
+  /**
+   * Runs while a BYE is under way. A BYE ends a search at once. A committed switch stays, since the BYE may still be
+   * challenged, and the call then goes on.
+   */
   stepWhileEnding(): void {
     if (this.#loss) standIn(this.#parts, this.#call, this.leg);
-    // That may have finished the BYE.
+    // `standIn` may have finished the BYE, and so ended the run.
     if (this.#run.isCurrent && !(this.#stage instanceof ServerSwitch)) this.interrupt();
   }
 
-  /** As long as the old server is there and no new one is chosen, endpoints may make offers. */
+  /** Refuses an endpoint's offer with 491, except while the old server is still there and no new one is chosen. */
   refusal(_from: LegIndex, request: SipMessage): number | undefined {
     const isIdle =
       !this.#loss && this.#stage instanceof ServerSearch && this.#stage.search.phase === 'waiting';
@@ -89,7 +92,7 @@ export class CallReplacement implements Operation {
     if (this.#loss) this.#parts.lostCalls.add(this.#call);
   }
 
-  /** The server that the call has now is gone. */
+  /** Notes that the call's present server is gone, and starts a search unless a stage is under way. */
   lose(loss: Loss): void {
     this.#loss ??= loss;
     if (this.#stage instanceof ServerSearch) noteLoss(this.#stage.search, this.#parts.monotonicMs());
@@ -145,7 +148,7 @@ export class CallReplacement implements Operation {
     return this.#stage;
   }
 
-  /** The new server may be gone already. */
+  /** Finishes a successful replacement. If the new server has been lost meanwhile, the next rescue begins. */
   #replaced(cause: ReplacementCause): void {
     const { lostCalls, notes } = this.#parts;
     notes.replaced(this.#call.record, this.leg, cause);
@@ -171,7 +174,9 @@ export class CallReplacement implements Operation {
     });
   }
 
-  /** A server that is no longer partitioned may still have the call, and may have withdrawn its consent. */
+  /**
+   * Whether a stranded server is reachable again. It may then still have the call, and may have withdrawn its consent.
+   */
   #isServerBack(): boolean {
     const { siteReach } = this.#parts;
     if (this.#request.isStranded !== true || this.#loss || this.#stage instanceof ServerSwitch) return false;

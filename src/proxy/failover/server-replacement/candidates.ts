@@ -20,7 +20,7 @@ export interface CandidatesParts {
   readonly targets: Targets;
 }
 
-/** The servers that a call may go on at. */
+/** Chooses the servers that can replace the server of a call. */
 export class Candidates {
   readonly #parts: CandidatesParts;
 
@@ -54,7 +54,8 @@ export class Candidates {
       })
       .sort((one, other) => one.rank - other.rank);
     const inOrder = ranked.map(({ address }) => address);
-    // New calls with a shared key go to a server that has restarted, even if it drains. The forgotten ones must meet them there.
+    // New calls with a shared key go to a server that has restarted, even if it drains. The calls that it has forgotten
+    // must return there to meet them.
     const mayReturn = cause === 'lost' && isShared(key) && own.silences === 0 && this.#mayUse(own, own);
     const mayJoin = (each: RoutedServer): boolean =>
       targets.servers.get(target, each) === own ? mayReturn : inOrder.includes(each);
@@ -82,13 +83,16 @@ export class Candidates {
     return this.#parts.targets.servers.get(target, peer)?.isLost === true;
   }
 
-  /** A call does not go to a place that is being emptied nor stay in one that is partitioned. */
+  /** Whether `server` may get the call. It must not be in a drained site, nor in the same partitioned site as `own`. */
   #mayUse(server: Server, own: Server): boolean {
     const { siteReach } = this.#parts;
     return !siteReach.isDrained(server) && !(siteReach.isPartitioned(server) && server.isNear(own));
   }
 
-  /** A server that has missed a probe may have died with the call's own. One that has forgotten the call may crash on it again. */
+  /**
+   * The rank of a candidate; lower is better. A server that has missed a probe may have died with the call's own
+   * server. The own server, which has forgotten the call, may crash on it again.
+   */
   #rankOf(server: Server, own: Server): number {
     if (server.silences > 0 || this.#parts.paused.has(server)) return 2;
     return Number(server === own);

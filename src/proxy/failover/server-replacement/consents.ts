@@ -38,7 +38,10 @@ export class Consents implements ConsentTaker {
     this.#parts = parts;
   }
 
-  /** A server has answered the INVITE of a new call. The record gets no more than it had unless the call may be replaced. */
+  /**
+   * Called when the INVITE of a new call is answered. Stores what a later replacement or transfer needs, and adds
+   * nothing to the records of other calls.
+   */
   answered(call: Call, invite: SipMessage, success: SipMessage): void {
     const [caller, callee] = call.servers;
     this.#parts.writer.edit(call, (record) => {
@@ -76,7 +79,7 @@ export class Consents implements ConsentTaker {
     if (consent) this.#parts.notes.consent(call.record, leg);
   }
 
-  /** Whether a request is for the pod. */
+  /** Whether a request is a server's INFO with `X-Rehome-State`, which the pod handles itself. */
   isConsent({ record }: Call, from: LegIndex, request: SipMessage): boolean {
     return (
       request.method === 'INFO' &&
@@ -85,7 +88,10 @@ export class Consents implements ConsentTaker {
     );
   }
 
-  /** Takes such a request. It gets 200 only if the next owner of the call would know of it, also a remote one that has a copy. */
+  /**
+   * Handles an INFO with `X-Rehome-State`. It gets 200 only once the next owner of the call would know of it, including
+   * a remote standby that has a copy.
+   */
   receive(call: Call, from: LegIndex, info: SipMessage, respond: (status: number) => void): void {
     this.#parts.writer.edit(call, ({ legs }) => {
       noteRemoteCSeq(legs[from], info.cseq);
@@ -104,7 +110,7 @@ export class Consents implements ConsentTaker {
     });
   }
 
-  /** A local standby still acknowledges, but a pod beyond a network partition may have the call by now. */
+  /** Whether a pod beyond a network partition may have the call by now, although a local standby still acknowledges. */
   #isPartitioned({ record }: Call): boolean {
     const { siteReach } = this.#parts;
     return siteReach.mayHaveLost(record.shard);

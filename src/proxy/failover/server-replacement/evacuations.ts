@@ -12,7 +12,10 @@ import type { Replacements } from './replacements.ts';
 
 /** How often the servers are looked at, in ms. */
 const ROUND_MS = 100;
-/** Their calls are looked at again after so many rounds. A server may consent at any time, and another one may start. */
+/**
+ * The calls of draining or stranded servers are tried again after this many rounds. A server may consent at any time,
+ * and another server may start.
+ */
 const RETRY_ROUNDS = 2;
 
 export interface EvacuationParts {
@@ -25,8 +28,8 @@ export interface EvacuationParts {
 }
 
 /**
- * Has the calls of a server replaced while it drains, or is stranded beyond a lasting network partition, if its target says so. Such a
- * server may still work, so a call that gets no other one stays as it is (protocol §11).
+ * Replaces the server of each call while that server drains, or is stranded beyond a lasting network partition, if its
+ * target says so. Such a server may still work, so a call that gets no other server stays as it is (protocol §11).
  */
 export class Evacuations {
   readonly #parts: EvacuationParts;
@@ -56,7 +59,9 @@ export class Evacuations {
     return mayBeEmptied(server) || (this.#parts.siteReach.hasOutage && isReplaced(server));
   }
 
-  /** Returns whether there may be calls to replace. */
+  /**
+   * Tries to replace the stranded and the draining servers in their calls. Returns whether any server is still watched.
+   */
   #round(): boolean {
     const { serverCalls, siteReach } = this.#parts;
     const watched = [...serverCalls.busy].filter((server) => this.#isWatched(server));
@@ -100,7 +105,10 @@ function mayBeEmptied({ drainCause, isRemote, settings }: Server): boolean {
   return (drainCause !== undefined || isRemote) && settings?.whenServerDrains === 'Replace';
 }
 
-/** A name server may return only some addresses at a time, so its answer is no reason to move a call. */
+/**
+ * Whether a server drains only because DNS no longer lists it. That is no reason to move a call, since a name server
+ * may return only some addresses at a time.
+ */
 function isOnlyMissingInDns(server: Server, { serverName }: Leg): boolean {
   const { drainCause, isCordoned, isRequested, settings } = server;
   if (drainCause !== 'unlisted' || isCordoned || isRequested) return false;
@@ -113,7 +121,10 @@ function isReplaced({ settings }: Server): boolean {
   return settings?.whenServerLost === 'Replace';
 }
 
-/** A server that this pod reaches may have outlived the pods near it. One that is not remote may never have been there. */
+/**
+ * Whether a server is out of reach itself. One that this pod reaches may have outlived the pods of its site. One that
+ * is not marked as remote may never have been in that site, so it has to be lost.
+ */
 function isSilent({ hasAnswered, isRemote, isLost, isReached, silences }: Server): boolean {
   return isRemote ? !isReached || (hasAnswered && silences > 0) : isLost;
 }

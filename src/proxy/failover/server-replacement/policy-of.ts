@@ -11,7 +11,7 @@ const DEFAULTS: ReplacementPolicy = {
   maxPerCall: 3,
 };
 
-/** The settings by which the server of a leg is replaced. One that has placed the call always has to consent. */
+/** The settings by which the server of a leg is replaced. A server that has placed the call always has to consent. */
 export function policyOf({ servers }: Call, leg: LegIndex): ReplacementPolicy {
   const given = servers[leg]?.settings?.replacement;
   return given ? { ...DEFAULTS, ...given, ...(leg === 0 && { calls: DEFAULTS.calls }) } : DEFAULTS;
@@ -22,7 +22,7 @@ export function replacesServers({ whenServerDrains, whenServerLost }: TargetConf
   return whenServerLost === 'Replace' || whenServerDrains === 'Replace';
 }
 
-/** Where the server is that a call would lose. */
+/** The location of the server at this leg. */
 export function placeOfServer({ record, servers }: Call, leg: LegIndex, siteReach: SiteReach): Place {
   return siteReach.placeOfServer(record.legs[leg], servers[leg]);
 }

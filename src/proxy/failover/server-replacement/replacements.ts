@@ -56,7 +56,7 @@ export class Replacements implements Rescuer, Resumable {
     return this.#parts.messenger.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
   }
 
-  /** The targets whose settings have no effect for that reason. */
+  /** The targets whose replacement settings have no effect now, because of `whyOff`. */
   get reports(): { target: string; why: string }[] {
     const why = this.whyOff;
     if (why === undefined) return [];
@@ -73,7 +73,10 @@ export class Replacements implements Rescuer, Resumable {
     new CallReplacement(this.#parts, call, intentOf(request), request).search();
   }
 
-  /** The same if the call allows it, a server has room, and no earlier attempt has just failed; to be called repeatedly. */
+  /**
+   * Like `begin`, but only if the call allows it, a server has room, and no earlier attempt has just failed. To be
+   * called repeatedly.
+   */
   attempt(call: Call, request: ReplacementRequest): void {
     const { candidates, monotonicMs } = this.#parts;
     const { cause, leg } = request;
@@ -98,7 +101,7 @@ export class Replacements implements Rescuer, Resumable {
     const known = current instanceof CallReplacement && current.leg === leg ? current : undefined;
     if (call.record.hangUp) return false;
     if (!known && !(this.#isReplaced(call, leg) && call.isFreeFor('rescue'))) return false;
-    // `Evacuations` looks after it.
+    // A server that is only stranded is left to `Evacuations`.
     if (this.#parts.lostCalls.isUnconfirmed(call, loss)) return true;
     (known ?? new CallReplacement(this.#parts, call, 'rescue', { leg, cause: 'lost' })).lose(loss);
     return true;
@@ -137,7 +140,10 @@ export class Replacements implements Rescuer, Resumable {
     }
   }
 
-  /** Whatever has caused that attempt causes the next one. The media relay may have the answer of its server. */
+  /**
+   * Cancels the INVITE that the former owner had sent to a new server. The search is not resumed: the loss or drain
+   * that caused it will start another. The media relay is restored, since it may have that server's answer.
+   */
   #cancelInherited(call: Call, leg: LegIndex): void {
     const { media, mesh, writer } = this.#parts;
     const replacement = replacementAt(call.record, leg);
@@ -163,7 +169,9 @@ export class Replacements implements Rescuer, Resumable {
   }
 }
 
-/** The leg that the INVITE of a CANCEL has begun. Its From has the tag. */
+/**
+ * Rebuilds, from a stored CANCEL, the leg that its INVITE has begun. The From header of the CANCEL has the local tag.
+ */
 function calleeOf({ callId, cseq, from, requestUri, to }: SipMessage): EditableLeg {
   return {
     ...emptyLeg(),

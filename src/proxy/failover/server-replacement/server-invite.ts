@@ -22,7 +22,7 @@ import { flowTo } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 
-/** Repeats of a 2xx for which a pod that has lost the call leaves the ACK to the next owner. */
+/** For how many retransmissions of a 2xx a pod that has lost the call leaves the ACK to the next owner. */
 const MAX_ORPHANED_REPEATS = 3;
 
 const FAILURES = { timeout: 'silent', transport: 'unreachable', unusable: 'unusable' } as const;
@@ -51,7 +51,7 @@ export interface ServerInviteParts {
   readonly writer: CallWriter;
 }
 
-/** The call to one new server, up to its 2xx. Each INVITE leaves when a standby knows how to cancel it. */
+/** The call to one new server, up to its 2xx. Each INVITE is sent only once a standby has the CANCEL for it. */
 export class ServerInvite {
   readonly start: InviteStart;
   /** The 2xx, once it has come. */
@@ -94,7 +94,10 @@ export class ServerInvite {
     });
   }
 
-  /** The call has the dialog of the 2xx now. `acknowledge` sends its ACK, at once and for each repeat. */
+  /**
+   * Called when the call has adopted the dialog of the 2xx. `acknowledge` sends the ACK, now and for each
+   * retransmission.
+   */
   accept(acknowledge: () => void): void {
     this.#acknowledge = acknowledge;
     acknowledge();
@@ -158,7 +161,10 @@ export class ServerInvite {
     }
   }
 
-  /** A next owner that knows the server acknowledges it. Otherwise the server would keep its dialog until it gives up. */
+  /**
+   * Handles a retransmitted 2xx. If the call has gone to another pod, that pod sends the ACK if it knows the server. If
+   * no ACK comes, this pod ends the dialog, which the server would otherwise keep until it times out.
+   */
   #repeated(success: SipMessage): void {
     const { phase, record } = this.start.run.call;
     const { draft, leg } = this.start.invitation;

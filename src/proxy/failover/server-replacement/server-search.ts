@@ -1,3 +1,6 @@
+// Performs the search for a replacement server (protocol §10). Each attempt chooses a server, waits for its turn at the
+// pacer, prepares the media relay, sends the INVITE, and gives the relay the answer. `nextStep` decides what is due.
+
 import type { CalleeStart } from '../../../dialog/call-start.ts';
 import { replacementAt, replacementOf } from '../../../dialog/either-leg.ts';
 import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
@@ -50,7 +53,9 @@ export interface SearchStart {
   readonly wanted: string | undefined;
   /** The old server is partitioned, so a request to it does not hold the search up. */
   readonly isStranded: boolean;
-  /** A server has answered, and the media relay has its description. `accept` takes what sends the ACK. */
+  /**
+   * Called when a server has answered, and the media relay has its SDP. `accept` takes the function that sends the ACK.
+   */
   readonly found: (server: NewServer, accept: ServerInvite['accept']) => void;
   readonly failed: (failure: Failure) => void;
 }
@@ -61,7 +66,7 @@ export class ServerSearch {
   readonly #start: SearchStart;
   readonly #call: Call;
   #invite: ServerInvite | undefined;
-  /** The turn that the call waits for, or whose slot it has. */
+  /** The call's turn at the pacer for its next INVITE. Once the turn has come, the call holds a slot there. */
   #turn: { peer: PeerAddress; hasCome: boolean } | undefined;
   /** The relay that the call gets with the server that is being called. */
   #nextRelay: NextRelay | undefined;
@@ -151,7 +156,10 @@ export class ServerSearch {
     }
   }
 
-  /** Where the calls of the servers matter, `first` is only a guess: other pods may be choosing servers, too. */
+  /**
+   * Chooses the server to call. If the choice depends on the servers' calls, `first` is only a guess: other pods may be
+   * choosing too, so this pod waits for its turn and chooses again.
+   */
   #choose(first: CalleeStart): void {
     const call = this.#call;
     const key = this.#leg === 1 ? call.record.balanceKey : '';
@@ -170,7 +178,10 @@ export class ServerSearch {
     this.#parts.turns.take({ key, settings, choose });
   }
 
-  /** The call counts at the server from now on, so that the next one sees its room and its load as they will be. */
+  /**
+   * Queues the INVITE at the pacer. The call counts at the server from now on, so that the next call sees the server's
+   * room and load as they will be.
+   */
   #queue(server: CalleeStart): void {
     const call = this.#call;
     const { candidates, monotonicMs, writer } = this.#parts;
@@ -189,7 +200,7 @@ export class ServerSearch {
     const send = (): Turn => {
       if (this.#turn !== turn) return 'needless';
       turn.hasCome = true;
-      // The last calls of a large server need as much time as the first ones.
+      // Time in the queue extends the deadline, so that the last calls of a large server get as much as the first.
       this.search.deadlineMs += monotonicMs() - queuedAtMs;
       if (this.#nextStep().type === 'wait' && !candidates.isLost(server)) this.#prepare(server);
       else this.stop();
@@ -199,7 +210,7 @@ export class ServerSearch {
     this.#start.run.pace({ priority: 'call', dueAtMs, peers: [server.peer], isCounted: true }, send);
   }
 
-  /** The search may stop while a media relay is asked. */
+  /** Prepares the media relay for the new server, and then calls that server. The search may be stopped meanwhile. */
   #prepare(server: CalleeStart): void {
     const call = this.#call;
     const { run } = this.#start;
@@ -231,7 +242,7 @@ export class ServerSearch {
     newServers.prepare(call, this.#leg, server, run.resumeWith(found, unused));
   }
 
-  /** Any other server keeps its media, because the call may stay there. */
+  /** Whether the old server is certainly gone. If not, it keeps its media, because the call may stay there. */
   #isOldGone(): boolean {
     return this.search.cause === 'lost' && !this.#start.isStranded;
   }
@@ -281,7 +292,10 @@ export class ServerSearch {
     this.#start.run.proceed();
   }
 
-  /** The call may end, or go to another pod, while the media relay is asked. */
+  /**
+   * Gives the media relay the new server's answer, and then reports the server as found. Meanwhile, the call may end or
+   * go to another pod.
+   */
   #connect(invite: ServerInvite): void {
     const call = this.#call;
     const { found, isStranded, run } = this.#start;

@@ -8,7 +8,7 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { CallMoves } from '../call-moves/call-moves.ts';
 import type { SiteStatuses } from './site-statuses.ts';
 
-/** Calls that begin to move in one round. */
+/** The most calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
 export interface SiteBoundCallsParts {
@@ -22,7 +22,7 @@ export interface SiteBoundCallsParts {
 /** Moves each call that only one site can reach into a shard of that site (protocol §11). */
 export class SiteBoundCalls {
   readonly #parts: SiteBoundCallsParts;
-  /** Calls for which that site has no shard left. */
+  /** The calls that could not move, because the site that they are bound to has no shard left for them. */
   readonly #failed = new WeakSet<Call>();
 
   constructor(parts: SiteBoundCallsParts) {
@@ -30,8 +30,8 @@ export class SiteBoundCalls {
   }
 
   /**
-   * Begins the next moves. A call that is bound to this site moves only if its shard is among the `returning` ones. Returns those of them
-   * that still have such calls.
+   * Begins the next moves. A call that is bound to this site moves only if its shard is among the `returning` ones.
+   * Returns the returning shards that still have such calls.
    */
   moveAway(returning: ReadonlySet<string>): Set<string> {
     const { callMoves, calls, sites } = this.#parts;
@@ -82,7 +82,10 @@ export class SiteBoundCalls {
     return isElsewhere(this.#siteOf(record)) && mesh.owns(record.shard) && !this.#failed.has(call);
   }
 
-  /** Undefined if all sites reach the call, or none does. A relay only keeps a call where it is: other sites command it through a pod. */
+  /**
+   * The only site that reaches a call; undefined if all sites do, or none. A private relay binds a call only to the
+   * site in which it is already, since other sites can command the relay through a pod.
+   */
   #siteOf(record: DialogRecord): string | undefined {
     const { sites } = this.#parts;
     const [site, other] = boundSites(record, sites);

@@ -71,7 +71,7 @@ export class SiteDrain {
     const isValid = request !== undefined && sites.all.includes(request.to ?? sites.own);
     const isHere = (pod = ''): boolean => mesh.isUp(pod) && sites.isLocal(pod);
     this.#to = isValid ? (this.receiverOf(sites.own, request.to) ?? '') : '';
-    // Without shards, the pods could only refuse the calls that their readiness would bring.
+    // A site without shards stays drained even if no site takes its calls: its pods could only refuse new ones.
     this.#isDrained =
       isValid && (this.#to !== '' || !shards.all.some((shard) => isHere(mesh.ownerOf(shard)?.pod)));
     const left = this.#isDrained ? this.remainder() : undefined;
@@ -91,7 +91,10 @@ export class SiteDrain {
     return siteStatuses.trusted(site).filter((pod) => siteStatuses.of(pod)?.isAskedToDrain === false);
   }
 
-  /** A shard counts as one of this site until its new owner has counted its calls, unless the site was empty before it moved. */
+  /**
+   * Counts the shards and calls that still need this site. A shard that has left counts until its new owner has
+   * reported its calls, unless the site was empty before the shard moved.
+   */
   remainder(): Remainder {
     const { mesh, shards, sites, siteStatuses } = this.#parts;
     const owners = shards.all.map((shard) => mesh.ownerOf(shard)?.pod);
@@ -120,7 +123,7 @@ export class SiteDrain {
   }
 }
 
-/** How many of a pod's calls need each site. All of them need the pod's own. */
+/** How many of a pod's calls need each site. All calls need the pod's own site. */
 export function countSiteNeeds(calls: Iterable<Call>, sites: Sites): SiteNeed[] {
   const own = { site: sites.own, calls: 0, callsThroughPods: 0 };
   const needs = new Map([[own.site, own]]);
@@ -139,7 +142,7 @@ export function countSiteNeeds(calls: Iterable<Call>, sites: Sites): SiteNeed[] 
   return [...needs.values()];
 }
 
-/** True for most calls, and cheap. */
+/** Whether a call needs no other site. This is a cheap test that is true for most calls. */
 function isAllHere({ record: { legs, media } }: Call, sites: Sites): boolean {
   const isHere = (site = ''): boolean => site === '' || site === sites.own;
   return (

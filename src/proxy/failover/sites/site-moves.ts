@@ -8,14 +8,14 @@ import type { Orders } from '../handover/orders.ts';
 import type { SiteDrain } from './site-drain.ts';
 import { spread } from '../handover/spread.ts';
 
-/** Shards that a pod copies to other sites at once, unless it stops. */
+/** The most shards that a pod copies to other sites at once. A pod that shuts down has no such limit. */
 const MAX_IN_FLIGHT = 32;
-/** In each round, a pod returns one in this many shards of a site. */
+/** A return is spread over this many rounds: in each, a pod returns at most this fraction of a site's shards. */
 const RETURN_ROUNDS = 12;
 const RETURN_HOME = 'ReturnHome';
 const PLANNER = Symbol('sites');
 
-/** What the steering between sites has. */
+/** The services that the steering between sites uses. */
 export interface SiteParts extends SiteBoundCallsParts {
   readonly config: ProxyConfig;
   readonly drain: SiteDrain;
@@ -27,7 +27,7 @@ export interface SiteParts extends SiteBoundCallsParts {
 
 /** Why all shards have to leave a pod. */
 export interface Exit extends MoveReason {
-  /** Whether they may go to another site if no pod of this one takes them. */
+  /** Whether the shards may go to another site if no pod of this site takes them. */
   readonly mayLeaveSite: boolean;
   readonly isUrgent: boolean;
 }
@@ -36,7 +36,10 @@ export interface Exit extends MoveReason {
 export class SiteMoves {
   readonly #parts: SiteParts;
   readonly #bound: SiteBoundCalls;
-  /** The last owner of each shard in its home site. Endpoints that a cut has kept there still send to it. */
+  /**
+   * The last owner of each shard in its home site. Endpoints that a partition has kept in that site still send to that
+   * pod.
+   */
   readonly #homeOwners = new Map<string, string>();
   /** Since when each shard of this pod could have returned, but for its calls that are bound to this site. */
   #dueSince = new Map<string, number>();
@@ -46,7 +49,10 @@ export class SiteMoves {
     this.#bound = new SiteBoundCalls(parts);
   }
 
-  /** The moves of a pod that stays: shards of other sites return. Only a round begins new ones, which paces them. */
+  /**
+   * The moves of a pod that stays, which return shards to their home sites. New moves begin only if `isRound`, which
+   * paces them.
+   */
   planReturns(isRound: boolean): PlannedMove[] {
     const { list, mesh, monotonicMs, sites, siteStatuses } = this.#parts;
     this.#dropEnded((cause) => cause === RETURN_HOME);
@@ -97,7 +103,10 @@ export class SiteMoves {
         this.#add(shard, to, { cause: RETURN_HOME, reason: `the shard belongs to ${home}` });
   }
 
-  /** Each shard goes home if it can, and otherwise to the site that gets the calls of this one. */
+  /**
+   * Assigns this pod's shards to pods of other sites: each to its home site if possible, or else to the site that gets
+   * the calls of this one.
+   */
   #planRemote(): Map<string, string> {
     const { drain, mesh, shards, sites, siteStatuses } = this.#parts;
     const successor = drain.isDrained ? drain.to : drain.receiverOf(sites.own, undefined);

@@ -5,12 +5,15 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import { RecentFailures, STEADY_MS } from '../handover/recent-failures.ts';
 
-/** How long a pod must have been ready, in ms. After a partition or a drain, this is the whole wait: its process is known. */
+/**
+ * How long a pod must have been ready before it gets shards, in ms. After a partition or a drain this is the whole
+ * wait, since the pod's process has long been known.
+ */
 const READY_MS = 3_000;
-/** Pods of a site that fail within this time have one cause, in ms. */
+/** Failures of a site's pods within this time count as one failure, in ms. */
 const SAME_FAILURE_MS = 2_000;
 
-/** A pod that takes shards, and has been ready since it began to. */
+/** A pod that takes shards, and has reported itself ready since it began to take them. */
 interface Taker {
   readonly site: string;
   readonly deaths: number;
@@ -34,7 +37,7 @@ export class SiteStatuses {
   readonly #parts: SiteStatusesParts;
   readonly #heard = new Map<string, { status: AnnouncedSiteStatus; deaths: number }>();
   readonly #takers = new Map<string, Taker>();
-  /** When each process was first heard. A process that is unreachable stays. */
+  /** When each process was first heard. The entry of a process that is only unreachable is kept. */
   readonly #processes = new Map<string, { boot: string; sinceMs: number }>();
   readonly #failures: RecentFailures;
 
@@ -43,7 +46,7 @@ export class SiteStatuses {
     this.#failures = new RecentFailures(parts.monotonicMs);
   }
 
-  /** Undefined if the pod has announced nothing since it was last dead. */
+  /** The last status of a pod; undefined if it has announced nothing since it was last dead. */
   of(pod: string): AnnouncedSiteStatus | undefined {
     const { mesh } = this.#parts;
     const heard = this.#heard.get(pod);
@@ -81,7 +84,10 @@ export class SiteStatuses {
     this.#heard.set(pod, { status, deaths: this.#parts.mesh.deathsOf(pod) });
   }
 
-  /** The steady pods of a site. None while another one is about to be, so that it gets its share. */
+  /**
+   * The pods of a site that have been ready for long enough. Returns none while another pod is about to qualify, so
+   * that it gets its share of shards too.
+   */
   steady(site: string): string[] {
     const nowMs = this.#parts.monotonicMs();
     const takers = this.#takersIn(site);
@@ -89,7 +95,7 @@ export class SiteStatuses {
     return isSoon ? [] : takers.filter(([, { steadyAtMs }]) => steadyAtMs <= nowMs).map(([pod]) => pod);
   }
 
-  /** The ready pods of a site. They have to be steady only after a failure. */
+  /** The ready pods of a site. After a failure of the site, only those that have been ready for long enough. */
   trusted(site: string): string[] {
     const nowMs = this.#parts.monotonicMs();
     const takers = this.#takersIn(site);
@@ -108,7 +114,7 @@ export class SiteStatuses {
       if (!this.#takers.has(pod) && this.of(pod)?.isReady === true) this.#add(pod, nowMs);
   }
 
-  /** A pod has died, has become unreachable, or has not taken a shard. */
+  /** Counts a failure against the site of a pod that has died, has become unreachable, or has not taken a shard. */
   failed(pod: string): void {
     const site = this.#takers.get(pod)?.site;
     if (site === undefined) return;

@@ -86,7 +86,10 @@ export class SiteSteering {
     this.#followDrain(process);
   }
 
-  /** The pod shuts down, so the drain that this returns hands over the shards from now on. `withinSite` returns the moves that others have planned. */
+  /**
+   * Creates the drain of a pod that shuts down, which hands over the shards from now on. `withinSite` returns the moves
+   * that the operator or the steering within the site has planned.
+   */
   leave(withinSite: () => readonly PlannedMove[]): Drain {
     const { drain, handovers, mesh, moves, newDrain, sites, siteStatuses } = this.#parts;
     const process = this.#process;

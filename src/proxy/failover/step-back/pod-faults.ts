@@ -11,7 +11,10 @@ import { flowTo } from '../../transport/flow.ts';
 import { hasOperator } from '../handover/has-operator.ts';
 import type { QuietListeners } from './quiet-listeners.ts';
 
-/** A fault is weighed for so long after a path has begun to fail, in ms. Later, a pod does not step back just because its calls have changed. */
+/**
+ * For how long after a path has begun to fail the pod weighs whether to step back, in ms. Later, it does not step back
+ * just because its calls have changed.
+ */
 const WEIGHED_MS = 60_000;
 
 /** A fault that no gateway can make up for, and the broken paths that show it. */
@@ -35,14 +38,20 @@ export interface PodFaultsParts extends Pick<
 export class PodFaults {
   readonly #parts: PodFaultsParts;
   #fault: ShownFault | undefined;
-  /** A round trip after this time cannot have been a check of the fault's own paths. */
+  /**
+   * Round trips after this time show that the network is back. Earlier ones may have been checks of the fault's own
+   * paths.
+   */
   #deafSinceMs = 0;
 
   constructor(parts: PodFaultsParts) {
     this.#parts = parts;
   }
 
-  /** A fault is not weighed again while it lasts, because the calls that have shown it leave. */
+  /**
+   * The fault of this pod, if any. A fault is not weighed again while it lasts, since the calls that have shown it
+   * leave.
+   */
   review(): ShownFault | undefined {
     const { comparisons, monotonicMs, reach } = this.#parts;
     const { examined } = comparisons;
@@ -51,7 +60,7 @@ export class PodFaults {
     );
     this.#fault &&= this.#restOf(this.#fault, broken);
     if (this.#fault) return this.#fault;
-    // The second opinions on phones have to be there when the proof is.
+    // Other pods are asked to try phones already now, so that their results are there when a path is proven broken.
     const stranded = this.#stranded(examined.filter((path) => this.#isNew(path) && this.#isDeafOn(path)));
     const failing = broken.filter(({ row }) => row.last.state === 'silent' && reach.isBroken(row));
     this.#fault = this.#find(failing, stranded);
@@ -59,7 +68,10 @@ export class PodFaults {
     return this.#fault;
   }
 
-  /** The network is back when one of its paths is mended, or something else gets through. */
+  /**
+   * What is left of a fault; undefined if it is over. A lost network is back as soon as one of its paths is mended, or
+   * anything else gets through.
+   */
   #restOf(fault: ShownFault, broken: readonly ComparedPath[]): ShownFault | undefined {
     const { monotonicMs, quiet } = this.#parts;
     const paths = fault.paths.filter((path) => broken.includes(path));
@@ -85,7 +97,10 @@ export class PodFaults {
     );
   }
 
-  /** All listeners are lost if none has had a round trip since the latest path began to fail. */
+  /**
+   * The listeners whose network is lost, with their broken paths. All listeners are lost if none has had a round trip
+   * since the latest path began to fail.
+   */
   #lostNetwork(broken: readonly ComparedPath[], stranded: ReadonlySet<string>): ShownFault {
     const { config, quiet } = this.#parts;
     const sinceMs = Math.max(...broken.map((path) => (path.row.dependency.flow ? path.sinceMs : -Infinity)));
@@ -95,7 +110,10 @@ export class PodFaults {
     return { kind: 'network', paths, listeners };
   }
 
-  /** An allow list does not stop what a server sends to a shared address, so only a path that has worked counts. */
+  /**
+   * Whether this server sends its requests to an address that the pods share. Only a path that has worked before
+   * counts, since an allow list at the server does not stop what the server sends to that address.
+   */
   #sendsThroughBalancer(row: ReachRow): boolean {
     const { config, listeners, servers } = this.#parts;
     const { flow } = row.dependency;

@@ -16,8 +16,9 @@ type Parts = Pick<
 >;
 
 /**
- * Knows when each listener has last had a round trip, and checks a server on a listener that has fallen silent. A pod without its SIP network
- * receives nothing, so it sends nothing, and no request would tell it about the fault.
+ * Knows when each listener has last had a round trip, and checks a server on a listener that has fallen silent. Without
+ * that check, a pod that has lost its SIP network would not notice: it receives nothing, so it sends no request that
+ * could fail.
  */
 export class QuietListeners {
   readonly #parts: Parts;
@@ -44,7 +45,7 @@ export class QuietListeners {
     return (this.#heardMs.get(listener) ?? -Infinity) > sinceMs;
   }
 
-  /** The round trips have taken place since the last look, so that is the time which is certain. */
+  /** Collects the round trips since the last look. They are dated at that look, since their exact times are unknown. */
   #look(): void {
     const { runtime, wire } = this.#parts;
     for (const listener of wire.roundTrips) this.#heardMs.set(listener, this.#lookedMs);
@@ -52,7 +53,10 @@ export class QuietListeners {
     this.#lookedMs = runtime.monotonicMs();
   }
 
-  /** While a path is in doubt, each listener has to show that it still works, also without calls. Returns whether to go on. */
+  /**
+   * Checks each listener that is quiet. While a path is in doubt, each has to show that it still works, even without
+   * calls. Returns whether to go on.
+   */
   #round(): boolean {
     const { calls, comparisons, config, reach, runtime } = this.#parts;
     if (reach.sitePods.length === 0) return false;
@@ -70,7 +74,10 @@ export class QuietListeners {
     return doubts.length > 0 || calls.size > 0;
   }
 
-  /** The servers with calls take turns. One that has ignored or refused its last check gets none. */
+  /**
+   * Sends a check to one server on the listener. Servers with calls come first, and take turns. A server that has
+   * ignored or refused its last check is left out.
+   */
   #check(listener: string): void {
     const { reach, runtime, servers } = this.#parts;
     const answering = [...reach.rows].filter(

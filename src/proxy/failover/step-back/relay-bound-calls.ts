@@ -5,13 +5,16 @@ import type { ReachRow } from '../../cluster/reach/reach-table.ts';
 import type { FailoverServices } from '../services.ts';
 
 const ROUND_MS = 1_000;
-/** Calls that begin to move in one round. */
+/** The most calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
 type Parts = Pick<Core, 'calls' | 'leaving' | 'reach' | 'runtime'> &
   Pick<FailoverServices, 'brake' | 'callMoves' | 'successors'>;
 
-/** Moves each call whose media relay only other pods reach to one of them. A call that could get another relay has got it long before. */
+/**
+ * Moves each call whose media relay only other pods reach to one of those pods. A call that could change its relay
+ * instead has done so long before.
+ */
 export class RelayBoundCalls {
   readonly #parts: Parts;
 
@@ -27,7 +30,7 @@ export class RelayBoundCalls {
     });
   }
 
-  /** Returns whether the path to a relay is still broken. */
+  /** Moves the next calls. Returns whether the path to a relay is still broken. */
   #round(): boolean {
     const { brake, calls, successors, reach } = this.#parts;
     const relays = reach.broken.filter(

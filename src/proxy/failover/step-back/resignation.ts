@@ -9,8 +9,9 @@ const ROUND_MS = 500;
 type Parts = Pick<Core, 'calls' | 'mesh' | 'runtime' | 'sites'>;
 
 /**
- * Lets the others take over from a pod that is to blame for stuck streams, and so cannot hand over (protocol §2). That costs the calls
- * without a copy their signalling, so the pod does it only if most of its calls have lost theirs anyway.
+ * Makes this pod resign, so that other pods take over its shards, if it is to blame for stuck streams and so cannot
+ * hand over (protocol §2). Calls without a copy then lose their signalling, so the pod resigns only if most of its
+ * calls have lost their signalling anyway.
  */
 export class Resignation {
   readonly #parts: Parts;
@@ -27,7 +28,7 @@ export class Resignation {
     });
   }
 
-  /** Returns whether a stream is still stuck. */
+  /** Decides whether the pod resigns. Returns whether a stream is still stuck. */
   #round(): boolean {
     const { mesh, runtime, sites } = this.#parts;
     const report = mesh.report();

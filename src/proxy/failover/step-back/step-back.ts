@@ -36,7 +36,10 @@ export interface StepBackParts {
   readonly touchReport: () => void;
 }
 
-/** Takes this pod out of service while it has a fault that no smaller remedy mends, with or without an operator. `src/policy/reach` has the rule. */
+/**
+ * Takes this pod out of service while it has a fault that no smaller remedy mends, with or without an operator.
+ * `nextStep` has the rule.
+ */
 export class StepBack {
   readonly #parts: StepBackParts;
   #serviceState: ServiceState = 'serving';
@@ -52,7 +55,7 @@ export class StepBack {
     });
   }
 
-  /** Returns whether the fault lasts. */
+  /** Decides the pod's service state, and tells the other pods of the site. Returns whether the fault lasts. */
   #round(): boolean {
     const { config, faults, mesh, messenger, reach, serviceStates } = this.#parts;
     const broken = (config.rehoming.stepBack === false ? undefined : faults.review())?.paths ?? [];
@@ -83,7 +86,10 @@ export class StepBack {
     else runtime.log.warn('pod steps back; handing over its calls', { code: 'STEPPED_BACK', why: reason });
   }
 
-  /** These moves replace those of other planners, since only this pod knows who reaches what it misses. */
+  /**
+   * Plans the moves of all shards to `pods`. They replace the moves of other planners, since only this pod knows which
+   * pods reach what it cannot reach.
+   */
   #movesTo(pods: readonly string[], reason: string): PlannedMove[] {
     const { successors, list, mesh, shards } = this.#parts;
     list.dropEnded(PLANNER, ({ to }) => pods.includes(to));

@@ -36,7 +36,10 @@ export class CallRelease {
     parts.formerCalls.onAdded(expiry.wake.bind(expiry));
   }
 
-  /** A handover begins. The next owner must not get calls that are about to end. */
+  /**
+   * Called when a handover begins. Ends the copies of calls that are about to end, so that the next owner does not get
+   * them.
+   */
   paused(shard: string): void {
     for (const { phase, record } of this.#parts.calls.values()) {
       if (phase.name !== 'ending' || record.shard !== shard) continue;
@@ -45,7 +48,7 @@ export class CallRelease {
     }
   }
 
-  /** Another pod owns the shard with these calls. */
+  /** Gives up these calls, since another pod now owns their shard. */
   release(shard: string, calls: readonly Call[]): void {
     const { copies, formerCalls, moved } = this.#parts;
 
@@ -55,7 +58,10 @@ export class CallRelease {
     copies.releaseAll(shard);
   }
 
-  /** A new owner is known. If it is another pod, it gets the calls that this one finishes. */
+  /**
+   * Called when a new owner is known. If it is another pod, it gets the records of the calls that this pod still
+   * finishes.
+   */
   ownerChanged(shard: string): void {
     const { formerCalls, mesh, moved, writer } = this.#parts;
     moved.ownerChanged(shard);

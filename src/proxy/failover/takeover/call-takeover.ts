@@ -1,3 +1,7 @@
+// The takeover of single answered calls (protocol §4, §5). A call is either new to this pod, or comes back while this
+// pod still relays or finishes it. Its re-homing may have to wait for an exchange that is open here or at its former
+// owner.
+
 import { takeOverRecord } from '../../../dialog/epoch-cseq.ts';
 import { noteFormerPods } from '../../../dialog/former-pods.ts';
 import { noteUnattended } from '../../../dialog/last-alive.ts';
@@ -73,7 +77,7 @@ export class CallTakeover {
     });
   }
 
-  /** Takes the copy of a call. Returns undefined if it is unreadable, or not that of an answered call. */
+  /** Takes a call over from its copy. Returns undefined if the copy is unreadable, or not that of an answered call. */
   takeOver(shard: string, copy: MeshCopy): Call | undefined {
     const { calls, moved } = this.#parts;
     const owned = this.#parts.owned.get(shard);
@@ -96,7 +100,10 @@ export class CallTakeover {
     return call;
   }
 
-  /** The calls of a shard that this pod knows: it goes on with those that it acts for, and the others wait for their turn. */
+  /**
+   * Sorts the calls that this pod already knows of a shard that it has just got. It goes on at once with those that it
+   * still acts for. Those that it only relays or finishes are put into `waiting`, to be taken over in their turn.
+   */
   takeBack(shard: string, waiting: OwnedShard['waiting']): void {
     const { calls, formerCalls } = this.#parts;
     formerCalls.take(shard);
@@ -119,7 +126,7 @@ export class CallTakeover {
     }
   }
 
-  /** It is the turn of a call that has come back to this pod. */
+  /** Takes over a call that has come back to this pod, from its copy if the mesh has one. */
   takeOverReturned(call: Call, copy: MeshCopy | undefined, owned: OwnedShard): void {
     this.#parts.writer.enter(call, { name: 'up' });
     if (!(copy && this.takeOver(call.record.shard, copy))) this.#judgeUnknown(call, owned);
@@ -139,7 +146,10 @@ export class CallTakeover {
     this.#parts.writer.save(call, 'now');
   }
 
-  /** Goes on with a call that a partitioned pod has changed. `merged` has what both pods know, and `carried` what that one has reported. */
+  /**
+   * Goes on with a call that a partitioned pod has changed, and re-homes it. `merged` has what both pods know. The last
+   * argument is the record that the other pod has reported.
+   */
   renew(call: Call, merged: EditableRecord, { epoch, version }: DialogRecord): void {
     const { addresses, owned, writer } = this.#parts;
 
@@ -151,7 +161,10 @@ export class CallTakeover {
     this.#rehome(call, false);
   }
 
-  /** This pod has answered a call that rang at a dead one. Its caller may have had an answer from there, too. */
+  /**
+   * Re-homes a call that rang at a dead pod and that this pod has answered. Its caller may have had an answer from the
+   * dead pod, too.
+   */
   answered(call: Call): void {
     const owned = this.#parts.owned.get(call.record.shard);
     if (!owned || call.phase.name !== 'up') return;
@@ -159,7 +172,7 @@ export class CallTakeover {
     this.#rehome(call, false);
   }
 
-  /** A pod died: the exchanges that it was finishing are over. Returns the shards of their calls. */
+  /** Stops waiting for the exchanges that a dead pod was finishing. Returns the shards of their calls. */
   podDied(pod: string): Set<string> {
     return this.#resume(({ phase }) => phase.name === 'awaited' && phase.pod === pod);
   }
@@ -177,7 +190,7 @@ export class CallTakeover {
     lateByes.missed(id);
   }
 
-  /** Another pod acts for these calls. */
+  /** Stops waiting for the exchanges of calls that another pod now acts for. */
   forget(calls: readonly Call[]): void {
     for (const call of calls) {
       this.#awaited.delete(call);
@@ -206,7 +219,10 @@ export class CallTakeover {
     }
   }
 
-  /** The newer record of another pod has exchanges that only a re-home can finish. */
+  /**
+   * Whether this pod still has a transaction open in the call. Other open exchanges come from the newer record of
+   * another pod, and only a re-home can finish them.
+   */
   #hasOwnExchange({ outbox, record }: Call): boolean {
     const { transactions } = this.#parts;
     const isOwn = ({ branchOut, method }: OpenRequest): boolean =>
@@ -225,12 +241,15 @@ export class CallTakeover {
     if (this.#parts.calls.get(call.record.id) === call) this.#rehome(call, false);
   }
 
-  /** Late state of a former owner takes back nothing that this pod has sent: it can only tell who has hung up (protocol §4). */
+  /**
+   * Keeps this pod's record when a copy from a former owner arrives late. That copy must not undo what this pod has
+   * sent, so only its note of who has hung up is used (protocol §4).
+   */
   #keep(call: Call, late: DialogRecord): void {
     this.#parts.writer.change(call, (record) => (record.hangUp ??= late.hangUp));
   }
 
-  /** What is open in a known call continues with its newest record. */
+  /** Returns the call for a record. A known call adopts the record, and keeps its open transactions. */
   #callWith(record: EditableRecord, known: Call | undefined): Call {
     if (known === undefined) return this.#parts.calls.add(record, { name: 'up' });
     this.#parts.writer.adopt(known, record);
@@ -292,7 +311,7 @@ export class CallTakeover {
     if (!owned) return;
     const { deadOwner, homeSince, inSync, progress } = owned;
     const { mediaMoves, mesh, rehoming, routes, serviceStates } = this.#parts;
-    // A pod that steps back may not have heard the repeats of a 2xx, either.
+    // A step-back counts as a failure, since that pod may also have missed the retransmissions of a 2xx.
     const hasFailed = owned.unattendedSinceMs !== undefined || serviceStates.of(owned.previous) !== 'serving';
     const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, isStale, hasFailed };
     const target =
@@ -305,7 +324,10 @@ export class CallTakeover {
     this.#parts.operations.resume(call, isStale);
   }
 
-  /** The last owner has written nothing, so the record may still lack what a pod beyond a network partition has sent (protocol §11). */
+  /**
+   * Whether the last owner has left the call untouched while an endpoint's home was in another site. The record may
+   * then lack what a pod beyond a network partition has sent (protocol §11).
+   */
   #wasLeftAlone(record: DialogRecord, { previous }: OwnedShard): boolean {
     const { siteReach } = this.#parts;
     const isRemote = ({ home }: Leg): boolean => !siteReach.isNear(home.pod, previous);

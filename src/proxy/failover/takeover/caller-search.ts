@@ -10,7 +10,9 @@ import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 
-/** How long a caller has to respond, how long to connect again, and how often it is tried meanwhile, in ms. */
+/**
+ * In ms: how long a caller has to respond, how long it has to reconnect, and the pause between two attempts to ask it.
+ */
 const LIMIT_MS = 3_000;
 const RECONNECT_MS = 6_000;
 const RETRY_MS = 700;
@@ -28,7 +30,7 @@ export interface CallerSearchParts {
 /** The caller of a call that rang at a dead pod. */
 export interface SoughtCaller {
   readonly record: EditableRecord;
-  /** The flow of its INVITE, and the port in the Via. */
+  /** The flow on which the caller's INVITE arrived, and the port in its Via. */
   readonly flow: Flow;
   readonly viaPort: number;
   /** Gets the flow for responses; undefined if the caller has given up or cannot be reached. */
@@ -73,7 +75,8 @@ export class CallerSearch {
     if (this.#isOver) return;
     dialogChecks.crossCheck(record, 0, {
       first: 'OPTIONS',
-      // Some callers count on in the next dialog of the call, which begins with 1. A 500 for this number proves the dialog, too.
+      // CSeq 0, since some callers carry the number over into the call's next dialog, which begins with 1. A 500 for
+      // this number also proves that the dialog exists.
       cseq: 0,
       localTag: localTag || runtime.random.hex(8),
       done: (answer) => {
@@ -85,7 +88,10 @@ export class CallerSearch {
     });
   }
 
-  /** Responses take the connection that has worked, unless that has another transport or leads to another proxy. */
+  /**
+   * Sends the responses over the connection on which the check has worked, unless that has another transport or leads
+   * to another proxy.
+   */
   #reachedOver({ address, port, transport, via }: Flow): void {
     const flow = { ...this.#caller.flow, address, port };
     if (via === undefined) delete flow.via;
@@ -95,7 +101,7 @@ export class CallerSearch {
     else this.#finish(flow);
   }
 
-  /** A caller that ignores OPTIONS counts as waiting if it accepts a connection. */
+  /** Connects to the caller at the port in its Via. A caller that ignores OPTIONS counts as waiting if it accepts. */
   #tryVia(): void {
     const { connections, gateways, runtime } = this.#parts;
     const { flow, viaPort } = this.#caller;

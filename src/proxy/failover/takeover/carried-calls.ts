@@ -11,14 +11,14 @@ import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { CarriedReports } from './carried-reports.ts';
 
 const STEP_MS = 20;
-/** 5,000 a second. */
+/** Limits the reports to 5,000 a second. */
 const REPORTS_PER_STEP = 100;
 /** A report is repeated after this time, in ms. */
 const REPEAT_MS = 1_000;
 
 interface Report {
   readonly call: Call;
-  /** The call gets another record if its shard returns. */
+  /** The record to report. It is kept here, since the call gets another record if its shard returns. */
   readonly record: DialogRecord;
   readonly mayHaveEnded: boolean;
   readonly untilMs: number;
@@ -35,8 +35,9 @@ export interface CarriedCallParts {
 }
 
 /**
- * Reports the calls that this pod has carried during a network partition to the owner of their shard, until that confirms each (protocol §11).
- * The mesh would let the higher epoch win, and drops what was out of touch for minutes.
+ * Reports the calls that this pod has carried during a network partition to the owner of their shard, until the owner
+ * confirms each (protocol §11). Replication cannot do this: the mesh lets the higher epoch win, and drops records that
+ * were out of touch for minutes.
  */
 export class CarriedCalls {
   readonly #runtime: Runtime;
@@ -51,7 +52,7 @@ export class CarriedCalls {
     this.#steps = new RepeatedTask(runtime.wheel, STEP_MS, () => this.#step());
   }
 
-  /** This pod has lost a shard with these calls without handing it over. */
+  /** Starts to report the calls of a shard that this pod has lost without handing it over. */
   lost(shard: string, calls: readonly Call[]): void {
     const { mesh, siteReach } = this.#parts;
     if (!siteReach.hasOutage && siteReach.isNear(mesh.ownerOf(shard)?.pod ?? '')) return;
@@ -71,7 +72,7 @@ export class CarriedCalls {
     this.#steps.wake();
   }
 
-  /** The owner has dealt with the report of a call. */
+  /** Stops reporting a call, since the owner has dealt with its report. */
   confirmed(id: string): void {
     this.#reports.delete(id);
   }
@@ -92,7 +93,7 @@ export class CarriedCalls {
 
   #send({ call, mayHaveEnded, record }: Report): void {
     const { mesh, messenger, take } = this.#parts;
-    // The end of a call travels with its CDR.
+    // A call that was hung up needs no report: its CDR tells the owner of the end.
     if (record.state === 'ended' && record.hangUp) this.confirmed(record.id);
     const isFinishing = call.phase.name === 'finishing' && call.transactions.bytes > 0;
     const owner = mesh.ownerOf(record.shard)?.pod ?? '';

@@ -34,7 +34,10 @@ export class CarriedReports {
     this.#parts = parts;
   }
 
-  /** Calls `confirm` with the id of the call, unless the report has to be repeated. `mayHaveEnded`: if the call is unknown, it has. */
+  /**
+   * Handles one report. Calls `confirm` with the id of the call, unless the report has to be repeated. With
+   * `mayHaveEnded`, a call that is unknown here counts as ended.
+   */
   take(bytes: Uint8Array, mayHaveEnded: boolean, confirm: (id: string) => void): void {
     const { calls, mesh } = this.#parts;
     const carried = decodeRecord(bytes);
@@ -78,12 +81,12 @@ export class CarriedReports {
     }
   }
 
-  /** The call has ended here, and no BYE could reach an endpoint beyond the partition. */
+  /** For a call that has ended here, sends BYE to the endpoints that no BYE could reach during the partition. */
   #endConfined(carried: EditableRecord): void {
     const { mesh, requests, siteReach } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {
-      // The numbers that this pod has used have gone with the call.
+      // Skips ahead in CSeq, since the numbers that this pod has used were forgotten with the call.
       skipLostMove(carried.legs[leg]);
       if (carried.hangUp?.by !== leg && siteReach.isConfined(carried.legs[leg]))
         requests.hangUp({ ...carried, epoch }, leg);

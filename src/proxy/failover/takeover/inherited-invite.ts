@@ -1,3 +1,7 @@
+// Settles one call that was ringing when its pod died. In the usual case, this pod checks that the caller still waits,
+// cancels the INVITE at the callee, and finds out by a re-INVITE whether the callee had picked up. It then passes the
+// answer on, or calls again.
+
 import { defaultPort } from '../../../common/transport.ts';
 import { confirmCallee } from '../../../dialog/early-dialogs.ts';
 import type { EditableRecord } from '../../../dialog/record.ts';
@@ -34,10 +38,13 @@ import type { Listeners } from '../../transport/listeners.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { SoughtCaller } from './caller-search.ts';
 
-/** How long a callee may take to respond to each request, in ms. That is sent four times by then. */
+/** How long a callee may take to respond to each request, in ms. The request has been sent four times by then. */
 const RESPONSE_LIMIT_MS = 4_000;
 
-/** By then, a 503 has been sent three times, in ms. */
+/**
+ * How long to wait after a 503 before the caller is asked about its dialogs, in ms. The 503 has been sent three times
+ * by then.
+ */
 const REFUSAL_MS = 2_000;
 
 const TAG_DIGITS = 16;
@@ -73,12 +80,15 @@ export class InheritedInvite {
   readonly #record: EditableRecord;
   readonly #invite: SipMessage;
   readonly #callee: InheritedCallee;
-  /** The pod at which it rang. */
+  /** The pod at which the call rang. */
   readonly #pod: string;
   readonly #settled: () => void;
   /** The path that reaches a caller whose source is that of a load balancer. */
   #otherPath: Flow | undefined;
-  /** Whether the callee has responded to the CANCEL in time, or those who wait for that; undefined before it is sent. */
+  /**
+   * Whether the callee has responded to the CANCEL in time, or the callbacks that wait to learn this; undefined before
+   * the CANCEL is sent.
+   */
   #cancelled: boolean | ((hasResponded: boolean) => void)[] | undefined;
 
   /** `settled` is called when the copy is no longer needed. */
@@ -125,7 +135,8 @@ export class InheritedInvite {
       }
     };
     this.#parts.seekCaller({ record: this.#record, flow, viaPort, found });
-    // The search takes seconds. A pod that is only partitioned would pass on a 2xx that is still repeated by then (protocol §4).
+    // The callee is cancelled already now, since the search takes seconds. A pod that is only partitioned would pass on
+    // a 2xx that is still being retransmitted by then (protocol §4).
     if (this.#cancelled === undefined)
       this.#cancel(() => {
         this.#callee.acknowledge();
@@ -140,7 +151,10 @@ export class InheritedInvite {
     });
   }
 
-  /** The caller has repeated its INVITE to another pod, which has begun a call of its own. */
+  /**
+   * Ends what the dead pod had begun, because the caller has retransmitted its INVITE to another pod, which has begun a
+   * call of its own.
+   */
   giveWay(): void {
     this.#release();
   }
@@ -163,7 +177,7 @@ export class InheritedInvite {
     this.#settled();
   }
 
-  /** Asks the caller about each dialog that it may have. */
+  /** Asks the caller about each dialog that it may have, and hangs up on the callee if the caller denies them all. */
   #endIfDenied([localTag, ...others]: readonly string[]): void {
     const { dialogChecks, media } = this.#parts;
     const record = this.#record;
@@ -175,7 +189,7 @@ export class InheritedInvite {
     const done = (answer: Answer): void => {
       if (answer === 'gone') this.#endIfDenied(others);
     };
-    // Many endpoints accept an OPTIONS in any dialog.
+    // INFO goes first, because many endpoints accept an OPTIONS in any dialog.
     dialogChecks.crossCheck(record, 0, { first: 'INFO', localTag, done });
   }
 
@@ -236,7 +250,7 @@ export class InheritedInvite {
       });
   }
 
-  /** The 2xx to the re-INVITE stands for the one that the dead pod has missed. */
+  /** Answers the caller with the callee's 2xx to the re-INVITE, in place of the 2xx that the dead pod has missed. */
   #answer(success: SipMessage): void {
     const { calls, media, mesh, transactions } = this.#parts;
     const record = this.#record;
@@ -279,7 +293,7 @@ export class InheritedInvite {
     this.#settled();
   }
 
-  /** The set-up of the call for the moment in which its relay has the answer. */
+  /** A minimal `Setup` for the moment in which the call waits for its media relay to translate the answer. */
   #whileRelayed(): Setup {
     const giveUp = (end: CallEnd): void => {
       const call = this.#parts.calls.get(this.#record.id);
@@ -290,7 +304,10 @@ export class InheritedInvite {
     return { early: [], version: 0, copy: ignore, leaveServer: ignore, withdraw: ignore, giveUp };
   }
 
-  /** A callee that has not responded gets its BYE, too, but the caller does not wait for that. */
+  /**
+   * Sends the callee a BYE, and then starts the call again. If the callee has not responded so far, the new call does
+   * not wait for the response to that BYE.
+   */
   #callAgain(hasResponded: boolean): void {
     // The callee has picked up and hung up, or the caller has left.
     if (this.#parts.ringing.inherited.get(this.#record.id) === 'hungUp') {
@@ -328,7 +345,10 @@ export class InheritedInvite {
     this.#settled();
   }
 
-  /** The dead pod may have sent the response and written the CDR. Both come again as they were. */
+  /**
+   * Sends the stored refusal and writes its CDR. The dead pod may have done both already, so both are repeated
+   * unchanged.
+   */
   #repeatRefusal(): void {
     const { cdrs } = this.#parts;
     const { end, status = 0, text = '' } = this.#ringing.refusal ?? {};
@@ -353,7 +373,7 @@ export class InheritedInvite {
     this.#settled();
   }
 
-  /** After a 503, the caller may try elsewhere. */
+  /** Sends the caller a final response, and writes the CDR. After a 503, the caller may try elsewhere. */
   #refuse(end: CallEnd): void {
     const toTag = this.#parts.runtime.random.hex(TAG_DIGITS);
     this.#sendRefusal(end.status, buildResponse(this.#invite, end.status, { toTag }));
@@ -395,7 +415,7 @@ export class InheritedInvite {
     this.#parts.runtime.decisions.aboutCall(this.#record, 'takeover', text);
   }
 
-  /** Returns a function that calls `done` once. That is also called if the callee does not respond in time. */
+  /** Returns a function that calls `done(true)`. If it is not called in time, `done(false)` is called instead. */
   #inTime(done: (hasResponded: boolean) => void): () => void {
     let isSettled = false;
     const settle = (hasResponded: boolean): void => {

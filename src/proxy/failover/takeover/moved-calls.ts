@@ -1,3 +1,6 @@
+// Tracks calls that have moved from one shard to another, and keeps the owners of both shards informed, also when
+// either shard changes its owner.
+
 import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
 import { encodeRecord } from '../../../dialog/snapshot.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
@@ -17,7 +20,10 @@ const REMIND_MS = 60_000;
 const ROUND_MS = 1_000;
 /** Maximum number of calls that are compared in a round. */
 const REMINDERS = 200;
-/** A new owner is told of this many calls at a time, at this interval in ms. The records of all of them might overflow the stream. */
+/**
+ * A new owner is told of this many calls at a time, at this interval in ms. All records at once might overflow the
+ * stream.
+ */
 const ANNOUNCEMENTS = { count: 500, everyMs: 100 };
 
 /** A call that has left a shard of this pod. */
@@ -40,8 +46,8 @@ export interface MovedCallsParts {
 }
 
 /**
- * Calls that have changed their shard (protocol §5). In the former shard, a copy stays that names the new one, for requests with the token of the
- * call, and in case the new one has lost the call.
+ * Calls that have changed their shard (protocol §5). The former shard keeps a copy that names the new shard. It serves
+ * requests with the call's token, and restores the call if the new shard has lost it.
  */
 export class MovedCalls {
   readonly #runtime: Runtime;
@@ -67,7 +73,7 @@ export class MovedCalls {
     });
   }
 
-  /** The bytes of the copy that a former shard has of a call; undefined if the call is there. */
+  /** The bytes of the copy that a former shard keeps of a call; undefined if the call has not left that shard. */
   read(shard: string, id: string): Uint8Array | undefined {
     const departure = this.#departures.get(shard)?.get(id);
     return departure && encodeRecord(departure.record);
@@ -94,7 +100,9 @@ export class MovedCalls {
     return this.#remove(shard, id);
   }
 
-  /** The call has left a shard of this pod, whose copy had this version. */
+  /**
+   * Records that a call has left a shard of this pod, and tells its new owner. `version` is that of the shard's copy.
+   */
   leave(shard: string, record: EditableRecord, version: number): Call {
     const { calls, formerCalls, writer } = this.#parts;
     const known = calls.get(record.id);
@@ -113,7 +121,10 @@ export class MovedCalls {
     return call;
   }
 
-  /** Follows a call that has left the shard to which a copy of it belongs; undefined if it is there. */
+  /**
+   * If the newest record shows that the call of a copy has left `shard`, records that and returns the call. Returns
+   * undefined if the call is still in `shard`.
+   */
   follow(shard: string, { record, version }: { record: EditableRecord; version: number }): Call | undefined {
     const known = this.#parts.calls.get(record.id);
     const leave = (newest: EditableRecord): Call | undefined =>
@@ -121,17 +132,20 @@ export class MovedCalls {
     return known && isBehind(record, known.record) ? this.#parts.writer.edit(known, leave) : leave(record);
   }
 
-  /** This pod acts for a call from now on. The owners of its former shards must know that, even if they have lost their copies. */
+  /**
+   * Notes that this pod now acts for a moved call. It tells the owners of the former shards, which may have lost their
+   * copies.
+   */
   arrived(call: Call): void {
     const { record } = call;
     if (record.formerShards.length === 0) return;
     this.#arrivals.set(record.id, call);
-    // No copy that others send back may seem newer.
+    // Saved so that no copy which other pods send back can seem newer.
     this.#parts.writer.saveArrival(call);
     for (const shard of record.formerShards) this.tell(shard, shard, record);
   }
 
-  /** A shard has another owner. */
+  /** Tells the new owner of a shard about the calls that have moved into or out of that shard. */
   ownerChanged(shard: string): void {
     if (!this.#parts.mesh.owns(shard)) this.#lose(shard);
     const isAnnouncing = this.#announcements.length > 0;
@@ -147,7 +161,7 @@ export class MovedCalls {
     if (!isAnnouncing) this.#announce();
   }
 
-  /** Returns whether announcements are left. */
+  /** Sends the next batch of announcements. Returns whether any are left. */
   #announce(): boolean {
     for (const announce of this.#announcements.splice(0, ANNOUNCEMENTS.count)) announce();
     return this.#announcements.length > 0;
@@ -162,7 +176,7 @@ export class MovedCalls {
     if (this.isActing(record)) this.tell(former, former, record);
   }
 
-  /** The copy in a former shard has ended. */
+  /** Forgets a departure, because its copy in the former shard has ended. */
   ended(shard: string, id: string): void {
     if (!this.#remove(shard, id)) return;
     const { calls, closer } = this.#parts;
@@ -185,7 +199,10 @@ export class MovedCalls {
     else if (owner !== undefined) messenger.send(owner, message);
   }
 
-  /** Another pod owns the shard, and knows which calls have left it. This one relays late messages. */
+  /**
+   * Forgets the departures of a shard that another pod now owns, and which that pod knows too. This pod still relays
+   * late messages.
+   */
   #lose(shard: string): void {
     const { calls, formerCalls } = this.#parts;
     const departures = this.#departures.get(shard);
@@ -197,7 +214,7 @@ export class MovedCalls {
     }
   }
 
-  /** Returns whether there are departures. */
+  /** Repeats the notices that are due to the owners of departed calls. Returns whether there are departures. */
   #remind(): boolean {
     const nowMs = this.#runtime.monotonicMs();
     let left = REMINDERS;

@@ -15,7 +15,7 @@ export interface OwnedShard {
   readonly deadOwner: Owner | undefined;
   /** The pod that handed the shard over and finishes the exchanges that were open. */
   readonly formerOwner: string | undefined;
-  /** By key, what is not taken over yet: copies, and calls that only this pod knows, without one. */
+  /** What is not taken over yet, by key: a copy, or undefined for a call that only this pod knows. */
   readonly waiting: Map<string, MeshCopy | undefined>;
 }
 

@@ -43,7 +43,10 @@ export class OwnerChanges {
     this.#slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   }
 
-  /** This pod owns the shard, has all copies, and may act. Calls `ready` when it has taken over all calls. */
+  /**
+   * Starts the takeover of a shard that this pod owns, has all copies of, and may act for. Calls `ready` when it has
+   * taken over all calls.
+   */
   takenOver(event: TakenOver, ready: () => void): void {
     const { shard, epoch, reason, previous, restored, why } = event;
     const from = previous?.pod ?? '';
@@ -72,19 +75,19 @@ export class OwnerChanges {
     this.#slices.add(this.#takeOverAll(shard, owned, ready));
   }
 
-  /** A handover begins. */
+  /** Tells each kind of record that a handover of the shard begins. */
   paused(shard: string): void {
     for (const kind of this.#parts.records.all) kind.paused?.(shard);
   }
 
-  /** Another pod owns the shard. */
+  /** Gives up the records of a shard that another pod now owns. */
   lost(shard: string): void {
     this.#owned.delete(shard);
     this.#unmerged.delete(shard);
     for (const kind of this.#parts.records.all) kind.lost(shard);
   }
 
-  /** A new owner is known. */
+  /** Called when a new owner is known. If it is this pod, records that arrive are collected until the takeover. */
   ownerChanged(shard: string): void {
     if (this.#parts.mesh.owns(shard)) this.#unmerged.set(shard, new UnmergedRecords());
     else this.#unmerged.delete(shard);
@@ -96,12 +99,12 @@ export class OwnerChanges {
     return this.#owned.has(shard);
   }
 
-  /** A pod died: the exchanges that it was finishing are over. Returns the shards of their calls. */
+  /** Stops waiting for the exchanges that a dead pod was finishing. Returns the shards of their calls. */
   podDied(pod: string): Set<string> {
     return this.#parts.callTakeover.podDied(pod);
   }
 
-  /** The copy of another pod was newer, or says that the record has ended. */
+  /** Applies a copy from another pod that is newer than this pod's, or that says that the record has ended. */
   merged({ shard, key, record, ended }: Merged): void {
     const kind = this.#parts.records.of(key);
     if (ended) {
@@ -113,7 +116,7 @@ export class OwnerChanges {
     if (record) kind.takeOver(shard, record);
   }
 
-  /** Another pod sent a record with a message. */
+  /** Takes a record that another pod has sent along with a message. */
   received(copy: RecordCopy): void {
     if (!this.#parts.mesh.merge(copy)) return;
     const { shard, id: key, epoch, version, bytes } = copy;
@@ -129,7 +132,7 @@ export class OwnerChanges {
   adopt(formerOwner: string, copy: RecordCopy): void {
     const owned = this.#owned.get(copy.shard);
     if (!owned) {
-      // It comes back with all others, or the mesh gives it to the owner.
+      // The record is taken over later with the rest of the shard, or the mesh gives it to the owner.
       this.received(copy);
       return;
     }

@@ -21,7 +21,10 @@ export class PendingLegs {
     this.#parts = parts;
   }
 
-  /** Whether the endpoint of such a leg may send to `pod`. While a shard is changing its owner, its calls are unknown and the answer is yes. */
+  /**
+   * Whether `pod` is still needed, because the endpoint of a pending leg may send to it. While a shard is changing its
+   * owner, its calls are unknown, and the answer is yes.
+   */
   need(pod: string): boolean {
     const { calls, mesh, shards } = this.#parts;
     if (shards.all.some((shard) => mesh.isBlocked(shard))) return true;

@@ -1,3 +1,6 @@
+// Takes over the copies of ringing calls. Each waits until its former pod is certainly gone, its endpoints can be
+// reached, and no other pod has its INVITE. `InheritedInvite` then settles it.
+
 import type { EditableRecord } from '../../../dialog/record.ts';
 import type { Owner, TakenOver } from '../../../mesh/protocol/index.ts';
 import { serverKey, type SipMessage } from '../../../sip/index.ts';
@@ -30,7 +33,7 @@ interface Inherited {
   readonly boot: string;
   /** The endpoint that was out of reach. */
   awaited?: Place | undefined;
-  /** This pod has begun to settle it. */
+  /** Whether this pod has begun to settle the call. */
   isSettling?: boolean;
 }
 
@@ -71,7 +74,10 @@ export class RingingTakeover implements RecordKind {
     return this.#parts.ringing.read(key);
   }
 
-  /** The next owner ignores the copies that come with a handover. */
+  /**
+   * Called when a handover begins. Gives up the calls that wait for a silent site, since the next owner ignores the
+   * ringing copies that come with a handover.
+   */
   paused(shard: string): void {
     this.#parts.ringing.withdraw(shard);
     for (const inherited of this.#waiting.values())
@@ -88,7 +94,10 @@ export class RingingTakeover implements RecordKind {
     this.#parts.ringing.lost(shard);
   }
 
-  /** Takes the copy of a ringing call. After the death of an owner, the call goes on here if its process is gone; otherwise that finishes it. */
+  /**
+   * Takes the copy of a ringing call. After the death of an owner, the call goes on here if the process at which it
+   * rang is gone. Otherwise that process finishes the call.
+   */
   takeOver(shard: string, { key, bytes, isStale }: KindRecord, deadOwner?: Owner): void {
     const { mesh, ringing } = this.#parts;
     if (ringing.read(key) || this.#waiting.has(key)) return;
@@ -104,7 +113,7 @@ export class RingingTakeover implements RecordKind {
     this.#wait(inherited);
   }
 
-  /** Undefined if the copy is unreadable, or that of a call which this process has had. */
+  /** Decodes a copy; undefined if it is unreadable, or if the call rang at this very process. */
   #read(key: KindKey, bytes: Uint8Array, deadOwner: Owner): Inherited | undefined {
     const { mesh } = this.#parts;
     const call = decodeRingingCall(bytes);
@@ -134,7 +143,7 @@ export class RingingTakeover implements RecordKind {
   #end(call: RingingCall<EditableRecord>): Turn {
     const { mesh, siteReach } = this.#parts;
     const { pod } = call.record.legs[0].home;
-    // A pod beyond a cut may never have died. If it has, its own file is newer.
+    // A pod beyond a partition may never have died. If it has, its own file is newer.
     const invite = siteReach.isNear(pod) || mesh.isAlive(pod) ? inviteOf(call) : undefined;
     if (!invite) return 'needless';
     const inherited = this.#inviteFor(call, invite, () => undefined);
@@ -143,7 +152,10 @@ export class RingingTakeover implements RecordKind {
     return 'sent';
   }
 
-  /** The copy stays while this pod waits, so that the next owner finds it, too. */
+  /**
+   * Waits to see whether the pod at which the call rang comes back. The copy stays meanwhile, so that the next owner
+   * would find it too.
+   */
   #wait(inherited: Inherited): void {
     const { pacer, stalled } = this.#parts;
     const peers = peersOf(inherited.call.record, [1]);
@@ -174,7 +186,10 @@ export class RingingTakeover implements RecordKind {
     return 'needless';
   }
 
-  /** The record of the answered call may have arrived just before the end of its ringing copy. */
+  /**
+   * Whether the call needs no settling: its process is alive, or it has been answered or has ended. The record of the
+   * answered call may arrive just before the end of its ringing copy.
+   */
   #hasGoneOn({ boot, call, pod }: Inherited): boolean {
     const { calls, mesh } = this.#parts;
     const { id, shard } = call.record;
@@ -185,7 +200,10 @@ export class RingingTakeover implements RecordKind {
     );
   }
 
-  /** The caller gets 503 only once another process has answered for its pod. Until then, the call may still ring there. */
+  /**
+   * Gives up a call whose endpoint is out of reach. The caller gets 503 only if a new process runs as the call's pod.
+   * Until then, the call may still ring there.
+   */
   #giveUp(inherited: Inherited): void {
     const invite = this.#settle(inherited);
     if (inherited.call.refusal) invite.resume();
@@ -193,7 +211,10 @@ export class RingingTakeover implements RecordKind {
     else invite.writeOff();
   }
 
-  /** A site that is only partitioned goes on with a call of which no other one reaches an endpoint (protocol §11). */
+  /**
+   * Whether the call has to wait for a silent site that alone reaches one of its endpoints. If that site is only
+   * partitioned, it goes on with the call itself (protocol §11).
+   */
   #awaitsSite(inherited: Inherited): boolean {
     const { siteReach } = this.#parts;
     const { legs } = inherited.call.record;
@@ -207,7 +228,10 @@ export class RingingTakeover implements RecordKind {
     this.#parts.mesh.end(call.record.shard, key);
   }
 
-  /** The caller may have missed the 100, and repeated its INVITE to another pod. */
+  /**
+   * Makes sure that no other pod has the INVITE, and then settles the call. The caller may have missed the 100, and
+   * retransmitted its INVITE to another pod.
+   */
   #claim(inherited: Inherited): void {
     const { claims, forwarded, mesh, transactions } = this.#parts;
     const { invite, pod } = inherited;
@@ -229,7 +253,10 @@ export class RingingTakeover implements RecordKind {
     else claims.claim({ key, ringsIn: undefined, isNew: true, sinceMs: Infinity, done });
   }
 
-  /** A silent site may only be partitioned, and have answered the call. Then nobody must be rung again. */
+  /**
+   * Resumes the call, or fails it if it rang in a silent site. That site may only be partitioned and have answered the
+   * call, and then nobody must be rung again.
+   */
   #goOn(inherited: Inherited): void {
     const { mesh, siteReach } = this.#parts;
     const { call, pod } = inherited;

@@ -16,14 +16,14 @@ import type { ServiceStates } from '../../cluster/service-states.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';
 import { flowTo } from '../../transport/flow.ts';
 
-/** How long a count of the calls is used, in ms. */
+/** How long the demand of each shard is cached, in ms. */
 const CENSUS_MS = 500;
 
-/** The causes of moves that cannot wait, and of those that need not happen. */
+/** The causes of moves that cannot wait (`URGENT`), and of moves that need not happen (`OPTIONAL`). */
 const URGENT: ReadonlySet<MoveCause> = new Set(['PodDeleted', 'PodUnready']);
 const OPTIONAL: ReadonlySet<MoveCause> = new Set(['Preferred', 'Rebalance', 'ReturnHome']);
 
-/** How many calls need each row. */
+/** How many calls need each server or relay, by its row in the reach table. */
 type Demand = ReadonlyMap<ReachRow, number>;
 
 export interface SuccessorsParts {
@@ -78,7 +78,10 @@ export class Successors {
     return mayInherit({ serviceState: serviceStates.of(pod), needs }, runtime.monotonicMs());
   }
 
-  /** Most moves need no count of the calls. In another site, the same private address is another server. */
+  /**
+   * Whether `pod` misses any path that works here. If not, as in most moves, the calls need not be counted. Pods of
+   * other sites are not compared, since the same private address is another server there.
+   */
   #missesAny(pod: string): boolean {
     const { reach, siteReach } = this.#parts;
     return siteReach.isNear(pod) && [...reach.rows].some((row) => this.#misses(pod, row));
@@ -105,7 +108,10 @@ export class Successors {
   }
 }
 
-/** Why a planned move does not begin; undefined if it may. Calls that have to leave their pod are better off at a poor heir than at none. The brake deals with `needsOwner`. */
+/**
+ * Why a planned move does not begin; undefined if it may. Calls that have to leave their pod are better off at a poor
+ * successor than at none. The brake deals with `needsOwner`.
+ */
 export function objectionTo(pod: string, inheritance: Inheritance, cause: MoveCause): string | undefined {
   if (inheritance.kind === 'yes' || inheritance.kind === 'needsOwner' || URGENT.has(cause)) return undefined;
   if (inheritance.kind === 'comparing') return `${pod} is checking its path to ${inheritance.name}`;

@@ -80,7 +80,7 @@ export class TakeoverProgress implements RehomeObserver {
     this.#open++;
   }
 
-  /** All calls that the shard had are added. */
+  /** Notes that all calls that came with the shard have been added. */
   begun(): void {
     this.#hasBegun = true;
     this.#runtime.log.info('took over shard', { ...this.#cause, dialogs: this.#dialogs });
@@ -129,7 +129,7 @@ export class TakeoverProgress implements RehomeObserver {
     this.#settle(call);
   }
 
-  /** The takeover does not wait for a leg that is tried again much later. */
+  /** Counts a call as kept at its old home. The takeover does not wait for it, since its leg is retried much later. */
   #keep(call: Call): void {
     if (this.#kept.has(call)) return;
     this.#kept.add(call);

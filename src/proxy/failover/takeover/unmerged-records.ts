@@ -1,7 +1,10 @@
 import { isNewer, type ReplicatedRecord as MeshCopy } from '../../../mesh/protocol/index.ts';
 import type { RecordCopy } from '../../cluster/pod-message.ts';
 
-/** Records and ends of one shard's calls that arrive after this pod is elected; the mesh may have collected older ones. */
+/**
+ * The records, and ends of records, that arrive for one shard between this pod's election and its takeover. The copies
+ * that the mesh has collected may be older.
+ */
 export class UnmergedRecords {
   readonly #copies = new Map<string, MeshCopy>();
   readonly #ended = new Set<string>();
@@ -17,7 +20,7 @@ export class UnmergedRecords {
     this.#ended.add(id);
   }
 
-  /** Puts newer copies in the places of those of the mesh, and removes what has ended. */
+  /** Replaces the mesh's copies by the newer ones here, and removes the records that have ended. */
   mergeInto(copies: Map<string, MeshCopy | undefined>): void {
     for (const [key, copy] of this.#copies) {
       const known = copies.get(key);
