@@ -1,3 +1,6 @@
+// The process of a proxy: builds the pod with its real sockets, mesh and files, starts them in order, and drains and
+// stops them at the end.
+
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { maskSecrets } from '../dialog/mask-secrets.ts';
@@ -61,7 +64,10 @@ const LISTS_FILE = 'lists';
 const STATE_FILE = 'state';
 const ORDERS_FILE = 'orders';
 const CALL_FILE = 'calls';
-/** Half of the memory: room for the records of this pod, its copies of others, and their outdated versions. */
+/**
+ * The largest call file: half of the memory. That is room for this pod's records, its copies of other pods' records,
+ * and their outdated versions.
+ */
 const MAX_CALL_FILE_BYTES = MEMORY_BYTES / 2;
 
 /** How often a pod that has drained tells the others that it stops, in ms. */
@@ -69,7 +75,7 @@ const ANNOUNCE_MS = 1_000;
 
 /** How long a pod whose drain has ended calls stays, so that the operator reads their number and writes an Event, in ms. */
 const LAST_REPORT_MS = 3_000;
-/** A pod that takes over a shard with so many records probably gets thousands in all. */
+/** A takeover of at least this many records prepares the heap for load, since the pod probably gets thousands in all. */
 const MANY_RECORDS = 200;
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -158,7 +164,7 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   }, ANNOUNCE_MS);
   announceToWitnesses(built);
   await pod.leave(control && (() => control.plannedMoves));
-  // Otherwise, pods that stop at the same time would soon rely on this one to keep their CDRs.
+  // The pod keeps saying that it leaves, or pods that stop at the same time would soon rely on it to keep their CDRs.
   const announcing = setInterval(() => {
     pod.messenger.broadcast({ kind: 'leaving', hasCalls: false });
   }, ANNOUNCE_MS);
@@ -188,7 +194,10 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await admin.server.stop();
 }
 
-/** Broadcasts reach only proxies, and a witness would report the stop of this pod as a failure. */
+/**
+ * Tells the witnesses that this pod leaves. Broadcasts reach only proxies, and a witness would report the stop as a
+ * failure.
+ */
 function announceToWitnesses({ node, pod }: ProxyProcess): void {
   for (const { alive, pod: name, role } of node.report().members)
     if (alive && role === 'witness') pod.messenger.send(name, { kind: 'leaving', hasCalls: false });
@@ -305,7 +314,7 @@ function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: A
   });
   const read: ReadFile = async (isWanted) => {
     const config = await file.read();
-    // Of a file that has changed meanwhile, this may be a half.
+    // If the file has changed meanwhile, it may have been read half-written, and is not applied.
     if (await isWanted()) reload.apply(config);
   };
   return new FollowedFile(file.path, read, sharedClock);

@@ -10,11 +10,11 @@ const OF_PROXY =
 
 /** What a page needs to be protected from. */
 export interface Protection {
-  /** Whether only clients with access may use it. */
+  /** Whether only clients with access may use the page. */
   readonly isPrivate?: true;
-  /** Whether a request for it changes something. */
+  /** Whether a request for the page changes something. */
   readonly changes?: true;
-  /** Whether it needs more than `http.token`. */
+  /** Whether the page can end calls, and so needs an admin: `http.token` is not enough. */
   readonly endsCalls?: true;
 }
 
@@ -24,9 +24,9 @@ export interface Client {
   readonly hasToken: boolean;
   /** Whether the address is that of a proxy in between, which gives no rights. */
   readonly isForwarded: boolean;
-  /** Whether it has the token, or runs on the machine of the pod. */
+  /** Whether the client has a token, or runs on the machine of the pod. */
   readonly hasAccess: boolean;
-  /** Whether it has `http.adminToken`, or runs there and shows no lesser token. */
+  /** Whether the client has `http.adminToken`, or runs on the machine of the pod and shows no token. */
   readonly isAdmin: boolean;
 }
 
@@ -34,13 +34,13 @@ export interface Client {
 export interface AccessRules {
   /** Gives access to the private pages from elsewhere. */
   readonly token?: string | undefined;
-  /** The same, and allows to end calls. */
+  /** Gives the same access as `token`, and also allows ending calls. */
   readonly adminToken?: string | undefined;
   /** The pod has the network of a Kubernetes node, so a client at its own address may be any program on that node. */
   readonly sharesNode?: boolean;
 }
 
-/** `given` is the token of the request. */
+/** Finds out what rights the sender of a request has. `given` is the token in the request. */
 export function clientOf(
   request: IncomingMessage,
   given: string | null,
@@ -115,7 +115,10 @@ function namesForeignHost(headers: IncomingHttpHeaders): boolean {
   );
 }
 
-/** The `fetch` of Node.js, which the commands use, sends only one of these headers. Browsers send both or none, and pages cannot set them. */
+/**
+ * Whether a request comes from the `fetch` of Node.js, which the commands use. It sends Sec-Fetch-Mode without
+ * Sec-Fetch-Site. Browsers send both or neither, and pages cannot set them.
+ */
 function isFromNode(headers: IncomingHttpHeaders): boolean {
   return headers['sec-fetch-mode'] !== undefined && headers['sec-fetch-site'] === undefined;
 }

@@ -53,12 +53,12 @@ export interface AdminSource {
   shouldLoseConnections(readyPods: number): boolean;
   details(): PodDetails;
   dialogs(filter: PagedFilter): DialogsReport | Promise<DialogsReport>;
-  /** Both take the id of a call. */
+  /** `outcomes` and `reach` take the id of a call. */
   outcomes(id: string): OutcomesReport;
   reach(id: string): Promise<ReachReport | OrderRefusal>;
   restart(client: string, isForced: boolean): Promise<OrderReceipt | OrderRefusal>;
   candidates(filter: PagedFilter): HangUpCandidates;
-  /** Undefined under an operator, which alone may ask for them. */
+  /** Undefined under an operator, since only the operator may then request hang-ups. */
   readonly hangUps: HangUps | undefined;
   /** The report, or what is wrong with the query. */
   endedCalls(query: URLSearchParams): Promise<CdrsReport | string>;
@@ -102,7 +102,7 @@ export class AdminServer {
         if (request.socket.destroyed) return;
         log.error('HTTP request failed', {
           code: 'ADMIN_PAGE',
-          // Not the query: it may have the token.
+          // The query is not logged, since it may contain the token.
           path: request.url?.split('?')[0],
           error: String(error),
         });
@@ -193,7 +193,10 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
   ]);
 }
 
-/** Only a load balancer that says how many ready pods it has can get a 410, which tells it to close its connections to this pod. */
+/**
+ * Answers /readyz. A 410 tells a load balancer to close its connections to this pod. Only a balancer that says how many
+ * ready pods it has can get it.
+ */
 function readinessOf(source: AdminSource, query: URLSearchParams): Answer {
   const answer = verdict('ready', source.unreadyReason());
   const isGone = answer.status !== 200 && source.shouldLoseConnections(Number(query.get('readyPods')));
@@ -267,7 +270,7 @@ function setLevel(log: Logger, body: string): Answer {
   return text(200, level);
 }
 
-/** Undefined if the body is too long. */
+/** Reads the body of a request; undefined if it is too long. */
 async function bodyOf(request: IncomingMessage, maxBytes: number): Promise<string | undefined> {
   const chunks: Buffer[] = [];
   let length = 0;

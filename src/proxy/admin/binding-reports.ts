@@ -8,7 +8,7 @@ import { textOf } from '../cdr/cdr-text.ts';
 import { GRACE_MS, type Binding } from '../routing/location/binding.ts';
 
 const KEYS = ['shard', 'party', 'source', 'listener'];
-/** Calls go on after this many bindings have been searched. */
+/** The search yields to the event loop after this many bindings, so that calls go on. */
 const BATCH_SIZE = 500;
 
 /** Lists the bindings that a query selects, or says what is wrong with the query. */
@@ -31,7 +31,7 @@ export async function reportBindings(
   return { pod, total, bindings };
 }
 
-/** A phone is selected like the caller of its REGISTER. */
+/** The facts by which a query selects a binding. The phone is treated as the caller of its REGISTER. */
 function factsOf({ account, aor, callId, flow, own, shard }: Binding): CallFacts {
   const host = own ? `@${flow.listener}` : '';
   return {

@@ -24,7 +24,11 @@ export function boundTrunks(parts: BoundTrunksParts): BoundTrunk[] {
   return sortedBy([...found.values()], ({ calls }) => [-calls]).slice(0, MAX_LISTED);
 }
 
-/** Without a target, a pod has neither a name to verify nor a certificate to show. With one, its checks tell whether it takes connections. */
+/**
+ * Whether a trunk's leg can be reached only over the connection that the trunk has opened. Without a target, a pod
+ * cannot open TLS: it has no name to verify and no certificate to show. With a target, the checks tell whether the
+ * trunk accepts connections.
+ */
 function needsConnection(leg: Leg, { nextHops, reach, routes }: BoundTrunksParts): boolean {
   if (leg.connectedTo === '' || isPhoneLeg(leg, routes)) return false;
   if (leg.target === '') return isSecure(leg.transport) || nextHops.isAwaited(leg);

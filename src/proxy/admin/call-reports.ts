@@ -1,3 +1,5 @@
+// The lists and counts of this pod's calls, for /debug/dialogs, `rehome hangup`, the status and the metrics.
+
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { firstCallerOf } from '../../dialog/either-leg.ts';
@@ -46,7 +48,10 @@ export interface CallReportsParts {
   readonly tokens: TokenKeys;
 }
 
-/** Lists dialogs of this pod with what others know: the packets that their relays have got, and the connections that have ended. */
+/**
+ * Lists dialogs of this pod, and adds what relays and other pods know: the packet counts, and which connections have
+ * ended.
+ */
 export async function reportWithPackets(
   pod: CallReportsParts & { readonly endedConnections: EndedConnections; readonly livePackets: LivePackets },
   filter: PagedFilter,
@@ -87,7 +92,10 @@ export function reportDialogs(
   return { pod: pod.mesh.pod, total: calls.length, dialogs, ...partialMatches(calls, filter) };
 }
 
-/** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */
+/**
+ * Lists dialogs for `rehome hangup`, with their keys. It also names the shards whose calls this pod cannot list, so
+ * that the command knows whether a call may be missing.
+ */
 export function reportCandidates(
   pod: CallReportsParts,
   filter: PagedFilter,
@@ -199,7 +207,7 @@ export interface CallCounts extends Pick<PodStatus, 'dialogs' | 'legs'> {
   byShard: Readonly<Record<string, number>>;
   /** Dialogs of shards that another pod owns. */
   readonly relayed: PodStatus['dialogs'];
-  /** Subscriptions in these shards. */
+  /** Subscriptions in the shards that this pod owns. */
   subscriptions: number;
   /** Calls that are not answered yet, whoever owns the shard. */
   ringing: number;

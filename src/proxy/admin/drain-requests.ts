@@ -7,7 +7,10 @@ import type { DrainOutcome, DrainWaits } from '../failover/server-drain/drain-wa
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Client } from './access.ts';
 
-/** A waiting connection is silent, so TCP has to show that it is in use, and whether its client is still there. In ms. */
+/**
+ * The TCP keep-alive of a waiting request, in ms. Its connection is silent, so keep-alives have to hold it open, and
+ * show whether the client is still there.
+ */
 const KEEP_ALIVE_MS = 30_000;
 const PARAMETERS: readonly string[] = ['address', 'target'];
 
@@ -64,7 +67,10 @@ async function respond(
   return RESPONSES[outcome];
 }
 
-/** A mistake must not pass for a server without calls. */
+/**
+ * The servers that a drain request names, or an error response. It is strict, since a mistake must not pass for a
+ * server without calls.
+ */
 function selectorOf(
   pod: DrainRequestsParts,
   query: URLSearchParams,
@@ -100,7 +106,7 @@ function sourceOf({ socket }: Client['request']): string {
   return canonicalHost((socket.remoteAddress ?? '').replace(/^::ffff:(?=[\d.]+$)/, ''));
 }
 
-/** Without a port, it is 0. */
+/** Parses an IP address with an optional port, which is 0 if it is left out. */
 function parseAddress(text: string): Pick<ServerSelector, 'host' | 'port'> | undefined {
   const { host = '', port = 0 } = isIP(text) === 0 ? (splitHostPort(text) ?? {}) : { host: text };
   return isIP(host) === 0 ? undefined : { host: canonicalHost(host), port };

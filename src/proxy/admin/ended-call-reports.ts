@@ -7,7 +7,10 @@ import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/
 import { readListQuery, type ListQuery } from '../base/list-query.ts';
 import { cdrsIn, type RecentCdrs } from '../cdr/recent-cdrs.ts';
 
-/** Lists the last CDRs that a query selects, or says what is wrong with the query. Calls go on between the blocks. */
+/**
+ * Lists the last CDRs that a query selects, or says what is wrong with the query. It yields to the event loop between
+ * blocks of CDRs.
+ */
 export async function reportEndedCalls(
   pod: string,
   recent: RecentCdrs,
@@ -56,7 +59,7 @@ function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | st
 }
 
 function factsOf(cdr: Cdr): CallFacts {
-  // CDRs of earlier releases lack them.
+  // CDRs of earlier releases lack these fields.
   const { account = '', calledNumber = '', callingNumber = '' } = cdr as Partial<Cdr>;
   const [source = '', destination = ''] = [cdr.source, cdr.destination].map(
     (each) => splitHostPort(each)?.host,

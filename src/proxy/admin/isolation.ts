@@ -6,7 +6,10 @@ import type { Sites } from '../base/sites.ts';
 import type { Core } from '../calls/core.ts';
 import { StuckStreams } from '../cluster/stuck-streams.ts';
 
-/** Most partitions end within this time, in ms. Requests outlast it, while some phones take minutes to connect again. */
+/**
+ * How long a pod must have been cut off before it loses its connections, in ms. Most partitions end sooner. Requests
+ * outlast such a wait, whereas some phones take minutes to reconnect.
+ */
 const LASTING_MS = 10_000;
 
 /** Whether a load balancer that has `readyPods` other pods should close its connections to this unready pod. */

@@ -39,7 +39,7 @@ export interface PodDetailsParts extends BoundTrunksParts {
   readonly targets: Targets;
 }
 
-/** The status of a pod with what only users ask for. */
+/** The status of a pod, extended by the details that only users ask for. */
 export function podDetails(pod: PodDetailsParts, status: PodStatus): PodDetails {
   const { callMove, config, diagnoses, live, orders, relays, replacements, targets } = pod;
   return defined({

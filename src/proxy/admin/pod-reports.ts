@@ -75,7 +75,7 @@ export class PodReports {
     return this.#counted.counts;
   }
 
-  /** The numbers of calls in it are at most `maxAgeMs` old. */
+  /** The status of this pod. Its numbers of calls are at most `maxAgeMs` old. */
   status(maxAgeMs = 0): PodStatus {
     const { config, held, node, readiness, relays, sites, targetStatus, transactions } = this.#pod;
     const report = node.report();

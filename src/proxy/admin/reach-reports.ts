@@ -21,7 +21,7 @@ import { flowTo } from '../transport/flow.ts';
 import { isBound, type Path } from '../transport/path.ts';
 import { phoneReach, type PhoneReachParts } from './phone-reach.ts';
 
-/** So many calls are surveyed at a time, which limits the requests that readers can cause. */
+/** The most calls that are surveyed at a time. This limits the SIP requests that HTTP clients can cause. */
 const MAX_OPEN = 4;
 const MAX_PATHS = 3;
 
@@ -56,13 +56,16 @@ export class ReachReports {
     return { pod: mesh.pod, firstPod: call.record.formerPods[0] ?? mesh.pod, legs };
   }
 
-  /** A connection dies with its pod, so only the other paths count. A datagram can leave from any pod. */
+  /**
+   * Has all pods of the site try the endpoint of one leg. Paths over an existing connection are left out, since a
+   * connection dies with its pod. UDP paths count, since any pod can send a datagram.
+   */
   async #survey(record: DialogRecord, leg: LegIndex): Promise<LegReach> {
     const { leaving, mesh, nextHops, reach, surveys } = this.#parts;
     const peer = peerOf(record.legs[leg]);
     const { target } = record.legs[leg];
     const contact = lastingContactOf(record.legs[leg]);
-    // Such a target may turn away every pod that has not registered, so its OPTIONS tell nothing.
+    // A target at which pods register may turn away every pod that has not, so an OPTIONS would tell nothing.
     if (!reach.mattersAt(target)) return defined({ peer, pods: [], contact, registeredAt: target });
     const paths = await new Promise<readonly Path[]>((resolve) => {
       nextHops.allOf(withOwnLegs(record), leg, resolve);

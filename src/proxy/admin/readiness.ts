@@ -26,7 +26,10 @@ export interface ReadinessParts {
   readonly voterFile: CheckedStore;
 }
 
-/** The state of a pod, and for people the reason. Operators and commands before 0.8 read the beginning of that reason, so it must not change. */
+/**
+ * The state of a pod, and its reason in words. Operators and commands before 0.8 read the beginning of the reason, so
+ * that must not change.
+ */
 export interface Verdict {
   readonly state: PodState;
   readonly reason: string;
@@ -35,9 +38,9 @@ export interface Verdict {
 const READY: Verdict = { state: 'Ready', reason: '' };
 
 /**
- * Decides whether a pod is ready, which means that it can carry a call now, and whether it is settled, which means that a rollout may go
- * on. What another pod can cause, such as an incomplete copy, makes a pod in service unsettled but never unready: it would strike all
- * healthy pods at once.
+ * Decides whether a pod is ready, which means that it can carry a call now, and whether it is settled, which means that
+ * a rollout may go on. A condition that another pod can cause, such as an incomplete copy, makes a pod in service
+ * unsettled but never unready, since it would strike all healthy pods at once.
  */
 export class Readiness {
   /** The pod is shutting down. */
@@ -50,7 +53,10 @@ export class Readiness {
   readonly #parts: ReadinessParts;
   /** Whether this process has had its copies once. */
   #hasCaughtUp = false;
-  /** A name that is added later is unresolved at all pods at once. */
+  /**
+   * Whether readiness still waits for DNS. It does so only at the start: a name that is added later would be unresolved
+   * at all pods at once.
+   */
   #awaitsNames = true;
 
   constructor(role: ProxyConfig['role'], parts: ReadinessParts) {
@@ -164,7 +170,7 @@ function conflictReason({ roster }: MeshReport): string {
   return roster.conflict ? `roster conflict: another list has number ${String(roster.number)}` : '';
 }
 
-/** What these shards still wait for; '' if for nothing. */
+/** What these shards still wait for; '' if nothing. */
 function pendingReason(shards: MeshReport['shards']): string {
   const orphans = shards.filter(({ owner }) => owner === undefined);
   if (orphans.length > 0) return `no known owner of ${namesOf(orphans)}`;
@@ -211,8 +217,9 @@ function servesWithoutMajority(report: MeshReport, sites: Sites): boolean {
 }
 
 /**
- * The shards that count for a pod. With sites, they are those of its site, unless they are in another one. A lease that is missing does not
- * count, since a site at the start of a partition loses its leases before it misses the voters.
+ * The shards that count for a pod's readiness. With sites, these are the shards whose home and owner are in its site.
+ * Shards without a lease are left out, since at the start of a partition a site loses its leases before it misses the
+ * voters.
  */
 function shardsOfSite({ shards }: MeshReport, sites: Sites): ShardReport[] {
   if (!sites.exist) return shards;

@@ -7,7 +7,10 @@ import type { OrderRefusal } from '../failover/orders/order-desk.ts';
 import type { OwnDeparture } from '../failover/orders/own-departure.ts';
 import type { MoveBrake } from '../failover/brake/move-brake.ts';
 
-/** A pod that has just come back announces within this time that it is ready, in ms. */
+/**
+ * How long a restart waits for the pod to be allowed to leave, in ms. Another pod that has just come back announces
+ * within this time that it is ready.
+ */
 const PATIENCE_MS = 3_000;
 const POLL_MS = 250;
 
@@ -38,7 +41,10 @@ export class Restart {
     });
   }
 
-  /** `client` is the address that asks. If it `isForced`, the pod restarts even if it may not leave. */
+  /**
+   * Handles a request to restart from the address `client`. If it `isForced`, the pod restarts even if it may not
+   * leave.
+   */
   async request(client: string, isForced = false): Promise<OrderReceipt | OrderRefusal> {
     if (hasOperator(this.#parts.config))
       return { status: 409, problem: 'an operator controls this pod; leave out --url' };
@@ -46,7 +52,7 @@ export class Restart {
     if (obstacle !== undefined) return { status: 409, problem: obstacle };
     const wait = isForced ? undefined : await this.#parts.brake.rehearse();
     if (wait) return { status: 409, problem: wait.why, brakeState: wait.state };
-    // Another pod may have stopped during the check of large tables, or during the trials.
+    // Another pod may have stopped during the check of large tables, or during the canaries.
     const problem = await this.#whyStaying(isForced);
     if (problem !== undefined) return { status: 409, problem };
     this.#parts.runtime.log.info('order taken', { kind: 'restart', client });

@@ -12,7 +12,10 @@ import {
 /** Addresses that are reserved for documentation (RFC 5737). */
 export const ADDRESSES = { pod: '192.0.2.1', caller: '192.0.2.2', callee: '192.0.2.3' } as const;
 
-/** Endpoints differ, and V8 discards compiled code that meets a case which it has not seen. So only some messages have these. */
+/**
+ * Headers that only some simulated messages have. Real endpoints differ, and V8 discards compiled code that meets a
+ * case which it has not seen.
+ */
 const OPTIONAL_HEADERS: readonly HeaderLine[] = [
   [H.Allow, 'INVITE, ACK, BYE, CANCEL, UPDATE'],
   [H.Supported, 'timer'],

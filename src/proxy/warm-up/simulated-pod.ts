@@ -25,7 +25,10 @@ export type RehomingPolicy = Pick<ProxyConfig['rehoming'], 'body' | 'method'>;
 export const SIMULATED_CALLS = 20;
 /** Name of the cluster, and of its only shard, listener and target. */
 const NAME = 'simulated';
-/** Name of its only pod. For a literal, V8 would compile comparisons that real names do not fit; `flat` copies 13 characters or more. */
+/**
+ * The name of the simulated pod. For a string literal, V8 would compile comparisons that real names do not fit. So
+ * `flat` copies it, which takes a length of 13 characters or more.
+ */
 const POD = flat('simulated-pod-0');
 /** At this pace, no leg waits for its turn. */
 const LEGS_PER_SECOND = 10_000;
@@ -37,7 +40,10 @@ export interface SimulatedPodParts {
   readonly rehoming: Rehoming;
 }
 
-/** A pod that takes over the same simulated calls again and again. It has no sockets and no peers, and shares no state with the real pod. */
+/**
+ * A pod that takes over the same simulated calls again and again. It has no sockets, knows no other pods, and shares no
+ * state with the real pod.
+ */
 export class SimulatedPod {
   readonly #pod: SimulatedPodParts;
   /** Messages that the endpoints have not replied to yet. */

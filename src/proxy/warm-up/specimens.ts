@@ -28,7 +28,8 @@ export function newSpecimens(runtime: Runtime, rehoming: RehomingPolicy): readon
     hash('sha256', '', 'buffer'),
     // The sender of a datagram. Node adds its properties one by one, so a literal would have another class.
     Object.fromEntries(Object.entries({ address: '', family: '', port: 0, size: 0 })),
-    // The first error of any stream discards the compiled code of all. That must not be the failed connection to a dead pod.
+    // A failed stream. The first error of any stream discards the compiled code of all streams, so it is caused here,
+    // and not by the connection to a dead pod.
     new Duplex().on('error', () => undefined).destroy(new Error('specimen')),
   ];
 }

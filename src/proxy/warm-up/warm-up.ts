@@ -26,14 +26,14 @@ interface Steppable {
   step(): void;
 }
 
-/** A takeover of fewer records is quick without a warm-up. */
+/** The warm-up starts at this many records. A takeover of fewer is quick without it. */
 const START_AT_RECORDS = 500;
 const STOP_BELOW_RECORDS = 100;
 /** After this many steps, V8 has compiled the code of a takeover. */
 export const WARM_UP_STEPS = 200;
-/** The log message after these steps. */
+/** The log message after `WARM_UP_STEPS` steps. */
 export const WARM_UP_FINISHED = 'warm-up for takeovers finished';
-/** Shortest pause between these steps, in ms. */
+/** The shortest pause between two of the first `WARM_UP_STEPS` steps, in ms. */
 const STEP_MS = 20;
 /** Interval of the checks whether a warm-up is needed, in ms. */
 const WATCH_MS = 5_000;
@@ -84,7 +84,7 @@ export class WarmUp {
     });
   }
 
-  /** Returns the time until the next run, in ms. */
+  /** Runs a step if one is needed and the pod has time. Returns the time until the next run, in ms. */
   #run(lateMs: number): number {
     const { config, node, rehoming } = this.#options.real;
     const report = node.report();
@@ -97,12 +97,13 @@ export class WarmUp {
     if (rehoming.waiting > 0 || isChangingOwners(report)) return LATER_STEP_MS;
     if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
     const usedMs = this.#step();
-    // The first step is by far the longest, but the pod has rested before it, and the next few gain the most.
+    // The first step is by far the longest, but gets no long pause: the pod has rested before it, and the next few
+    // steps gain the most.
     if (this.#steps === 1) return STEP_MS;
     return Math.max(PAUSE_FACTOR * usedMs, this.#steps < WARM_UP_STEPS ? STEP_MS : LATER_STEP_MS);
   }
 
-  /** Returns the time that this step and the timers of the previous one have taken, in ms. */
+  /** Runs one step in the sandbox. Returns the time that it and the timers of the previous step have taken, in ms. */
   #step(): number {
     const { clock, log, newSimulatedPod, newSpecimens } = this.#options;
     const sandbox = (this.#sandbox ??= new Sandbox(clock, this.#fail));

@@ -17,7 +17,7 @@ export interface ConfigFile {
   readonly path: string;
   /** Its state when the process started. */
   readonly firstState: FileState;
-  /** Never rejects. */
+  /** Reads and validates the file. Never rejects. */
   read(): Promise<ReadConfig>;
   /** Resolves to the problems of the file, and of all files that it names. */
   check(): Promise<readonly string[]>;
@@ -28,7 +28,7 @@ const WAITING_ROUTES: RestartChange = {
   why: 'Some name a listener that is not open yet, so the listeners that they come from keep their former routes.',
 };
 
-/** Puts the config file of a pod without an operator in force again, and reports what it could not take. */
+/** Applies the reloaded config file of a pod without an operator, and reports what it could not apply. */
 export class ConfigReload {
   readonly #runtime: Runtime;
   readonly #live: LiveConfig;

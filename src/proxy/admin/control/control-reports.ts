@@ -36,7 +36,10 @@ export interface ControlReportParts {
   readonly transports: Transports;
 }
 
-/** All that makes a new version of the report: everything but numbers that change with each call. */
+/**
+ * A text that changes whenever the report needs a new version. It covers everything but the numbers that change with
+ * each call.
+ */
 export function fingerprintOf(parts: ControlReportParts): string {
   // The numbers are left out, so cached ones will do.
   const { status, takeovers, ...report } = controlReport(parts, '', Infinity);
@@ -110,7 +113,7 @@ export class ReportFeed {
     return `${this.#prefix}.${this.#number.toString(36)}`;
   }
 
-  /** The report may have changed. */
+  /** Notes that the report may have changed, and checks that after `COALESCE_MS`. */
   readonly touch = (): void => {
     if (this.#isDue) return;
     this.#isDue = true;

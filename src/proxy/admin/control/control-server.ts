@@ -8,12 +8,15 @@ import type { Logger } from '../../../runtime/logger.ts';
 import type { ControlProblem, ControlReport } from '../../../schema/reports/control.ts';
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
-/** More than the largest number table. */
+/** The limit for the body of a number table. The largest valid table is smaller. */
 const MAX_TABLE_BYTES = 32 * 1024 * 1024;
 const TABLE_PATH = /^\/v1\/numbers\/([\da-f]+)$/;
 /** How much of a refused body is read: closing a connection with unread data resets it, and the client may lose the response. */
 const MAX_UNUSED_BYTES = 1024 * 1024;
-/** Over a bound, the oldest connection without a signed request is closed, so that no other client can keep the operator out. */
+/**
+ * Limits on connections. Above a limit, the oldest connection without a signed request is closed, so that no other
+ * client can keep the operator out.
+ */
 const BOUNDS = { perSource: 16, total: 64 };
 const REQUEST_LIMIT_MS = 10_000;
 /** How long an idle connection is kept, in ms: longer than the longest wait for a report. */
@@ -45,9 +48,9 @@ export interface ControlActions {
   };
   /** Whether an operator that may control this pod has signed the connection. */
   isOperator(connection: TLSSocket, authorization: string): boolean;
-  /** A client without a mesh key or without the key of an operator was refused. */
+  /** Reports that a client without a mesh key or without the key of an operator was refused. */
   stranger(reason: string, address: string): void;
-  /** A connection of this address was closed for a new one. */
+  /** Reports that a connection of this address was closed to make room for a new one. */
   displaced(address: string): void;
 }
 
@@ -72,7 +75,7 @@ export class ControlServer {
     });
     this.#server.keepAliveTimeout = IDLE_LIMIT_MS;
     this.#server.on('connection', (socket) => {
-      // The server listens to TCP.
+      // The cast is safe, since the server listens on TCP.
       this.#connections.add(socket as Socket);
     });
     this.#server.on('tlsClientError', (error, { remoteAddress = '' }) => {
@@ -89,7 +92,10 @@ export class ControlServer {
     await endServer(this.#server);
   }
 
-  /** Whether an operator has signed the request. Its connection then outlives all others. */
+  /**
+   * Whether an operator has signed the request. If so, its connection is marked, so that other clients cannot displace
+   * it.
+   */
   #isOperator({ headers, socket }: IncomingMessage): boolean {
     if (!this.#actions.isOperator(socket as TLSSocket, headers.authorization ?? '')) return false;
     this.#connections.markBusy(socket);
@@ -188,7 +194,7 @@ function send(response: ServerResponse, status: number, body: ControlReport | Co
     'Content-Type': isBytes ? 'application/octet-stream' : 'application/json',
     'Content-Length': Buffer.byteLength(content),
     'Cache-Control': 'no-store',
-    // There may be more of the body.
+    // The rest of the body may be unread, so the connection cannot be reused.
     ...([401, 413].includes(status) && { Connection: 'close' }),
   });
   response.end(content);

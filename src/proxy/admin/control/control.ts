@@ -19,7 +19,7 @@ import { mountedState } from './mounted-state.ts';
 import { Mounts } from './mounts.ts';
 import type { SavedState } from './saved-state.ts';
 
-/** How often the report is compared, besides after known changes, in ms. */
+/** How often the report is checked for changes, apart from the checks after known changes, in ms. */
 const REFRESH_INTERVAL_MS = 1_000;
 
 export interface ControlParts extends ControlReportParts {
@@ -36,10 +36,10 @@ export class Control {
   readonly #parts: ControlParts;
   readonly #paths = new MountPaths(process.env);
   readonly #server: ControlServer;
-  /** A state with thousands of routes or networks must not hold up calls. */
+  /** Reads a new state in time slices, so that one with thousands of routes or networks does not hold up calls. */
   readonly #slices: TimeSlices;
   #isStopped = false;
-  /** The operator keeps asking for the next report. */
+  /** How many long polls for the next report are open. A running operator always has one. */
   #openQuestions = 0;
 
   constructor(parts: ControlParts) {

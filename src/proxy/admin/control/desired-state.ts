@@ -18,16 +18,19 @@ import type { MoveBrake } from '../../failover/brake/move-brake.ts';
 import type { RequestedMoves } from '../../failover/call-moves/requested-moves.ts';
 import { withAddresses, type AddressAssignment, type Listeners } from '../../transport/listeners.ts';
 
-/** Far more than the leaders that an operator has in its lifetime. */
+/**
+ * How far the term may rise in one step. It is far more than the number of leaders that an operator has in its
+ * lifetime.
+ */
 const MAX_TERM_STEP = 1_000_000;
 
 /** The newest state that an operator wants this pod to have. */
 export class DesiredState {
-  /** The folders that it names, but that only newer pods mount. */
+  /** The folders that the state names, but that only newer pods mount. */
   missingMounts: readonly string[] = [];
   #state: ControlState | undefined;
 
-  /** Undefined before the first. */
+  /** The last accepted state; undefined before the first. */
   get current(): ControlState | undefined {
     return this.#state;
   }
@@ -41,8 +44,8 @@ export class DesiredState {
   }
 
   /**
-   * Accepts a state from any sender, unless it is older than the current one, or has a term that no operator can have reached: that would
-   * lock out all others. The current state is accepted again.
+   * Accepts a state from any sender, including a repeat of the current one. It refuses an older state, and a term that
+   * no operator can have reached, which would lock out all real operators.
    */
   accept(state: ControlState): 'accepted' | 'CONTROL_STALE' | 'CONTROL_TERM' {
     const { term, revision } = this;
@@ -171,7 +174,10 @@ export function withState(config: ProxyConfig, state: ControlState | undefined):
   };
 }
 
-/** Settings that take a restart keep their values: the operator replaces the pod for them. */
+/**
+ * The config with the settings of a state. Settings that need a restart keep their values: the operator replaces the
+ * pod for them.
+ */
 function withSettings(config: ProxyConfig, { settings, renamedListeners = [] }: ControlState): ProxyConfig {
   if (settings === undefined) return config;
   const listeners = config.listeners.map((listener) => {

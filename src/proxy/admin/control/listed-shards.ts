@@ -9,7 +9,7 @@ import type { LiveConfig } from '../../base/live-config.ts';
 const REMOVED_GROUP = '(removed)';
 /** Shards that come or go within this time make one change of the config, in ms. */
 const COALESCE_MS = 50;
-/** The site of so many pods is remembered after their list has dropped them, since calls still name them. */
+/** For at most this many pods, the site is remembered after their list has dropped them, since calls still name them. */
 const MAX_FORMER_PODS = 256;
 
 /** Keeps `shards`, `shardGroups` and `siteMap` of the config equal to the union of the sites' lists (protocol §11). */
@@ -75,7 +75,10 @@ export class ListedShards {
   }
 }
 
-/** A config that was read again, with what the running one has from the lists of the sites, as that of a fixed voter does. */
+/**
+ * A config that was read again, with the shards and sites that the running config has from the sites' lists. Such a
+ * config is that of a fixed voter, for example.
+ */
 export function withListedShards(
   read: ProxyConfig,
   { shardGroups, shards, siteMap }: ProxyConfig,

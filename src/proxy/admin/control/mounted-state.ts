@@ -59,7 +59,10 @@ function mountedSettings(desired: PodSettings, former: PodSettings | undefined, 
   return { ...without(desired, 'cdr'), ...(cdr && { cdr }), listeners };
 }
 
-/** A listener's first accounts or client certificates often come with other `sources`, which must not apply without them. */
+/**
+ * The settings of a listener that this pod can follow. If it lacks the volume for the listener's first accounts or
+ * client certificates, all former settings stay: the change often brings other `sources`, which must not apply alone.
+ */
 function mountedListener(
   desired: Listener,
   former: Listener | undefined,
@@ -88,7 +91,10 @@ function waitingListeners(desired: PodSettings | undefined, mounted: PodSettings
   return new Set(waiting?.map(({ name }) => name));
 }
 
-/** If one route of a listener cannot be used, the listener keeps all its former routes: without that route, others would get its calls. */
+/**
+ * The routes and targets that this pod can follow. If one route of a listener cannot be used, the listener keeps all
+ * its former routes, since other routes would otherwise get that route's calls.
+ */
 function mountedRouting(
   desired: ControlState,
   former: ControlState,
@@ -120,7 +126,10 @@ function mountedRouting(
   };
 }
 
-/** Each of these targets that a route names, with the listener that sends to it. A former target may not be reachable through another. */
+/**
+ * "listener target" for each of these targets that a route names. The listener matters, since the former version of a
+ * target may be unreachable through another listener.
+ */
 function waysTo(targets: ReadonlyMap<unknown, TargetConfig>, route: RouteConfig): string[] {
   const { ask, from, hook, numbers, overflow, to, via = from } = route;
   const ofDecks = numbers?.decks?.map(({ target }) => target);
@@ -128,7 +137,10 @@ function waysTo(targets: ReadonlyMap<unknown, TargetConfig>, route: RouteConfig)
   return named.flatMap((name) => (name !== undefined && targets.has(name) ? `${via} ${name}` : []));
 }
 
-/** A route that asks the same URL about the same requests goes on with its former token and CA. */
+/**
+ * Gives each route whose hook files are not mounted its former token and CA, if it asks the same URL about the same
+ * requests.
+ */
 function withFormerHooks(
   routes: readonly RouteConfig[],
   former: readonly RouteConfig[],
@@ -146,7 +158,10 @@ function withFormerHooks(
   });
 }
 
-/** The whole former target, so that its credentials go to no new address. Only the endpoints of a Service are followed, since they move. */
+/**
+ * The former version of a target whose files are not mounted. It is kept whole, so that its credentials go to no new
+ * address. Only the endpoints of a Service are updated, since they move.
+ */
 function formerTarget(
   { addresses, name }: TargetConfig,
   desired: ControlState,

@@ -32,7 +32,7 @@ export class OperatorTables {
     this.#tables.settle();
   }
 
-  /** A table that the pod no longer wants is ignored. */
+  /** Takes a table that the operator has sent. One that the pod no longer wants is ignored. */
   async put(digest: string, bytes: Uint8Array): Promise<Refused | undefined> {
     try {
       const version = await openTable(bytes, digest);

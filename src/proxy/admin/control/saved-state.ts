@@ -26,7 +26,7 @@ export class SavedState {
     return this.#last;
   }
 
-  /** Undefined if there is none, or if it cannot be read. */
+  /** Reads the saved state; undefined if there is none, or if it cannot be read. */
   async read(): Promise<ControlState | undefined> {
     try {
       const bytes = await this.#store.read();
@@ -54,7 +54,7 @@ export class SavedState {
   }
 
   async #write(state: ControlState): Promise<void> {
-    // Calls get their turn between applying a large state and writing it.
+    // Yields to the event loop, so that calls are handled between applying a large state and writing it.
     await setImmediate();
     try {
       await this.#store.write(Buffer.from(controlStateText(state)));
@@ -69,7 +69,7 @@ export class SavedState {
   }
 }
 
-/** Throws if the bytes are not a state. */
+/** Parses a saved state. Throws if the bytes are not a state. */
 function stateIn(bytes: Uint8Array): ControlState {
   const parsed = parseControlState(JSON.parse(Buffer.from(bytes).toString()));
   if (parsed.ok) return parsed.value;

@@ -19,7 +19,7 @@ const SILENCE_MS = 60_000;
 /** A request that a server has left unanswered. */
 interface Silence {
   readonly atMs: number;
-  /** The number of its responses until then. */
+  /** How many responses the server had sent until then. */
   readonly responses: number;
 }
 
@@ -93,7 +93,10 @@ export class ServiceFallback {
     live.replace({ ...live.current, targets });
   }
 
-  /** The name comes after the servers that still answer. The silent servers stay listed, so that their own calls are still recognised. */
+  /**
+   * The target with its Service's name added, if servers are gone. The name comes after the servers that still answer.
+   * The silent servers stay listed, so that their own calls are still recognised.
+   */
   #withFallback(target: TargetConfig): TargetConfig {
     const service = this.#parts.live.current.servers?.names?.find((each) => each.target === target.name);
     const gone = service ? target.addresses.filter((address) => this.#isGone(target, address)) : [];
@@ -108,7 +111,10 @@ export class ServiceFallback {
     return { ...target, addresses: [...alive, { ...name, weight: alive.length === 0 ? 1 : 0 }, ...reserves] };
   }
 
-  /** DNS does not tell the external address of a relay's node. */
+  /**
+   * Whether calls need this relay's external address. The Service's name is of no use then: DNS does not tell the
+   * external address of a relay's node.
+   */
   #needsExternal({ external }: TargetAddress): boolean {
     const { listeners, live } = this.#parts;
     return external !== undefined && live.current.listeners.some(({ name }) => listeners.isExternal(name));

@@ -5,7 +5,7 @@ import type { Core } from '../../calls/core.ts';
 import { REPLACEMENT_MS } from '../../cluster/leaving-pods.ts';
 import type { FailoverServices } from '../../failover/services.ts';
 
-/** Pods get new names, so most that have died never return. */
+/** The most deaths that are remembered. Pods get new names, so most that have died never return. */
 const MAX_DEATHS = 256;
 /** A takeover can begin so long before this pod is told of the death, in ms. */
 const EARLY_MS = 1_000;
@@ -17,7 +17,7 @@ export type AbsencesParts = Pick<Core, 'config' | 'leaving' | 'mesh' | 'runtime'
 export class Absences {
   readonly #parts: AbsencesParts;
   readonly #startedMs: number;
-  /** By the clock of the reports of takeovers. */
+  /** When each pod died, by the clock that takeover reports use. */
   readonly #deathsMs = new BoundedMap<string, number>({ count: MAX_DEATHS });
 
   constructor(parts: AbsencesParts) {

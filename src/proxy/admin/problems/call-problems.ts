@@ -17,12 +17,12 @@ import {
 import { exampleCommand } from './example-command.ts';
 import type { Finding } from './problem-list.ts';
 
-/** Strangers cause a note with so many failed calls. */
+/** The number of failed calls from unknown callers that makes a note. */
 const MIN_OF_STRANGERS = 10;
-/** So many calls without a fault show that the other pods are better off. */
+/** The other pods must have had at least this many calls, all without a fault, to count as better off. */
 const MIN_SOUND = 3;
 
-/** With these, people cannot talk, or are cut off. */
+/** The diagnoses with which people cannot talk, or are cut off. */
 const BREAKING: readonly string[] = [
   'no_ack',
   'ack_lost',
@@ -64,7 +64,10 @@ export function callProblems(counts: readonly PodCount[], parts: CallProblemPart
   });
 }
 
-/** A server or relay that is down, drains or is gone gets no calls that could end the problem. Other problems name it. */
+/**
+ * Whether the server or relay to which a fault is confined is in service. If it is down, drains or is gone, it gets no
+ * calls that could end the problem, and other problems name it.
+ */
 function isInService(
   { counts: [first], part }: DominantFault,
   { relays, targets }: CallProblemParts,
@@ -139,7 +142,7 @@ function textOf(
   const places = [part !== '' && partText(step, part), pods !== '' && `only at ${pods}`].filter(Boolean);
   const count = `${faults} of its last ${calls} ${CALL_STEPS[step]}${places.map((place) => `, ${String(place)}`).join('')}`;
   const meaning = meaningOf(diagnosis, targetOf(peer) === '' ? 'the endpoint' : 'the target');
-  // Such calls have connected, and may have had their audio.
+  // Calls with a fault at `directAudio` have connected, and may have had their audio.
   const verb = step === 'directAudio' ? 'may have had no audio in' : 'has failed';
   return `${peer} ${verb} ${count}${detail && `, last with ${detail}`}: ${meaning} (${diagnosis})`;
 }

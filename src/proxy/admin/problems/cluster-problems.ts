@@ -14,9 +14,9 @@ import type { Finding, ProblemSource } from './problem-list.ts';
 import { refusalProblems } from './refusal-problems.ts';
 import { COMPARED_SECTIONS, settingDigests } from './setting-digests.ts';
 
-/** A pod tells the others of so many counts, which keeps the message below 100 kB. */
+/** The most counts that a pod shares with the others, which keeps the message below 100 kB. */
 const MAX_SHARED_COUNTS = 500;
-/** A message may be delayed by a stall of this length, in ms. */
+/** How far the clocks of pods may differ, in ms. A stall may delay the message with the time by this much. */
 const CLOCK_TOLERANCE_MS = 5_000;
 
 type Given = Pick<
@@ -80,7 +80,7 @@ function countsOf(all: readonly KnownFacts[]): PodCount[] {
   );
 }
 
-/** The clock in the middle counts as right. */
+/** The pods whose clocks are wrong. The median clock counts as right. */
 function wrongClocks(all: readonly KnownFacts[]): Finding[] {
   const middle = sortedBy(all, ({ aheadMs }) => [aheadMs])[Math.floor((all.length - 1) / 2)];
   return all.flatMap(({ aheadMs, pod }): Finding[] => {
@@ -92,7 +92,7 @@ function wrongClocks(all: readonly KnownFacts[]): Finding[] {
   });
 }
 
-/** The value that most pods have counts as right. */
+/** The settings in which pods differ. The value that most pods have counts as right. */
 function otherSettings(all: readonly KnownFacts[]): Finding[] {
   const entries = sortedBy(all, ({ pod }) => [pod]).flatMap(({ pod, settings }) =>
     settings.map((setting) => ({ ...setting, pod })),

@@ -23,7 +23,10 @@ export function contactProblems(parts: Parts): Finding[] {
   return [...floating, ...faulty, ...missedTargets(parts)];
 }
 
-/** A floating address belongs on one machine. An address that no pod has ever had counts as floating only if nothing answers there. */
+/**
+ * Finds a floating address that several machines have, or none. An address that no pod has ever had counts as floating
+ * only if nothing answers there.
+ */
 function wrongHolders(holding: Holding, reports: readonly ContactReport[]): Finding[] {
   const { address: subject, holders, isComplete, wasHeld } = holding;
   if (holders.length > 1) {

@@ -1,3 +1,6 @@
+// Decides, from the pods' counts of calls by peer and step, whether a fault is frequent enough to be a problem. A
+// fault's `namedAt` says whether `most` calls or `all` calls must fail for that.
+
 import { groupBy } from '../../../common/group-by.ts';
 import { sortedBy } from '../../../common/order.ts';
 import { sumOf } from '../../../common/sum.ts';
@@ -5,12 +8,15 @@ import { faultOf, type Fault } from '../../../schema/reports/diagnoses.ts';
 import type { StepFacts } from '../../cluster/facts-message.ts';
 import { LONG_RUN, PASSES_TO_END } from '../../cdr/diagnosis/step-count.ts';
 
-/** Fewer faults may be bad luck. */
+/** The fewest faults that make a problem, for each `namedAt`. Fewer may be bad luck. */
 const MIN_FAULTS = { most: 3, all: 10 };
-/** A pod, server or relay is one among many, of which one may have bad luck. So it needs this share of faults. */
+/**
+ * The share of calls that must fail at a single pod, server or relay. It is high, since one among many may have bad
+ * luck.
+ */
 const SHARE_OF_PART = 0.75;
 
-/** The caller tries again after these, so they are no calls of their own. */
+/** Diagnoses after which the caller tries again, so that they do not count as calls. */
 const REPEATED: readonly string[] = ['challenged', 'timer_rejected'];
 
 /** A count of one pod, with its times by the clock of this pod. */
@@ -21,13 +27,13 @@ export interface PodCount extends StepFacts {
 
 /** A fault that dominates some calls of one peer at one step. */
 export interface DominantFault {
-  /** The most frequent one. */
+  /** The most frequent diagnosis among the failed calls. */
   readonly diagnosis: string;
   readonly faults: number;
   readonly calls: number;
-  /** The counts that show it. */
+  /** The counts that show the fault. */
   readonly counts: readonly PodCount[];
-  /** The server, relay or method to which it is confined; '' for none. */
+  /** The server, relay or method to which the fault is confined; '' for none. */
   readonly part: string;
 }
 
@@ -53,7 +59,10 @@ function isAfflicted(count: PodCount): boolean {
   return 2 * faultsIn(count, 'most') > Math.max(0, callsIn(count) - count.streak);
 }
 
-/** Only passes where the fault was prove its end, two for each fault: the other pods and servers may have worked all along. */
+/**
+ * Whether enough calls have passed since the last failure. Only passes where the fault was count, at most two for each
+ * fault, since the other pods and servers may have worked all along.
+ */
 function hasEnded(afflicted: readonly PodCount[]): boolean {
   const lastMs = Math.max(...afflicted.map(({ failedMs }) => failedMs));
   const proofsIn = (count: PodCount): number =>
@@ -84,7 +93,10 @@ export function isWorking(counts: readonly StepFacts[]): boolean {
   return counts.some((count) => count.isWorking) && !hasStopped(counts);
 }
 
-/** Whether a long run of calls has failed. The minute without a pass tells it from a dialler's burst of wrong numbers. */
+/**
+ * Whether a long run of calls has failed, and none has passed for a minute. The minute rules out a dialler's burst of
+ * wrong numbers.
+ */
 export function hasStopped(counts: readonly StepFacts[]): boolean {
   return sumOf(counts, ({ run }) => run) >= LONG_RUN && hasPaused(counts);
 }

@@ -1,6 +1,6 @@
 /** Texts that mean the same to every shell, and that no command takes for an option. */
 const PLAIN = /^\w[\w.@:+-]*$/;
-/** What a Call-ID may have besides (RFC 3261 §25.1), as far as single quotes protect it everywhere. */
+/** Call-IDs with further characters of RFC 3261 §25.1, as far as single quotes protect them in every shell. */
 const QUOTABLE = /^\w[\w.@:+!%*~()/[\]?{}=-]*$/;
 
 /** The sentence that says how to see a call. A stranger may have chosen the Call-ID, and the user will paste the command into a shell. */

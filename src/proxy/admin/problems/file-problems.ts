@@ -7,11 +7,14 @@ import { openNamedFiles } from './named-files.ts';
 import type { Finding } from './problem-list.ts';
 
 const CHECK_MS = 10_000;
-/** A certificate ends soon within this time, and within the longer one if that is the last quarter of its life: by then it is overdue for renewal. */
+/**
+ * A certificate is reported within `LAST_MS` of its end. It is reported within `OVERDUE_MS` if that is in the last
+ * quarter of its life, since its renewal is overdue by then.
+ */
 const LAST_MS = 2 * DAY_MS;
 const OVERDUE_MS = 14 * DAY_MS;
 
-/** Repeats the check of `rehome proxy --check`, so that a file is missed before a call needs it. */
+/** Repeats the check of `rehome proxy --check`, so that an unusable file is noticed before a call needs it. */
 export class FileProblems {
   readonly #runtime: Runtime;
   readonly #live: LiveConfig;

@@ -1,7 +1,7 @@
 import { podNameOf } from '../../../schema/base/member-id.ts';
 import type { Finding } from './problem-list.ts';
 
-/** `refused`: the requests that the pod has refused in its current overload. */
+/** The problem of an overloaded pod. `refused` counts the requests that it has refused in its current overload. */
 export function loadProblems(pod: string, refused: number): Finding[] {
   const subject = podNameOf(pod);
   const what = `${subject} has had too little CPU time within the last minute; new requests that it has refused: ${refused}`;

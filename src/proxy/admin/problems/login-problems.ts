@@ -1,10 +1,13 @@
 import type { RegistrarServices } from '../../b2bua/registrar/services.ts';
 import type { Finding } from './problem-list.ts';
 
-/** Failures of so many accounts, from so many addresses, are more than one scanner or one wrong password. */
+/** Failed logins of this many accounts, from this many addresses, cannot be due to one scanner or one wrong password. */
 const WIDESPREAD = { accounts: 3, addresses: 2 };
 
-/** The devices that have lately failed to log in, and the addresses that have guessed. They are notes while others can log in. */
+/**
+ * The devices that have lately failed to log in, and the addresses that have guessed passwords. These are only notes
+ * while other devices can log in.
+ */
 export function loginProblems({ devices, failedLogins, guesses }: RegistrarServices): Finding[] {
   const { recent } = failedLogins;
   const isEverybodyOut =

@@ -40,7 +40,10 @@ export function meshProblems(
   ];
 }
 
-/** A new pod whose roster is not in force yet finds no vote anywhere. The other pods judge the roster that they still use. */
+/**
+ * The problem of a new pod whose roster is not in force yet, so that it has no vote. Its other mesh problems are left
+ * to the other pods, which judge the roster that they still use.
+ */
 function earlyPodProblem({ members, pod, roster, voter }: MeshReport): Finding | undefined {
   const living = members.filter(({ alive }) => alive);
   const isBehind = (member: MemberReport): boolean => member.roster > 0 && member.roster < roster.number;
@@ -62,7 +65,7 @@ function keyProblems(self: string, peers: readonly string[]): Finding[] {
   });
 }
 
-/** Both ends name a path alike, so that the status of the cluster lists it once. */
+/** Names two pods in sorted order. Both ends then name their path alike, and the status of the cluster lists it once. */
 function pairOf(one: string, other: string): string {
   return [one, other].map(podNameOf).sort().join(' and ');
 }
@@ -104,7 +107,10 @@ function downProblem(member: MemberReport, absences: KnownAbsences, hasQuorum: b
   return { kind: 'MemberDown', subject, what: `${subject} is down`, ...(count > 0 && { count }) };
 }
 
-/** An operator gives a proxy its vote back by itself. */
+/**
+ * The pods that run without a vote. Proxies under an operator are left out, since it gives them their votes back by
+ * itself.
+ */
 function voteProblems(report: MeshReport, { managed }: Settings): Finding[] {
   const self = { pod: report.pod, alive: true, voter: report.voter, role: 'proxy' };
   const mayLackVote = (role: string): boolean => (report.lists ? role === 'witness' : !managed);

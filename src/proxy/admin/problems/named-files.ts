@@ -16,7 +16,7 @@ type NamingConfig = Pick<ProxyConfig, 'cdr' | 'listeners' | 'routes' | 'targets'
 
 /** The result of opening the files that a config names. */
 export interface NamedFiles {
-  /** Each at its setting, whose value is `file`. */
+  /** The files that cannot be used. Each problem has the path of the setting, and `file` is that setting's value. */
   readonly unusable: (Problem & { readonly file: string })[];
   /** The pod's own certificates, by their directories. */
   readonly certificates: Map<string, X509Certificate>;
@@ -53,7 +53,9 @@ class FileCheck implements NamedFiles {
   readonly unusable: NamedFiles['unusable'] = [];
   readonly certificates = new Map<string, X509Certificate>();
   readonly #nowMs: number;
-  /** Thousands of routes may name the same file. */
+  /**
+   * The files that have passed the check. Each is opened only once, since thousands of routes may name the same file.
+   */
   readonly #usable = new Set<string>();
 
   constructor(nowMs: number) {

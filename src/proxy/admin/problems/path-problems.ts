@@ -6,7 +6,10 @@ import { inabilityOf } from '../../routing/health/inability.ts';
 import type { FailoverServices } from '../../failover/services.ts';
 import { atLevel, type Finding } from './problem-list.ts';
 
-/** A target has no calls if the last one ended this long ago, in ms. The level must not change with each call. */
+/**
+ * A target counts as idle once its last call is this long ago, in ms. The delay keeps a problem's level from changing
+ * with each call.
+ */
 const IDLE_MS = 300_000;
 
 type Parts = Pick<Core, 'leaving' | 'listeners' | 'mesh' | 'reach' | 'serviceStates'> &
@@ -29,7 +32,10 @@ export function pathProblems(parts: Parts): Finding[] {
   });
 }
 
-/** With two other pods that have the path, one of them may fail. A pod that is being replaced counts as one of them. */
+/**
+ * How severe a broken path is. It is only a warning if two other pods have the path, since one of them may then fail. A
+ * pod that is being replaced counts as one of them.
+ */
 function levelOf(
   { dependency, key }: ReachRow,
   { leaving, mesh, reach, scarceTargets, serviceStates }: Parts,

@@ -12,7 +12,7 @@ import {
 import type { Runtime } from '../../base/runtime.ts';
 
 const LOOK_MS = 2_000;
-/** Of one kind, a list has at most so many entries. */
+/** The most entries of one kind that the list shows. */
 const MAX_OF_KIND = 10;
 const MAX_WHAT = 500;
 
@@ -22,13 +22,13 @@ export interface Finding {
   /** Tells problems of one kind apart. */
   readonly subject?: string;
   readonly what: string;
-  /** The number of calls that it is about. */
+  /** The number of calls that the finding is about. */
   readonly count?: number;
-  /** What it costs and what to do, where that is known better than for the whole kind. */
+  /** What the problem costs and what to do, where that is known better than for the whole kind. */
   readonly advice?: Partial<Pick<KindOfProblem, 'action' | 'cost'>>;
-  /** Replaces the delay of its kind. */
+  /** How long the finding must last before it is listed, in ms, instead of the delay of its kind. */
   readonly afterMs?: number;
-  /** Replaces the severity of its kind, where the harm is known to be another. */
+  /** Replaces the severity of its kind, where the harm is known to be greater or smaller. */
   readonly severity?: Severity;
   /** Nothing needs doing, for example because strangers cause it. It fails no check or condition. */
   readonly isNote?: boolean;

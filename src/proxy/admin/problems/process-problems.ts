@@ -31,7 +31,7 @@ export function descriptorProblems(
   };
 }
 
-/** A pod whose log lines and CDRs nobody takes. Its log cannot say so. */
+/** The problem of a pod whose standard output takes no log lines and CDRs. Its log cannot report that. */
 export function outputProblems(
   pod: string,
   { lost, trouble }: Pick<LineOutput, 'lost' | 'trouble'>,

@@ -8,12 +8,18 @@ import { callsIn, hasPaused, hasStopped, isWorking, type PodCount } from './domi
 import { exampleCommand } from './example-command.ts';
 import { atLevel, type Finding } from './problem-list.ts';
 
-/** A rule is named if it refuses so many calls, and this share of the peer's other calls. Strangers are weighed against the calls of all peers. */
+/**
+ * A rule is reported if it refuses at least this many calls, and this share of the peer's other calls. Strangers are
+ * weighed against the calls of all peers.
+ */
 const REFUSED = { calls: 10, share: 0.1 };
 /** Refusals are no longer named this long after the last one, in ms. */
 const LISTED_MS = 120_000;
 
-/** The config asks for these refusals, one subscriber causes them, or another problem names their cause. */
+/**
+ * Refusals that are not reported: the config asks for them, one subscriber causes them, or another problem names their
+ * cause.
+ */
 const EXPECTED: readonly string[] = [
   'route_reject',
   'route_redirect',

@@ -7,7 +7,7 @@ import type { Targets } from '../../routing/targets/targets.ts';
 import type { TargetTls } from '../../transport/target-tls.ts';
 import type { Finding } from './problem-list.ts';
 
-/** No setting of the target repairs these causes. */
+/** The TLS failures that no setting of the target can repair. */
 const CERTIFICATE_DATES = /^its certificate (?:has expired|is not yet valid)/;
 const RENEW =
   "Have the operator of that server renew its certificate. If its dates are right, correct the clock of the pod's machine.";
@@ -64,13 +64,13 @@ function tlsProblems(failures: readonly TlsFailure[], servers: readonly TargetRe
   }));
 }
 
-/** The relays that answer, in that target of a relay which has the fewest. */
+/** How many relays still answer in the target of this relay. If it is in several targets, the lowest number counts. */
 function sparesOf(relay: string, relays: readonly RelayReport[]): number {
   const targets = relays.filter(({ address }) => address === relay).map(({ target }) => target);
   return Math.min(...targets.map((name) => relays.filter(({ target, up }) => up && target === name).length));
 }
 
-/** A server that drains is meant to go down. */
+/** The problems of one target's servers. A single server that drains is no problem, since it is meant to go down. */
 function serverProblems([target, servers]: [string, TargetReport[]]): Finding[] {
   const isDown = ({ health, state }: TargetReport): boolean => health === 'down' || state === 'lost';
   const whyOf = ({ why }: TargetReport): string => why || 'no answer';

@@ -1,8 +1,11 @@
 import type { Traffic } from './event-buffer.ts';
 
-/** A power of two. */
+/** The size of the hash table; a power of two. */
 const SLOTS = 16_384;
-/** Further entries of a call count as other requests, so that one endpoint cannot displace all calls. */
+/**
+ * How many entries of one Call-ID count as `calls`. Further ones count as `requests`, so that one endpoint cannot
+ * displace all calls.
+ */
 const MAX_CALL_ENTRIES = 250;
 
 /** The Call-IDs that a pod has lately accepted, by their hashes. A newer one may take the place of an older one. */
@@ -11,7 +14,7 @@ export class AcceptedIds {
   /** How many more entries count as those of a call. */
   readonly #credits = new Uint8Array(SLOTS);
 
-  /** Does nothing if the Call-ID is known already. */
+  /** Notes the hash of an accepted Call-ID. Does nothing if it is known already. */
   add(key: number, traffic: 'calls' | 'requests'): void {
     const slot = key % SLOTS;
     if (this.#keys[slot] === key) return;

@@ -37,7 +37,7 @@ const MAX_ENTRIES: Readonly<Record<Traffic, number>> = {
   refused: 30,
   noise: 12,
 };
-/** And how many bytes, of all kinds together. */
+/** How many bytes a Call-ID gets into a report, of all kinds of traffic together. */
 const MAX_CALL_BYTES = 262_144;
 
 export interface CallEventsParts {
@@ -56,7 +56,7 @@ export class CallEvents {
   readonly #parts: CallEventsParts;
   readonly #fetch: TraceFetch;
   readonly #reader: ReaderView | undefined;
-  /** The time of the query by the steady clock, and what turns that into one of the system clock. */
+  /** The time of the query by the steady clock, and the offset from that clock to the system clock. */
   readonly #time: { nowMs: number; offsetMs: number };
   readonly #found: TraceEventsReport['events'] = [];
   readonly #bytes = new Map<number, number>();
@@ -69,9 +69,9 @@ export class CallEvents {
     this.#time = { nowMs: parts.runtime.wallMs(), offsetMs: parts.runtime.clock.offsetMs() };
   }
 
-  /** Works in short steps. */
+  /** Builds the report. It yields after each short step, so that the pod can handle messages in between. */
   *run(): Generator<undefined, TraceEventsReport> {
-    // The table comes first: a call that ends meanwhile must not be missing in both.
+    // The call table is read before the buffer, so that a call which ends meanwhile is not missing from both.
     const live: TracedDecision[] = [];
     for (const call of this.#parts.calls.values()) {
       if (this.#isWanted(call)) {

@@ -27,9 +27,9 @@ export interface CallSearchParts {
 export class CallSearch {
   readonly #parts: CallSearchParts;
   readonly #search: TraceSearch;
-  /** What turns a time of the steady clock into one of the system clock. */
+  /** The offset from the steady clock to the system clock, in ms. */
   readonly #offsetMs: number;
-  /** Keys with a response of the wanted status. */
+  /** The keys (hashes of Call-IDs) that have a response of the wanted status. */
   readonly #withStatus = new Set<number>();
   /** When each key has last matched. */
   #found = new Map<number, number>();
@@ -99,7 +99,10 @@ export class CallSearch {
     return facts !== undefined && method === 'INVITE' && selector.selects(facts);
   }
 
-  /** A call that is up counts as answered with 200, even if that response is gone. */
+  /**
+   * Matches a call of the call table. One that is up counts as answered with 200, even if that response has left the
+   * buffer.
+   */
   #visitCall(record: DialogRecord): void {
     const { answeredMs, createdMs, legs, subscription } = record;
     if (subscription || createdMs + this.#offsetMs < this.#sinceMs || !this.#selectsCall(factsOf(record)))

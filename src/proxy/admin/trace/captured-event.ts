@@ -2,7 +2,7 @@ import type { TracedDecision, TracedMessage } from '../../../schema/reports/trac
 import type { Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 
-/** Whether a message has come or gone. */
+/** Whether a message was received or sent. */
 export type Direction = TracedMessage['direction'];
 
 interface Correlated {
@@ -17,7 +17,7 @@ export type CapturedDecision = Readonly<Pick<TracedDecision, 'atMs' | 'code' | '
 /** What the listener of `CapturedEvents` gets. */
 export type CapturedEvent = CapturedMessage | CapturedDecision;
 
-/** Both ends of a flow. That of the pod is its advertised address, since a socket may be bound to all addresses. */
+/** Both ends of a flow. The pod's end is its advertised address, since a socket may be bound to all addresses. */
 export function endsOf(
   { address, listener, port, target = '', transport }: Flow,
   listeners: Listeners,

@@ -14,7 +14,7 @@ import type { RecentEvents } from './recent-events.ts';
 
 /** Number of masked Call-IDs that are remembered beyond the call table, for the last messages of their calls. */
 const MAX_MASKS = 1_024;
-/** A longer Call-ID is not remembered there. */
+/** The longest Call-ID that is remembered beyond the call table. */
 const MAX_MASKED_LENGTH = 256;
 
 export interface CapturedEventsParts {
@@ -26,12 +26,12 @@ export interface CapturedEventsParts {
 
 /** Gives every message and decision of the pod to the buffer of recent events, and to whoever listens. */
 export class CapturedEvents implements MessageTap, DecisionTap {
-  /** `capture.maskInput` */
+  /** The setting `capture.maskInput`. */
   masksInput = false;
-  /** Sees all events. An error of it is counted, and affects no call. */
+  /** Called for every event. If it throws, the error is counted, and affects no call. */
   listener: ((event: CapturedEvent) => void) | undefined;
   readonly #parts: CapturedEventsParts;
-  /** The caller's Call-ID, by the one that hides it. */
+  /** The caller's Call-ID, by the masked Call-ID that replaces it on the callee's leg. */
   readonly #masks = new BoundedMap<string, string>({ count: MAX_MASKS });
 
   constructor(parts: CapturedEventsParts) {

@@ -13,14 +13,17 @@ import type { Flow } from '../../transport/flow.ts';
 import type { Direction } from './captured-event.ts';
 import { MAX_TEXT_BYTES, type Entry } from './event-block.ts';
 
-/** How the head of a decision begins; its code follows. That of a message is its direction and flow. */
+/** The prefix of a decision's head; its code follows. The head of a message is its direction and flow instead. */
 export const DECISION_HEAD = 'decision ';
 /** The head of a decision that is stored as JSON, with its outline. */
 export const OUTLINE_HEAD = `${DECISION_HEAD}outline`;
 
 /** A decision as it is stored. */
 export interface StoredDecision extends Omit<TracedDecision, 'atMs' | 'kind'> {
-  /** What selects the call, even if its first messages are gone. It comes with the outline. */
+  /**
+   * The facts by which a search selects the call, even if its first messages are gone. Only entries with an outline
+   * have them.
+   */
   readonly facts?: CallFacts;
 }
 
@@ -46,7 +49,10 @@ export function decisionText(decision: StoredDecision): string {
   return JSON.stringify({ code: decision.code, text: decision.text.slice(0, 1_000), callIds: [] });
 }
 
-/** Any other decision has a line for the Call-ID of each leg, and then its text. */
+/**
+ * Parses the entry of a decision. With an outline it is JSON. Otherwise it has a line for the Call-ID of each leg, and
+ * then its text.
+ */
 export function readDecision({ head, text }: Entry): StoredDecision {
   if (head === OUTLINE_HEAD) return JSON.parse(text) as StoredDecision;
   const [callId = '', otherId = callId, ...lines] = text.split('\n');

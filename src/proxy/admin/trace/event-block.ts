@@ -4,17 +4,20 @@ export const BLOCK_BYTES = 65_536;
 const MAX_HEAD_BYTES = 512;
 export const MAX_TEXT_BYTES = 60_000;
 
-/** The fields that follow the head and the text of each entry, by their offsets. So entries can be read from the newest to the oldest. */
+/**
+ * The offsets of the fields in the trailer, which follows the head and the text of each entry. Trailers let entries be
+ * read from the newest to the oldest.
+ */
 const AT = { number: 0, atMs: 8, key: 16, otherKey: 20, headBytes: 24, textBytes: 26 } as const;
 const TRAILER_BYTES = 28;
 
 /** A message or decision as it is stored. */
 export interface Entry {
-  /** Counts the entries of the pod. */
+  /** The serial number of the entry at this pod. */
   readonly number: number;
   /** By the steady clock. */
   readonly atMs: number;
-  /** Hashes of the Call-IDs that it belongs to. They are equal if there is only one. */
+  /** Hashes of the Call-IDs that the entry belongs to. They are equal if there is only one. */
   readonly key: number;
   readonly otherKey: number;
   /** What the entry is, in a few words. Both strings are latin1. */
@@ -33,7 +36,7 @@ export class EventBlock {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  /** False if there is no room. An empty block has room for any entry. */
+  /** Appends an entry; false if there is no room. An empty block has room for any entry. */
   add({ atMs, head, key, number, otherKey, text }: Entry): boolean {
     const headBytes = Math.min(head.length, MAX_HEAD_BYTES);
     const textBytes = Math.min(text.length, MAX_TEXT_BYTES);
@@ -57,7 +60,10 @@ export class EventBlock {
     return this.#view.getFloat64(this.#used - TRAILER_BYTES + AT.atMs);
   }
 
-  /** An empty block in the memory of this one, which has no entries from now on, not even for a reader that has begun. */
+  /**
+   * Returns an empty block that reuses this block's memory. This block has no entries from then on, even for a reader
+   * that has already begun.
+   */
   reuse(): EventBlock {
     this.#used = 0;
     return new EventBlock(this.#bytes);

@@ -4,13 +4,13 @@ import { BLOCK_BYTES, EventBlock, type Entry } from './event-block.ts';
 const SIXTEENTHS = {
   /** Calls that a pod has accepted. */
   calls: 8,
-  /** Those of them that have failed, when their time there is over. */
+  /** Failed calls. Their entries move here when they would be overwritten among `calls`. */
   failed: 3,
-  /** Other requests that it has accepted or made, such as registrations. */
+  /** Other requests that the pod has accepted or made, such as registrations. */
   requests: 2,
-  /** Requests that it has refused, and what belongs to nothing. */
+  /** Requests that the pod has refused, and messages that belong to no known request. */
   refused: 2,
-  /** OPTIONS, and what it has dropped. */
+  /** OPTIONS, and messages that the pod has dropped. */
   noise: 1,
 } as const;
 
@@ -18,9 +18,9 @@ const SIXTEENTHS = {
 export type Traffic = keyof typeof SIXTEENTHS;
 export const ALL_TRAFFIC = Object.keys(SIXTEENTHS) as readonly Traffic[];
 
-/** For so long after the end of a call, its last messages may be repeated (64*T1), in ms. */
+/** For this long after the end of a call, its last messages may be retransmitted (64*T1), in ms. */
 const AFTERMATH_MS = 32_000;
-/** Bounds the work for one entry, in blocks. */
+/** The most blocks that are searched for failed calls to make room for one entry. */
 const MAX_KEPT_IN_A_ROW = 8;
 
 /**
@@ -62,7 +62,7 @@ export class EventBuffer {
     this.#failedMs.set(key, atMs);
   }
 
-  /** The buffer must have a size. */
+  /** Stores an entry. `resize` must have given the buffer a size. */
   add(traffic: Traffic, entry: Entry): void {
     const blocks = this.#blocks[traffic];
     if (blocks.at(-1)?.add(entry) === true) return;
@@ -71,7 +71,10 @@ export class EventBuffer {
     blocks.push(block);
   }
 
-  /** The entries of failed calls may need the block that they were in. Then the next one is taken, but only a few in a row. */
+  /**
+   * Returns an empty block, by reusing the oldest one if the buffer is full. Entries of failed calls in it are kept,
+   * and may need that very block. Then the next oldest is taken, but only a few in a row.
+   */
   #freeBlock(): EventBlock {
     const { calls, failed } = this.#blocks;
     for (let taken = 1; this.#usedBlocks() >= this.#maxBlocks; taken++) {

@@ -13,10 +13,10 @@ import type { CapturedEvents } from './captured-events.ts';
 import { PAYLOAD, type HepContent } from './hep/hep-encoder.ts';
 import { HepSender } from './hep/hep-sender.ts';
 
-/** Probes would outnumber the calls of most clusters. */
+/** The methods that are not exported by default. OPTIONS probes would outnumber the calls of most clusters. */
 const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
 
-/** Collectors drop a log without a correlation id. */
+/** The correlation id of what has no Call-ID. Collectors drop a log without one. */
 const NO_CALL_ID = 'unknown';
 
 export interface HepExportParts {
@@ -45,7 +45,7 @@ export class HepExport {
     else this.#runtime.log.info('HEP turned off');
   }
 
-  /** Resolves when the last packets have left, or have had their time. */
+  /** Stops the export. Resolves when the last packets have been sent, or the wait for them has timed out. */
   async stop(): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
@@ -53,7 +53,10 @@ export class HepExport {
     await running?.sender.close();
   }
 
-  /** Takes a CDR as its line of JSON. It becomes a log, because Homer takes the type for CDRs for a report of media quality. */
+  /**
+   * Sends a CDR, given as its line of JSON. It goes as a log, because Homer reads the HEP type for CDRs as a report of
+   * media quality.
+   */
   sendCdr(line: string): void {
     if (!this.#running) return;
     const payload = Buffer.from(line).toString('latin1');

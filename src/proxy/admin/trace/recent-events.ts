@@ -26,11 +26,14 @@ interface Message {
   readonly text: string;
   readonly flow: Flow;
   readonly atMs: number;
-  /** Undefined if the text has to be searched for it. */
+  /** Undefined if the Call-ID still has to be searched for in the text. */
   callId: string | undefined;
 }
 
-/** Copies messages and decisions into the buffer, each to its kind of traffic. A message is searched only if neither the parser nor the event before it tells its Call-ID. */
+/**
+ * Copies messages and decisions into the buffer, each to its kind of traffic. A message is searched for its Call-ID
+ * only if neither the parser nor the previous event supplies it.
+ */
 export class RecentEvents implements MessageTap, DecisionTap {
   readonly buffer = new EventBuffer();
   readonly #calls: Calls;
@@ -120,7 +123,10 @@ export class RecentEvents implements MessageTap, DecisionTap {
       });
   }
 
-  /** The messages tell all of a call that an endpoint has ended, if this pod has them from the first on. */
+  /**
+   * Whether a decision is stored with an outline of its call. An ended call needs none if an endpoint has hung up and
+   * this pod has all its messages, since these tell everything.
+   */
   #needsOutline({ createdMs, formerPods, hangUp }: DialogRecord, code: DecisionCode): boolean {
     if (code !== 'ended') return code === 'takeover';
     return !hangUp || formerPods.length > 0 || createdMs <= this.buffer.callsLostMs;

@@ -5,7 +5,7 @@ import { TraceReports } from './trace-reports.ts';
 
 /** Size of the buffer without `capture.recent`. */
 const DEFAULT_BYTES = 16 * 1024 * 1024;
-/** Without that setting, the buffer takes at most this part of its share. */
+/** Without `capture.recent`, the buffer takes at most this fraction of its share of memory. */
 const DEFAULT_PART = 1 / 4;
 
 /** The messages and decisions of this pod, for traces. */

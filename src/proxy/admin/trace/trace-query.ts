@@ -2,7 +2,7 @@ import { MAX_TRACE_KEYS } from '../../../schema/reports/trace-report.ts';
 import { CallSelector, SELECTOR_KEYS } from '../../base/call-selector.ts';
 import { readListQuery, type ListQuery } from '../../base/list-query.ts';
 
-/** Bounds the matches that a search keeps in order. */
+/** The highest `limit` of a search, which has to keep that many matches in order. */
 const MAX_MATCHES = 1_000;
 const KEYS: readonly string[] = [...SELECTOR_KEYS, 'minAge', 'since', 'until', 'status', 'method'];
 const TIME = /^\d{1,15}$/;
@@ -27,7 +27,7 @@ export interface TraceSearch {
 export interface TraceFetch {
   readonly keys: ReadonlySet<number>;
   readonly showsSecrets: boolean;
-  /** Whether the client may end calls, and so see all that this takes. */
+  /** Whether the client may end calls, and so may see the tokens, tags and branches that allow it. */
   readonly isAdmin: boolean;
 }
 

@@ -72,7 +72,10 @@ export class TraceReports {
     }
   }
 
-  /** A timer between the slices would make the search of a large buffer take longer than its client waits. */
+  /**
+   * Runs the steps in time slices. It yields by `setImmediate`, since timers would make the search of a large buffer
+   * take longer than its client waits.
+   */
   async #inSlices<T>(steps: Generator<undefined, T>): Promise<T> {
     const { monotonicMs } = this.#parts.runtime;
     this.#parts.recent.flush();

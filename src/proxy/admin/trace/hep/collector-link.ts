@@ -71,7 +71,7 @@ export class CollectorLink {
     this.#timer = this.#runtime.wheel.set(CHECK_MS, () => void this.#check());
   }
 
-  /** While DNS fails, the last address stays in use. */
+  /** Reconnects if DNS no longer lists the address in use. While DNS fails, that address stays in use. */
   async #check(): Promise<void> {
     const current = this.#current;
     this.#backOff.reset();

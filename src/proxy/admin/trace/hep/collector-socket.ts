@@ -41,7 +41,7 @@ export function openSocket(settings: HepSettings, address: string, events: Socke
   return streamSocket(connectTls({ socket: tcp, ca, ...name }), 'secureConnect', events);
 }
 
-/** The socket is connected, so that the kernel reports when nobody listens at the port. */
+/** Opens a UDP socket. It is connected, so that the kernel reports when nobody listens at the port. */
 function datagramSocket(address: string, port: number, events: SocketEvents): CollectorSocket {
   const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4').unref();
   let isConnected = false;

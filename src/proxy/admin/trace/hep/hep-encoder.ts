@@ -2,7 +2,7 @@ import { addressPair } from '../../../../common/address-bytes.ts';
 import { fnv1a } from '../../../../common/fnv.ts';
 import type { PeerAddress } from '../../../../dialog/record.ts';
 
-/** The kinds of payload. Collectors know 100, although the specification does not list it. */
+/** The kinds of payload. Collectors know kind 100 (log), although the specification does not list it. */
 export const PAYLOAD = { sip: 1, log: 100 } as const;
 
 /** The types of chunks in HEP version 3. */
@@ -27,11 +27,11 @@ const CHUNK = {
 const FAMILY = { IPv4: 2, IPv6: 10 } as const;
 const PROTOCOL = { TCP: 6, UDP: 17 } as const;
 const MAGIC = 0x48_45_50_33;
-/** Of a packet, and of each chunk. Lengths include it. */
+/** The size of the header of a packet, and of each chunk. The length fields include it. */
 const HEADER_BYTES = 6;
 /** What fits into a datagram. The end of a longer payload is cut off. */
 const MAX_PACKET_BYTES = 65_507;
-/** All chunks of fixed size, with IPv6, and the headers of the others. */
+/** The total size of all fixed-size chunks, with IPv6 addresses, plus the headers of the other chunks. */
 const MAX_FIXED_BYTES = 141;
 const MAX_CORRELATION_BYTES = 1024;
 

@@ -9,7 +9,7 @@ import { HepEncoder, type HepContent } from './hep-encoder.ts';
 
 /** Memory of a waiting packet besides its payload. */
 const ENTRY_BYTES = 300;
-/** What is sent in one turn of the event loop, before SIP messages have theirs again. */
+/** The most bytes that are sent in one turn of the event loop, before SIP messages are handled again. */
 const BATCH_BYTES = 256 * 1024;
 /** How long a pod that stops waits for the collector to take the last packets. */
 const LAST_WAIT_MS = 500;
@@ -55,7 +55,7 @@ export class HepSender {
     this.#schedule();
   }
 
-  /** Gives the packets that wait a moment to leave, and closes the socket. */
+  /** Waits briefly for the queued packets to be sent, and closes the socket. */
   async close(): Promise<void> {
     for (let waitedMs = 0; waitedMs < LAST_WAIT_MS && !this.#isIdle; waitedMs += POLL_MS)
       await sleep(POLL_MS);
@@ -73,7 +73,7 @@ export class HepSender {
     setImmediate(this.#sendBatch);
   }
 
-  /** The socket reports when it is ready for the next batch. */
+  /** Sends one batch from the queue. The socket reports when it is ready for the next. */
   readonly #sendBatch = (): void => {
     this.#isScheduled = false;
     const socket = this.#link.ready;
