@@ -76,8 +76,8 @@ export class ListedShards {
 }
 
 /**
- * A config that was read again, with the shards and sites that the running config has from the sites' lists. Such a
- * config is that of a fixed voter, for example.
+ * Adds to a reloaded config the shards and sites that the running config has learned from the sites' lists, if it
+ * follows them as a fixed voter does.
  */
 export function withListedShards(
   read: ProxyConfig,

@@ -10,7 +10,7 @@ import { spread } from '../handover/spread.ts';
 
 /** The most shards that a pod copies to other sites at once. A pod that shuts down has no such limit. */
 const MAX_IN_FLIGHT = 32;
-/** A return is spread over this many rounds: in each, a pod returns at most this fraction of a site's shards. */
+/** Paces the return of shards: in each round, a pod returns at most 1/`RETURN_ROUNDS` of a site's shards. */
 const RETURN_ROUNDS = 12;
 const RETURN_HOME = 'ReturnHome';
 const PLANNER = Symbol('sites');
