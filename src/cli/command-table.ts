@@ -11,7 +11,7 @@ const CALLS = 'Calls of a cluster';
 const OFFLINE = 'Without a cluster';
 const LOCAL = 'On this machine';
 
-/** Which cluster, as kubectl has it. */
+/** The options that select a Kubernetes cluster, as in kubectl. */
 const CLUSTER_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   namespace: {
     short: 'n',
@@ -33,14 +33,14 @@ const CONFIG_OPTION: OptionSpec = {
   help: 'take pods and token from the config of a proxy; without a kubeconfig, /etc/rehome/config.yaml',
 };
 
-/** Which cluster, with or without Kubernetes. */
+/** The options that select a cluster, with or without Kubernetes. */
 const CHANGE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   url: URL_OPTION,
   config: CONFIG_OPTION,
   ...CLUSTER_OPTIONS,
 };
 
-/** Which pods are asked. */
+/** The options that select the pods to ask. */
 const SOURCE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...CHANGE_OPTIONS,
   'all-namespaces': { short: 'A', help: 'pods of all namespaces' },

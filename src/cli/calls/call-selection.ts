@@ -2,7 +2,7 @@ import { UsageError } from '../../runtime/usage-error.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { OptionSpec } from '../command-spec.ts';
 
-/** Which calls. */
+/** The options that select calls. */
 export const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   shard: { value: 'SHARD', help: 'only calls of this shard' },
   from: { value: 'TEXT', help: 'only calls with this number or address in From or asserted identity' },
@@ -19,7 +19,7 @@ export const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
 /** The filters that take any part of an address. */
 export const PARTY_FILTERS: readonly string[] = ['from', 'to', 'party'];
 
-/** Which calls a command acts on. */
+/** The options that select the calls on which a command acts. */
 export const ACTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...SELECTION_OPTIONS,
   exact: { help: 'only calls whose whole number, user or USER@HOST is the TEXT of --from, --to and --party' },

@@ -20,7 +20,7 @@ export function endedCallsCsv(reports: readonly CdrsReport[]): string {
   return csv(['caller', 'callee', ...Object.keys(cdrSchema.json.properties ?? {})], rows);
 }
 
-/** CDRs of earlier releases lack such fields. */
+/** A field as JSON; '' if it is empty, or missing as in CDRs of earlier releases. */
 function jsonOf(value: object | undefined): string {
   return Object.keys(value ?? {}).length === 0 ? '' : JSON.stringify(value);
 }
@@ -41,7 +41,7 @@ export function liveCallsCsv(reports: readonly DialogsReport[]): string {
   return csv(header.split(','), rows);
 }
 
-/** RFC 4180 */
+/** Writes rows as CSV (RFC 4180). */
 function csv(header: readonly string[], rows: readonly Record<string, Value>[]): string {
   const lines = [header, ...rows.map((row) => header.map((name) => cellOf(row[name])))];
   return BYTE_ORDER_MARK + lines.map((cells) => `${cells.join(',')}\r\n`).join('');
@@ -50,8 +50,9 @@ function csv(header: readonly string[], rows: readonly Record<string, Value>[]):
 type Value = string | number | boolean | readonly string[] | undefined;
 
 /**
- * An apostrophe keeps text from being run as a formula, or read as a number, which would lose its plus, zeros and last digits.
- * In much of Europe, spreadsheets also begin a cell after a semicolon, whatever the quotes.
+ * One cell of the CSV. A leading apostrophe keeps text from being run as a formula, or read as a number, which would
+ * lose its plus, zeros and last digits. It is also put after a semicolon, where spreadsheets in much of Europe begin a
+ * new cell, whatever the quotes.
  */
 function cellOf(value: Value = ''): string {
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);

@@ -37,7 +37,10 @@ export function runCalls(line: CommandLine, context: ConsoleContext): Promise<nu
   return isEnded ? show(line, context, query, ENDED) : show(line, context, query, LIVE);
 }
 
-/** A file has no line that says what is left out, so it gets as many calls as pods list, and a warning beyond that. */
+/**
+ * Asks the pods and prints their calls. A CSV file has no line that says what is left out, so it gets as many calls as
+ * pods can list, and a warning if there are more.
+ */
 function show<Report extends PodList>(
   line: CommandLine,
   context: ConsoleContext,

@@ -7,7 +7,7 @@ import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from '../output/list-text.ts';
 import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from '../output/table.ts';
 
-/** The fields that earlier releases lack may be missing. */
+/** The columns of the table. They must cope with CDRs of earlier releases, which lack some fields. */
 const COLUMNS: Columns<Cdr> = {
   BEGAN: ({ start }) => localTimeText(new Date(start), new Date()),
   TALK: talkOf,
@@ -42,7 +42,7 @@ function triedIn({ attempts = [] }: Partial<Cdr>): string {
   return attempts.length < 2 ? '' : attempts.map(({ status, target }) => `${target} ${status}`).join(', ');
 }
 
-/** The last revision of each CDR, by its start. Two pods may have written the CDR of one call. */
+/** The last revision of each CDR, sorted by start. Two pods may have written the CDR of one call. */
 export function newestCdrs(reports: readonly CdrsReport[]): Cdr[] {
   const all = sortedBy(
     reports.flatMap(({ cdrs }) => cdrs),
@@ -76,7 +76,7 @@ export function endedCallsText(reports: readonly CdrsReport[]): string {
   return withNotes(tableOf(calls, columnsFor(calls), TERMINAL_COLUMNS), notes) + countsText(reports);
 }
 
-/** The same with addresses and media. */
+/** A table of ended calls, with lines for addresses and media under each. */
 export function wideEndedCallsText(reports: readonly CdrsReport[]): string {
   const calls = newestCdrs(reports);
   return withNotes(tableOf(calls, columnsFor(calls)), calls.map(detailsOf)) + countsText(reports);

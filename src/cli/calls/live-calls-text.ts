@@ -5,7 +5,7 @@ import type { DialogReport, DialogsReport, LegReport } from '../../schema/report
 import { countText, durationText } from '../output/list-text.ts';
 import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from '../output/table.ts';
 
-/** A leg of a call on a pod. What is common to both legs stands in the row of the first, which alone has `call`. */
+/** The row of one leg. What is common to both legs is shown in the row of the first leg, which alone has `call`. */
 interface Row extends LegReport {
   readonly call: (DialogReport & { pod: string }) | undefined;
   media: string | undefined;

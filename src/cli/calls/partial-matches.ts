@@ -6,9 +6,9 @@ import { PARTY_FILTERS } from './call-selection.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { plural } from '../output/list-text.ts';
 
-/** Tells the calls that --from, --to and --party name exactly from those in which they only occur. */
+/** Separates the calls that --from, --to and --party match exactly from the calls that merely contain the given text. */
 export class PartialMatches {
-  /** The pods of earlier releases, which cannot tell that. */
+  /** The pods of earlier releases, which do not report partial matches. */
   readonly outdatedPods: readonly string[];
   readonly #filters: readonly (readonly [name: string, text: string])[];
   readonly #ids: ReadonlySet<string>;
@@ -21,7 +21,7 @@ export class PartialMatches {
     this.#ids = new Set(asked.flatMap(({ dialogs, partial }) => partial ?? this.#judged(dialogs)));
   }
 
-  /** The other filters compare whole values. */
+  /** Whether the query has one of these three filters. All other filters compare whole values. */
   get isPossible(): boolean {
     return this.#filters.length > 0;
   }
@@ -30,7 +30,7 @@ export class PartialMatches {
     return this.#ids.has(id);
   }
 
-  /** Lines that show those of these calls that match only in part; '' if there are none. */
+  /** Lines that list the calls in `reports` that match only in part; '' if there are none. */
   textFor(reports: readonly DialogsReport[]): string {
     const calls = reports.flatMap(({ dialogs }) => dialogs).filter((dialog) => this.has(dialog));
     if (calls.length === 0) return '';
@@ -40,7 +40,7 @@ export class PartialMatches {
     return [heading, ...lines].map((line) => `${printable(line)}\n`).join('');
   }
 
-  /** The ids by what the list itself shows: From and To. */
+  /** The ids of the partial matches at a pod that does not report them, judged by the From and To in its list. */
   #judged(dialogs: readonly DialogReport[]): string[] {
     const patterns = this.#filters.map(([name, text]) => ({
       name,
@@ -56,7 +56,7 @@ export class PartialMatches {
   }
 }
 
-/** Shows partial matches, and resolves to the answer. Throws UsageError without a terminal. */
+/** Shows the partial matches, and resolves to whether the user confirms. Throws UsageError without a terminal. */
 export function confirmPartial(
   text: string,
   question: string,

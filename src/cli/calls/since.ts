@@ -20,7 +20,7 @@ function ago(text: string, nowMs: number): number | undefined {
   return parts.reduce((ms, [, count, unit = '']) => ms - Number(count) * (UNITS_MS[unit] ?? 0), nowMs);
 }
 
-/** Yesterday's, if today's is still to come. */
+/** The latest time with this time of day: today's, or yesterday's if today's is still to come. */
 function lastTimeOfDay(text: string, nowMs: number): number | undefined {
   const [, hours, minutes, seconds = '0'] = TIME_OF_DAY.exec(text) ?? [];
   if (hours === undefined) return undefined;

@@ -4,9 +4,9 @@ import type { ReadConfig } from '../../proxy/admin/control/config-reload.ts';
 import { problemLines, readProxyConfig } from './proxy-config-file.ts';
 import type { Reread } from './reread-config.ts';
 
-/** More would fill the log and the status, and `--check` lists them. */
+/** The most problems that are reported. More would fill the log and the status, and `--check` lists them all. */
 const MAX_PROBLEMS = 10;
-/** A pod takes all of them in one step, during which it answers nothing. */
+/** The most addresses of targets in a reload. A pod applies them all in one step, during which it answers nothing. */
 const MAX_ADDRESSES = 30_000;
 
 function read({ file, ...room }: Reread): ReadConfig {

@@ -9,7 +9,7 @@ import { accountWarnings, type ListenerAccounts } from './account-warnings.ts';
 
 const EXAMPLE_KEY = 'an-example-that-everyone-knows';
 
-/** What a pod starts with, but should not run with on this machine; one line each. */
+/** Warnings about settings with which a pod starts, but should not run on this machine; one line each. */
 export function setupWarnings({ dataDir, http, mesh, tokens }: ProxyConfig): string[] {
   const secrets = [...mesh.keys, ...(tokens.keys ?? [])].map(({ secret }) => secret);
   const warnings: string[] = [];
@@ -25,7 +25,10 @@ export function setupWarnings({ dataDir, http, mesh, tokens }: ProxyConfig): str
   return warnings;
 }
 
-/** A pod makes the folders that are missing. Only an attempt tells, because root has all permissions even where nobody can write. */
+/**
+ * Why a folder cannot be written; undefined if it can. A missing folder is judged by its parent, since a pod creates
+ * it. Only an attempt tells, because root has all permissions even where nobody can write.
+ */
 function whyUnwritable(folder: string): string | undefined {
   if (!existsSync(folder)) return whyUnwritable(dirname(folder));
   try {

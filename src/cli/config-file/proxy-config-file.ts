@@ -25,7 +25,10 @@ export interface ConfigRoom {
 
 const KEY_SECTIONS = ['mesh', 'tokens', 'control'] as const;
 
-/** The heap has half of the memory, and the program needs a part of it. */
+/**
+ * The share of the memory that routes and targets may take. The heap has half of the memory, and the program needs a
+ * part of that.
+ */
 const MAX_ROUTING_PERCENT = 35;
 const WHOLE_PROCESS: ConfigRoom = {
   memoryBytes: PROCESS_MEMORY.limitBytes,
@@ -33,8 +36,8 @@ const WHOLE_PROCESS: ConfigRoom = {
 };
 
 /**
- * Reads the config of a proxy with the keys of its key files; the problems of all these files at once. The file `environment` beside it
- * has the variables that `environment` lacks.
+ * Reads the config of a proxy with the keys of its key files, or returns the problems of all these files at once.
+ * Variables that the argument `environment` lacks come from the file named "environment" beside the config.
  */
 export function readProxyConfig(
   file: string,
@@ -70,7 +73,7 @@ function readDocument(written: unknown, environment: Environment, file: string):
     };
     return { ok: true, value: { ...config, ...sections } };
   }
-  // Further problems of a string with an unknown variable follow from that one.
+  // A string with an unknown variable gets only that problem, since its others follow from it.
   const unknownPaths = new Set(unknown.map(({ path }) => path));
   const elsewhere = others.filter(({ path }) => !unknownPaths.has(path));
   return { ok: false, problems: [...unknown, ...elsewhere] };
@@ -105,7 +108,7 @@ export function problemLines(file: string, problems: readonly Problem[]): string
   );
 }
 
-/** The same as a report. */
+/** The problems of a config file as a report, under a heading with their number. */
 export function problemsText(file: string, problems: readonly Problem[]): string {
   const lines = problemLines(file, problems).map((line) => `  ${line}`);
   return `${file}: ${plural(problems.length, 'problem')}\n${lines.join('\n')}\n`;
@@ -147,13 +150,13 @@ function manifestProblem(documents: readonly YamlDocument[]): Problem | undefine
   return { path: '', code: 'CONFIG_TYPE', message, line: found.line };
 }
 
-/** Reads a file again for its lines; a pipe can be read only once. */
+/** Reads a file again to get its line numbers; undefined for a pipe, which can be read only once. */
 function documentOf(file: string): YamlDocument | undefined {
   try {
     const loaded = statSync(file).isFile() ? loadDocuments(file) : undefined;
     return loaded?.ok === true ? loaded.value[0] : undefined;
   } catch {
-    // The problems say why the file cannot be read.
+    // The problems that are being reported already say why the file cannot be read.
     return undefined;
   }
 }
@@ -167,7 +170,7 @@ function findKeyFiles(document: unknown, folder: string): void {
   }
 }
 
-/** Undefined if the section of the document names no key file. */
+/** Reads the key file that a section of the document names; undefined if it names none. */
 function readKeyFile(document: unknown, section: KeySection): Parsed<readonly MeshKey[]> | undefined {
   const keyFile = keyFileOf(document, section);
   if (keyFile === undefined) return undefined;

@@ -11,9 +11,12 @@ import type { ConfigRoom } from './proxy-config-file.ts';
 const MIB = 1024 * 1024;
 const MAX_RELOAD_BYTES = 8 * 1024 * 1024;
 const MAX_RELOAD_MS = 120_000;
-/** The parser takes a hundred times the size of a file. If that is too much, the thread must end, and not the pod. */
+/**
+ * The heap limit of the thread. The parser takes a hundred times the size of a file. If that is too much, the thread
+ * must end, and not the pod.
+ */
 const HEAP_MIB = MEMORY_BYTES / 2 / MIB;
-/** What the thread takes before it reads. */
+/** The memory that the thread takes before it reads anything. */
 const THREAD_BYTES = 24 * MIB;
 const FULL_HEAP = 0.8;
 const SMALL_CONFIG_BYTES = 4 * MIB;
@@ -21,7 +24,9 @@ const WATCH_MS = 5;
 const NO_MEMORY =
   'does not fit into the memory that the pod has left: send SIGHUP when it has fewer calls, or restart it';
 
-/** V8 keeps the pages of a thread that has ended for some seconds. They look taken, but the next thread gets them. */
+/**
+ * For this long, V8 keeps the pages of a thread that has ended, in ms. They look taken, but the next thread gets them.
+ */
 const REUSE_MS = 12_000;
 const lastThreads = new WeakMap<MemoryGauge, { endedAtMs: number; memoryBytes: number }>();
 
@@ -71,13 +76,17 @@ async function readInThread(file: string, memory: MemoryGauge): Promise<ReadConf
     return config;
   } finally {
     clearInterval(watch);
-    // An error without a listener would be thrown in this thread. The new config needs the memory that the other one frees.
+    // An error without a listener would be thrown in this thread. The worker's end is awaited, since the new config
+    // needs the memory that it frees.
     await worker.on('error', () => undefined).terminate();
     lastThreads.set(memory, { endedAtMs: memory.nowMs(), memoryBytes });
   }
 }
 
-/** The routes in force stay until the new ones are built. Garbage counts as used, but must not keep out a small config. */
+/**
+ * The heap that is free for the new routes, beside those in force. Garbage counts as used, so there is a minimum that
+ * lets a small config through.
+ */
 function spareHeapBytes(): number {
   const lasting = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'));
   const usedBytes = lasting.reduce((sum, space) => sum + space.space_used_size, 0);

@@ -2,7 +2,7 @@ import { patternsIn } from '../../schema/routing/match-settings.ts';
 import type { Problem } from '../../schema/base/problem.ts';
 import type { ProxyConfig, RouteConfig } from '../../schema/config/proxy-config.ts';
 
-/** The heap that a running pod takes for each, with its indexes; measured with Node 24. */
+/** The bytes of heap that a running pod takes for each such item, with its indexes; measured with Node 24. */
 const BYTES = {
   route: 1_400,
   pattern: 2_500,

@@ -21,7 +21,7 @@ export function meshBindProblems({ mesh: { bind }, roster }: ProxyConfig): Probl
   return [{ path: 'mesh.bind', code: 'CONFIG_VALUE', message }];
 }
 
-/** The settings that would take the port of another one. */
+/** A problem for each setting whose port an earlier setting already uses. */
 export function portProblems(config: ProxyConfig): Problem[] {
   const sockets = socketsOf(config);
   return sockets.flatMap((socket, index): Problem[] => {

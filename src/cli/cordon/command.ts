@@ -90,14 +90,17 @@ async function followUp(
       : giveOrder(pods, { kind: 'force', name, value: 'rehome cordon --force' }, context));
   } else if (!line.has('no-wait')) {
     const all = session ? proxiesIn(session, session.namespace, undefined) : withPeers(pods)();
-    // A cordon needs no right to read the pages of pods.
+    // A missing role is ignored, since a cordon needs no right to read the pages of pods.
     await all
       .then((sources) => awaitDeparture(name, sources, context, session && problemsOfOperator(session)))
       .catch(ignoreMissingRole);
   }
 }
 
-/** A cordon needs no right to read SipClusters either. */
+/**
+ * Reads the problems in the status of the SipClusters. It finds none if that is forbidden, since a cordon does not need
+ * that right.
+ */
 function problemsOfOperator({ api, namespace }: Session): ListedProblems {
   return async () => {
     const list = await api.list(SIP_CLUSTERS, { namespace }).catch(ignoring('Forbidden'));
@@ -107,7 +110,7 @@ function problemsOfOperator({ api, namespace }: Session): ListedProblems {
   };
 }
 
-/** Throws UsageError. */
+/** The order that cordons a site, or uncordons it if there is no reason. Throws UsageError. */
 function siteOrder(line: CommandLine, pods: readonly DirectPod[], reason: string | undefined): OrderRequest {
   if (line.operands.length > 0) throw new UsageError('--site cannot be combined with the names of pods');
   if (pods.length === 0)
@@ -148,7 +151,7 @@ async function cordonInKubernetes(
   return { kind: 'pod', isChanged: await cordonPod(api, { namespace, name }, reason) };
 }
 
-/** Undefined for a pod or a node, whose names have no colon. Throws UsageError. */
+/** The server that an operand names; undefined for a pod or a node, whose names have no colon. Throws UsageError. */
 function serverIn(operand: string): string | undefined {
   if (!operand.includes(':')) return undefined;
   // "rehome status" shows the transport behind the address.
@@ -164,7 +167,7 @@ async function isOnlyNode(api: KubeApi, namespace: string, name: string): Promis
   return isThere(api.get(NODES, { namespace: '', name }));
 }
 
-/** Resolves to whether the pod has changed. */
+/** Sets or removes the cordon annotation of a pod. Resolves to whether the pod has changed. */
 async function cordonPod(api: KubeApi, ref: ObjectRef, reason: string | undefined): Promise<boolean> {
   const { key } = ANNOTATIONS.cordon;
   const pod = await api.get(PODS, ref);
@@ -173,7 +176,7 @@ async function cordonPod(api: KubeApi, ref: ObjectRef, reason: string | undefine
   return true;
 }
 
-/** Resolves to whether the node has changed. */
+/** Sets whether a node is unschedulable. Resolves to whether the node has changed. */
 async function cordonNode(api: KubeApi, name: string, value: boolean): Promise<boolean> {
   const ref = { namespace: '', name };
   const { spec } = await api.get(NODES, ref);

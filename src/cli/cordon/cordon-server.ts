@@ -12,7 +12,7 @@ export async function cordonServer(session: Session, server: string, isCordoned:
   const { api, namespace } = session;
   const { items } = await api.list(SIP_CLUSTERS, { namespace });
   const cordoning = items.filter(({ metadata }) => cordonedServers(metadata).includes(server));
-  // The server may have left its target since.
+  // An uncordon does not ask the pods, since the server may have left its target.
   const names = !isCordoned && cordoning.length > 0 ? [] : await clustersWith(session, server);
   const changing = isCordoned
     ? items.filter((cluster) => names.includes(cluster.metadata.name) && !cordoning.includes(cluster))
@@ -22,7 +22,7 @@ export async function cordonServer(session: Session, server: string, isCordoned:
     const others = cordonedServers(cluster.metadata).filter((each) => each !== server);
     const value = (isCordoned ? [...others, server] : others).join(',') || undefined;
     await api.patch(SIP_CLUSTERS, { namespace, name }, [
-      // Somebody else may be cordoning another server.
+      // The patch fails if the annotations have changed, since somebody else may be cordoning another server.
       ...(annotations ? [{ op: 'test', path: '/metadata/annotations', value: annotations } as const] : []),
       ...annotationPatch(cluster, ANNOTATIONS.cordonServers.key, value),
     ]);
@@ -30,7 +30,10 @@ export async function cordonServer(session: Session, server: string, isCordoned:
   return changing.length > 0;
 }
 
-/** Only the pods know the servers behind names and Services. */
+/**
+ * The names of the clusters that have this server. It asks the pods, which alone know the servers behind host names and
+ * Services.
+ */
 async function clustersWith(session: Session, server: string): Promise<string[]> {
   const pods = await proxiesIn(session, session.namespace, undefined);
   const { failures, reports } = await askStatus(pods);

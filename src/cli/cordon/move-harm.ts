@@ -12,7 +12,9 @@ import { OrderError } from '../pods/give-order.ts';
 export const FORCE_HINT = 'after the repair, "rehome drill" lets moves go on; --force moves the calls anyway';
 
 const POLL_MS = 500;
-/** Without a trial, a command waits so long for the calls of a pod to leave and be re-homed, in ms. */
+/**
+ * How long a command waits for the calls of a pod to leave and be re-homed, in ms. A running canary restarts the wait.
+ */
 const PATIENCE_MS = 6_000;
 
 /** Names a peer that has failed several re-homes since this time, in ms since 1970; '' if there is none. */

@@ -22,7 +22,10 @@ export function shutOut({ phone, pods }: LegReach): string[] {
     : [];
 }
 
-/** An endpoint that ignores OPTIONS from all pods may still take their re-INVITEs. */
+/**
+ * Whether an endpoint answers the OPTIONS of all pods. One that ignores them all is only `untested`, since it may still
+ * take re-INVITEs.
+ */
 export function reachCheck(reach: LegReach, { addressOf, connected }: PeerFacts): Check {
   if (reach.phone) return phoneCheck(reach, reach.phone);
   if (reach.registeredAt !== undefined) return { result: 'passed', seen: 'the registered pod sends' };
@@ -52,7 +55,10 @@ export function reachCheck(reach: LegReach, { addressOf, connected }: PeerFacts)
   };
 }
 
-/** Some servers turn unknown senders away with other codes than 401 and 403. Only a new call tells whether a difference matters. */
+/**
+ * Compares the status codes with which a server answers the pods. Some servers turn unknown senders away with other
+ * codes than 401 and 403. Only a new call tells whether a difference matters.
+ */
 function responsesCheck({ pods }: LegReach, connected: readonly string[], seen: string): Check {
   const byStatus = [...groupBy(pods, ({ status = 0 }) => status)].filter(([status]) => status >= 200);
   const worse = byStatus
@@ -92,7 +98,10 @@ export function contactCheck(contact: ContactReport | undefined): Check {
   };
 }
 
-/** `why` says why the REGISTER of a pod has failed. It is '' if it was accepted, and undefined if no pod registers at this side. */
+/**
+ * Whether a pod's REGISTER was accepted. `why` is the reason of a failure, '' for success, and undefined if no pod
+ * registers at this side.
+ */
 export function registerCheck(why: string | undefined, pod: string, address: string): Check {
   if (why === undefined) return UNTESTED;
   if (why === '') return { result: 'passed', seen: 'accepted' };
@@ -104,7 +113,10 @@ export function registerCheck(why: string | undefined, pod: string, address: str
   };
 }
 
-/** The response of a trunk that came through another pod counts only if the new pod also reaches the trunk by itself. */
+/**
+ * Whether an endpoint has followed a re-home. A trunk's response that came through another pod counts only if the new
+ * pod also reaches the trunk by itself.
+ */
 export function rehomeCheck(outcome: RehomeOutcome | undefined, reach: LegReach | undefined): Check {
   if (!outcome) return UNTESTED;
   const { pod, result, sentThrough, status } = outcome;
@@ -128,7 +140,10 @@ function failureOf(outcome: RehomeOutcome): Check {
   return { result: 'failed', seen, fault: deedOf(outcome), remedy: remedyFor(outcome) };
 }
 
-/** The arguments say whether packets of the endpoint arrived before the drill, and do so now; undefined if the relay does not tell. */
+/**
+ * Whether an endpoint's audio has survived a re-home. The arguments say whether its packets arrived before the drill,
+ * and whether they do now; undefined if the relay does not tell.
+ */
 export function audioCheck(before: boolean | undefined, now: boolean | undefined): Check {
   if (now === undefined) return UNTESTED;
   if (now) return { result: 'passed', seen: 'continues' };

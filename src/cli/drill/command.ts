@@ -21,7 +21,7 @@ export async function runDrill(line: CommandLine, context: ConsoleContext): Prom
   const sources = await (await readMove()).pods();
   await statusOfAll(sources);
   const dialog = await chooseCall(sources, line, context);
-  // The test call itself may be the first one that has connected through its pod.
+  // The status is read again, since the test call itself may be the first that has connected through its pod.
   const pods = await statusOfAll(sources);
   const byMember = new Map(sources.map((source, index) => [pods[index]?.pod ?? '', source]));
   const call = new DrilledCall(dialog, byMember, readMove, context);
@@ -37,7 +37,7 @@ export async function runDrill(line: CommandLine, context: ConsoleContext): Prom
   return report.verdict === 'passed' || (report.passed && !line.has('strict')) ? 0 : EXIT_FAILED;
 }
 
-/** Rejects with OrderError unless every pod can take part. */
+/** The status of all pods. Rejects with OrderError unless every pod can take part in a drill. */
 async function statusOfAll(sources: readonly PodSource[]): Promise<PodDetails[]> {
   const { failures, reports } = await askStatus(sources);
   if (failures.length > 0) throw new OrderError([...failures, 'a drill needs all pods'].join('\n'));

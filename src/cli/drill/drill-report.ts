@@ -9,10 +9,16 @@ export interface Check {
   readonly result: 'passed' | 'failed' | 'untested';
   /** What came back, in a few words. */
   readonly seen: string;
-  /** Of a failure: what the endpoint has done, as the rest of a sentence that begins with its name, and what helps. */
+  /**
+   * For a failure: `fault` is what the endpoint has done, as the rest of a sentence that begins with its name, and
+   * `remedy` is what helps.
+   */
   readonly fault?: string;
   readonly remedy?: string;
-  /** Of a check that the verdict needs: what is open, in the same form, and the step that would settle it. */
+  /**
+   * For an untested check that the verdict needs: what is still open, worded like `fault`, and the step that would
+   * settle it.
+   */
   readonly toComplete?: string;
 }
 

@@ -1,3 +1,6 @@
+// The steps of `rehome drill`: checks that all pods reach both endpoints of one call, moves the call to each pod in
+// turn, and at the end has the tester hold and hang up.
+
 import { sortedBy } from '../../common/order.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { ContactReport } from '../../schema/reports/contact-report.ts';
@@ -113,7 +116,7 @@ export class Drill {
     const route: string[] = [];
     for (const status of pods.filter(({ pod, role }) => role === 'proxy' && pod !== call.pod)) {
       const why = this.#whyLeftOut(status);
-      // No failover leads there either, so the drill is complete without that pod.
+      // A failover would not take the call to that site either, so the drill is complete without that pod.
       if (dialog.boundTo?.some((site) => site !== status.site))
         this.#report.untested.push(
           `a move to ${podNameOf(status.pod)}, since its site cannot reach a private address of the call.`,
@@ -139,7 +142,10 @@ export class Drill {
     return reach.legs.flatMap(shutOut).includes(pod) ? 'it would cut the call off' : '';
   }
 
-  /** Resolves to whether the drill can go on. If an endpoint stays behind, the call returns to it. */
+  /**
+   * Moves the call to `pod`, and checks both sides. If an endpoint does not follow, the call moves back. Resolves to
+   * whether the drill can go on.
+   */
   async #visit(pod: string, audioBefore: readonly boolean[]): Promise<boolean> {
     const { call, reach } = this.#parts;
     const from = call.pod;
@@ -230,7 +236,10 @@ export class Drill {
   }
 }
 
-/** Nothing for a peer that no route leads to. Pods of 0.6 do not tell. */
+/**
+ * The pods through which new calls to a peer have connected, and those still untested. Empty if no route leads to the
+ * peer. Pods of 0.6 do not report this.
+ */
 function newCallsTo(peer: string, pods: readonly PodDetails[]): NewCalls[] {
   const senders = pods.flatMap(({ pod, targets = [] }) => {
     const paths = targets.flatMap(({ reach = [], target }) => (`target ${target}` === peer ? reach : []));

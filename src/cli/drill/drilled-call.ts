@@ -14,11 +14,14 @@ import { OrderError } from '../pods/give-order.ts';
 import { shutOut } from './checks.ts';
 
 export const POLL_MS = 500;
-/** A move may wait for one re-INVITE to time out, and then for its own. */
+/** How long to wait for a move, in ms. It may have to wait for one re-INVITE to time out, and then for its own. */
 const MOVED_WITHIN_MS = 90_000;
-/** The re-home has waited for the REGISTER already, so only a slow registrar needs this time. */
+/**
+ * How long to wait for a registration, in ms. The re-home has already waited for the REGISTER, so only a slow registrar
+ * needs this time.
+ */
 const REGISTERED_WITHIN_MS = 5_000;
-/** Longer than a pod keeps the packet counts of a relay. */
+/** The time between two readings of the packet counts, in ms. It is longer than a pod caches them. */
 const LISTEN_MS = 2_500;
 
 /** What a drill can do with its call, and learn about it. Methods reject with OrderError. */
@@ -56,7 +59,10 @@ export class DrilledCall {
     return found;
   }
 
-  /** A pod that gets no response has a second try, since a packet may be lost. */
+  /**
+   * Has all pods try the endpoints of the call. If a pod gets no response, the survey is repeated once, since a packet
+   * may have been lost.
+   */
   async survey(): Promise<ReachReport> {
     const first = await this.#ask<ReachReport>(this.pod, REACH_PAGE);
     if (first.legs.flatMap(shutOut).length === 0) return first;
@@ -130,7 +136,7 @@ export class DrilledCall {
   }
 }
 
-/** Undefined until the move with this id has ended. */
+/** What went wrong in the move with this id, or '' if the call has moved; undefined until the move has ended. */
 function resultOf(id: string, { progress, underWay }: LastCallMove): string | undefined {
   if (progress?.id !== id || underWay) return undefined;
   if (progress.moved > 0) return '';

@@ -24,7 +24,7 @@ export function untestedIn(report: DrillReport, { hasRelay, hasTerminal }: Circu
   return [...ofSteps, ...ofNewCalls];
 }
 
-/** The step that shows where the requests of each side go; undefined if both sides have sent a request. */
+/** A sentence that tells the tester how to make each side send a request; undefined if both sides have sent one. */
 export function missingRequests(report: DrillReport, { hasTerminal }: Circumstances): string | undefined {
   const open = sidesWithout(report, ['request', 'bye']);
   const [only] = open;

@@ -27,7 +27,7 @@ interface Look extends Answers<HangUpCandidates> {
 /** The calls to end. */
 interface Choice {
   readonly keys: readonly string[];
-  /** Shows those that match only in part. */
+  /** The lines that list the calls which match only in part. */
   readonly partialText: string;
   /** Whether all pods have listed all their calls. */
   readonly isWhole: boolean;
@@ -123,7 +123,7 @@ class HangUpRun {
       );
   }
 
-  /** A call that no pod lists may be on its way to another one. */
+  /** Whether no pod can list the shard of a call. The call may then be on its way to another pod. */
   #isOutOfSight(key: string, { reports }: Look): boolean {
     return isUnlisted(this.#shards.get(key) ?? '', reports);
   }
@@ -141,7 +141,10 @@ class HangUpRun {
     return { ...answers, keys: new Set(dialogs.map(({ key }) => key)), isComplete };
   }
 
-  /** Returns what waits for the next round, and resolves to whether there is one. A silent pod makes rounds longer. */
+  /**
+   * Returns a function that waits for the next round, and resolves to whether any time is left. Time is limited by the
+   * clock too, since a silent pod makes rounds longer.
+   */
   #patience(): () => Promise<boolean> {
     const { interrupted, pause } = this.#context;
     const untilMs = performance.now() + PATIENCE_ROUNDS * ROUND_MS;
@@ -157,7 +160,10 @@ function isUnlisted(shard: string, reports: readonly HangUpCandidates[]): boolea
   return reports.every(({ unlisted }) => unlisted.includes(shard));
 }
 
-/** No failover brings the calls of a pod that is too old, or may not be asked. */
+/**
+ * Whether waiting may complete the list. It will not if a pod is too old or refuses to be asked, since no failover
+ * would bring its calls.
+ */
 function mayImprove({ failures, isComplete, reports }: Look): boolean {
   return (
     !isComplete && reports.length > 0 && !failures.some((each) => /earlier release|HTTP 403|--url/.test(each))

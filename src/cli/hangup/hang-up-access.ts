@@ -11,14 +11,20 @@ import { directPods, proxiesIn, withPeers } from '../pods/find-pods.ts';
 import { OrderError } from '../pods/give-order.ts';
 import { MissingRoleError } from '../pods/missing-role.ts';
 
-/** The pods of a cluster, and the way of a hang-up to them. */
+/** The pods of a cluster, and a way to send them a hang-up. */
 export interface HangUpAccess {
   pods: () => Promise<PodSource[]>;
-  /** Tells all pods to end these calls, or with none that the command is done. Resolves to the refusals of single pods, and rejects if none takes it. */
+  /**
+   * Tells all pods to end these calls; an empty list says that the command is done. Resolves to the refusals of single
+   * pods, and rejects if no pod accepts the request.
+   */
   request: (keys: readonly string[]) => Promise<string[]>;
 }
 
-/** In Kubernetes the request goes through the operator, because whoever may read a pod knows its token. */
+/**
+ * How the command reaches the pods. In Kubernetes a hang-up goes through the operator and not by token, because anyone
+ * who may read a pod knows its token.
+ */
 export async function hangUpAccess(line: CommandLine, context: ConsoleContext): Promise<HangUpAccess> {
   const [name] = line.operands.map(bareName);
   const named = await directPods(line, name);
@@ -32,7 +38,10 @@ export async function hangUpAccess(line: CommandLine, context: ConsoleContext): 
   };
 }
 
-/** A pod that is dead or too old shows in the next list. */
+/**
+ * Sends the keys to all pods, and resolves to their refusals. A pod that is dead or too old is not reported here, since
+ * the next list shows that.
+ */
 async function tellPods(pods: readonly DirectPod[], keys: readonly string[]): Promise<string[]> {
   if (keys.length === 0) return [];
   const asked = pods.map(({ name, put }) => ({ name, read: (path: string) => put(path, keys.join()) }));

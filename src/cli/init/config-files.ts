@@ -116,12 +116,15 @@ function routingOf(setup: Setup): Lines {
   ];
 }
 
-/** Unlike a target, a listener also takes host names, and entries that stand for everybody. */
+/**
+ * Whether a source is an IP address or network, as a target requires. A listener also takes host names, and entries
+ * that stand for everybody.
+ */
 function isNetwork(source: string): boolean {
   return isIP(source.replace(/\/[1-9]\d*$/, '')) !== 0;
 }
 
-/** Carriers find an account by the domain in From. */
+/** The lines for the login at the carrier. They rewrite the domain in From, by which carriers find the account. */
 function loginOf({ balancer, floating, login, trunk: [first] }: Setup): Lines {
   if (!login || !first) return undefined;
   const domain = bracketed(first.address);

@@ -8,7 +8,7 @@ export function keepalivedFile(
   { address, device }: FloatingAddress,
 ): string {
   const peers = proxies.filter((each) => each.host !== host).map((each) => `    ${each.host}\n`);
-  // The id has to be unique in the subnet, as the end of the address is.
+  // The VRRP router id has to be unique in the subnet, like the last byte of the address.
   const id = Number(address.split('.').at(-1)) || 255;
   return `# Keeps ${address} on a machine whose proxy is ready.
 global_defs {

@@ -10,7 +10,7 @@ import type { CommandLine } from '../command-line.ts';
 
 /** The port of the listener for the servers. */
 export const INSIDE_PORT = 5070;
-/** The port of the listener for the connections whose TLS a balancer ends. */
+/** The port of the listener for the connections whose TLS a balancer terminates. */
 export const SECURE_PORT = 5061;
 
 const HOST_NAME = /^[a-z\d](?:[a-z\d.-]*[a-z\d])?$/i;
@@ -48,7 +48,7 @@ export interface Balancer {
   readonly tlsName: string | undefined;
 }
 
-/** What `rehome init` is told. */
+/** The deployment that the options of `rehome init` describe. */
 export interface Setup {
   readonly cluster: string;
   readonly machines: readonly Machine[];
@@ -64,7 +64,7 @@ export interface Setup {
   readonly image: string | undefined;
 }
 
-/** Throws UsageError. */
+/** Reads the setup from a command line. Throws UsageError. */
 export function setupIn(line: CommandLine): Setup {
   const cluster = line.text('name');
   if (!/^[a-z][a-z\d-]*$/.test(cluster))

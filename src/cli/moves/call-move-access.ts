@@ -25,11 +25,14 @@ export interface LastCallMove {
   readonly underWay: CallMove | undefined;
   readonly progress: CallMoveProgress | undefined;
   pods(): Promise<readonly PodSource[]>;
-  /** Without a move, the one that is under way is cancelled. */
+  /** Requests a move. Undefined cancels the move that is under way. */
   request(move: CallMove | undefined): Promise<unknown>;
 }
 
-/** Returns what reads the last move of calls: from the pods at the `--url`s of a command line, or else from its SipCluster. */
+/**
+ * Returns a function that reads the last move of calls: from the pods at the `--url`s of a command line, or else from
+ * its SipCluster.
+ */
 export async function callMoveReader(
   line: CommandLine,
   context: ConsoleContext,

@@ -74,7 +74,9 @@ export function onlyCalls<Report extends DialogsReport>(
   });
 }
 
-/** Asks for all calls that a query selects for an action, for which a part of a number is not enough. */
+/**
+ * Asks for all calls that a query selects for an action. Unlike in a list, a part of a number does not select a call.
+ */
 export function askForAction<Report>(
   pods: readonly PodSource[],
   page: string,
@@ -86,7 +88,10 @@ export function askForAction<Report>(
   return askPods(pods, `${page}?${filters.toString()}`);
 }
 
-/** A number without a country code must not select the calls of strangers in another country. Throws UsageError. */
+/**
+ * Throws UsageError if a number without a country code matches calls in several countries, since it would select the
+ * calls of strangers.
+ */
 export function checkCountries(query: URLSearchParams, reports: readonly DialogsReport[]): void {
   for (const party of PARTY_FILTERS.flatMap((filter) => query.getAll(filter))) checkCountry(party, reports);
 }

@@ -9,7 +9,7 @@ import { hint } from '../command-line.ts';
 interface MoveRules {
   /** Whether a call is somewhere else, and the move is about it. */
   readonly isAway: (dialog: DialogReport) => boolean;
-  /** Why such a call has to stay; undefined if it can go. */
+  /** Why a call that is away has to stay there; undefined if it can go. */
   readonly whyNot?: (dialog: DialogReport) => string | undefined;
 }
 
@@ -36,7 +36,7 @@ function toSite(to: string, statuses: readonly PodDetails[]): MoveRules {
   return { isAway: ({ shard }) => homes.get(shard) !== to, whyNot: unreachableFrom(to, sites) };
 }
 
-/** A server takes only the calls of its targets. */
+/** The rules of a move to a server, which takes only the calls of its own targets. */
 function toServer(to: string, statuses: readonly PodDetails[]): MoveRules {
   const there = statuses.flatMap(({ targets = [] }) => targets).filter(({ names }) => names.includes(to));
   if (there.length === 0) throw new UsageError(`no pod knows a server ${to}; "rehome status" lists them`);

@@ -17,7 +17,7 @@ export async function runMove(line: CommandLine, context: ConsoleContext): Promi
   }
   const { api, namespace } = await context.connect(line);
   const shard = await api.get(DIALOG_SHARDS, { namespace, name });
-  // The operator could not carry out a move to a pod that does not exist.
+  // Fails if the pod does not exist, since the operator could not carry out such a move.
   await api.get(PODS, { namespace, name: pod });
   const patch = annotationPatch(shard, ANNOTATIONS.moveTo.key, pod);
   await api.patch(DIALOG_SHARDS, { namespace, name }, patch);

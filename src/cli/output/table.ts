@@ -53,7 +53,7 @@ function narrowed(needed: readonly number[], room: number): number[] {
   return widths;
 }
 
-/** A text that loses its end if it is longer than `length`. */
+/** Truncates a text to `length` characters, with an ellipsis. */
 export function cut(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 }

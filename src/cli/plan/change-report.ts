@@ -5,11 +5,11 @@ import type { FieldChange } from './field-changes.ts';
 /** What a change of a SipCluster or a config file does. */
 export interface ChangeReport {
   changes: FieldChange[];
-  /** What it means for pods, calls and connections, in sentences. */
+  /** What the change means for pods, calls and connections, in sentences. */
   consequences: string[];
 }
 
-/** What a change that running pods take means for calls. */
+/** Sentences on what the changes that apply without a restart mean for calls. */
 export function liveConsequences(changes: readonly FieldChange[]): string[] {
   const has = (pattern: RegExp): boolean => changes.some(({ field }) => pattern.test(field));
   return [

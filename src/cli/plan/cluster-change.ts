@@ -69,7 +69,10 @@ function siteDrain({ sites: before }: SipClusterSpec, { sites: after }: SipClust
   ];
 }
 
-/** An operator of release 0.2 has no condition Applied, and replaces pods for any setting. */
+/**
+ * The pods that have to be replaced for any change of settings. Under an operator of release 0.2, which sets no
+ * condition Applied, that is every pod.
+ */
 function podsWithFixedSettings({ status }: ObservedCluster): string[] {
   const isSent = status?.conditions.some(({ type }) => type === 'Applied') === true;
   return (status?.pods ?? []).filter((pod) => !isSent || pod.fixedSettings === true).map(({ name }) => name);

@@ -88,7 +88,8 @@ function showMessages(line: CommandLine, desired: readonly Desired[], { stdout }
 }
 
 function plansText(line: CommandLine, desired: readonly Desired[], nowMs: number): string {
-  // Without the pods and their reports, the steps would be those for a new cluster.
+  // With --from or --live there are no steps: without the pods and their reports, they would be those for a new
+  // cluster.
   const hasSteps = !line.has('from') && !line.has('live');
   const plans = desired.map((observed) => planOf(observed, nowMs, hasSteps));
   if (line.text('output') === 'json') return `${JSON.stringify(plans, undefined, 2)}\n`;
@@ -135,7 +136,7 @@ function onlyKinds(written: readonly WrittenObject[]): string {
   return kinds.size === 0 ? '' : `, only ${printable([...kinds].join(', '))}`;
 }
 
-/** A line for each problem of an object. One that is only among the observed objects has no file. */
+/** A line for each problem of an object. The line names no file if the object is only among the observed ones. */
 function problemLines(
   kind: string,
   { metadata: { name, namespace = 'default' }, problems }: Pick<ObservedShard, 'metadata' | 'problems'>,

@@ -10,21 +10,21 @@ export interface FieldChange {
   field: string;
   /** Such as `info -> debug`, or `added`. */
   change: string;
-  /** Why running pods cannot take it; absent if they can. */
+  /** Why running pods cannot take the change; absent if they can. */
   restart?: string;
 }
 
 type Shape = Pick<Schema<unknown>, 'json' | 'members'>;
 type Entry = Readonly<Record<string, unknown>>;
 
-/** A field, and the mark `restart` that holds for it. */
+/** A field with its schema. `restart` is the schema's reason why a change of it needs a restart, if there is one. */
 interface Place {
   shape: Shape;
   field: string;
   restart: string | undefined;
 }
 
-/** Plans end up in the logs of pipelines. */
+/** The fields whose values are not shown, since plans end up in the logs of pipelines. */
 const HIDDEN = /\.(secret|token|password|env\[.*\]\.value)$/;
 const MAX_NAMED = 3;
 
@@ -53,11 +53,14 @@ function compareFields(place: Place, before: Entry | undefined, after: Entry | u
     const inner = { shape: field.schema, field: path, restart: place.restart ?? field.restart };
     return compare(inner, before?.[key], after?.[key]);
   });
-  // An empty section turns something on.
+  // If no field differs, an empty section was added or removed, which turns something on or off.
   return changes.length > 0 ? changes : [changeAt(place, before === undefined ? 'added' : 'removed')];
 }
 
-/** If the key has the mark, as the name of a listener does, it holds for entries that come or go. */
+/**
+ * Compares two lists whose entries are named by `key`. If a change of the key needs a restart, as with the name of a
+ * listener, so does adding or removing an entry.
+ */
 function compareNamed(place: Place, key: string, before: Entry[], after: Entry[]): FieldChange[] {
   const [former, current] = [before, after].map((all) => new Map(all.map((entry) => [entry[key], entry])));
   const restart = place.restart ?? place.shape.members?.find((each) => each.key === key)?.field.restart;
@@ -71,7 +74,10 @@ function compareNamed(place: Place, key: string, before: Entry[], after: Entry[]
   return changes.length > 0 ? changes : [changeAt(place, 'reordered')];
 }
 
-/** Entries that only have another position because others came or went are no change. */
+/**
+ * Compares two lists whose entries have no names. An entry that has only shifted, because others came or went, is no
+ * change.
+ */
 function comparePositions(place: Place, before: Entry[], after: Entry[]): FieldChange[] {
   const at = (index: number): Place => ({ ...place, field: `${place.field}[${index}]` });
   const [gone, come] = [positionsMissing(before, after), positionsMissing(after, before)];

@@ -83,7 +83,7 @@ function observeCluster(
   );
 }
 
-/** The operator keeps its keys. */
+/** The control keys in the cluster's ConfigMap, which the operator would keep using. */
 function controlKeysIn(configMap: ConfigMap | undefined): readonly MeshKey[] {
   const parsed = parseKeyFile(configMap?.data?.[CONTROL_KEYS] ?? '', 'control');
   return parsed.ok ? parsed.value : [];

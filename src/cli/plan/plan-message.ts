@@ -51,7 +51,8 @@ function answersIn(files: readonly string[]): AssumedAnswers {
 function read(file: string): string {
   try {
     const bytes = readFileSync(file);
-    // A message starts with a letter, so that anything else is a byte order mark. Its other bytes stay as they are.
+    // A SIP message starts with ASCII, so any other first byte begins a byte order mark. Otherwise the bytes stay as
+    // they are.
     return ((bytes[0] ?? 0) > LAST_ASCII ? Buffer.from(decodeUnicode(bytes)) : bytes).toString('latin1');
   } catch (error) {
     throw new ManifestError(error instanceof Error ? error.message : String(error));

@@ -18,7 +18,10 @@ export interface PodSource {
   /** The member that has to answer, if its address is a guess. */
   member?: string;
   url?: URL;
-  /** It was found as a witness, whose HTTP port may be closed or have another token. So its silence fails no command. */
+  /**
+   * Whether the pod is a witness that was found through other pods. Its silence fails no command, since its HTTP port
+   * may be closed or have another token.
+   */
   isWitness?: boolean;
   readonly read: (path: string) => Promise<string>;
 }
@@ -98,7 +101,10 @@ function withToken(path: string, token: string | null): string {
   return `${path}${path.includes('?') ? '&' : '?'}${query}`;
 }
 
-/** The scheme may be left out, and then the port, too. A token in the URL goes before the other one. Throws UsageError. */
+/**
+ * The pod at a URL. The scheme may be left out, and then the port too. A token in the URL takes precedence over
+ * `otherToken`. Throws UsageError.
+ */
 export function podAt(base: string, otherToken: string | null): DirectPod {
   const hasScheme = base.includes('://');
   const url = URL.parse(hasScheme ? base : `http://${base}`);
@@ -125,7 +131,10 @@ export function podAt(base: string, otherToken: string | null): DirectPod {
   };
 }
 
-/** Another member of the cluster of `via`. A token that was given for HTTPS is not sent in the clear. */
+/**
+ * Another member of the cluster of `via`. It is not asked if `via` uses HTTPS, since the token would be sent in the
+ * clear.
+ */
 export function peerAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
   if (address !== undefined && via.url.protocol === 'http:' && URL.canParse(`http://${address}`))
     return { ...podAt(address, via.token), member, name: `${member} (${address})` };

@@ -34,8 +34,8 @@ export interface ClusterSource {
 }
 
 /**
- * The cluster that a command line asks for: the whole one of its direct pods, else a SipCluster or all of them. Rejects with UsageError
- * and KubeconfigError.
+ * The cluster that a command line asks for: the one to which its direct pods belong, or else one SipCluster or all of
+ * them. Rejects with UsageError and KubeconfigError.
  */
 export async function clusterSource(
   line: CommandLine,
@@ -54,7 +54,7 @@ export async function clusterSource(
   };
 }
 
-/** Finds the pods of that cluster. */
+/** Returns a function that finds the proxies of the cluster that a command line asks for. */
 export async function podFinder(line: CommandLine, context: ConsoleContext): Promise<ClusterSource['pods']> {
   return (await clusterSource(line, context)).pods;
 }
@@ -92,7 +92,10 @@ function podsAt(list: string, token: string | null): DirectPod[] {
   return urls.map((url) => podAt(url, token));
 }
 
-/** Finds these pods and the others that they know. It remembers those when the named ones have died. */
+/**
+ * Returns a function that finds the named pods and the other members of their cluster. It remembers the members, so
+ * they are still found after the named pods have died.
+ */
 export function withPeers(
   named: readonly DirectPod[],
   scope: PodScope = 'proxies',

@@ -28,7 +28,7 @@ export async function giveOrder(
       if (warning !== undefined) stderr.write(`warning: ${printable(warning)}\n`);
       return changed;
     } catch (error) {
-      // Every pod of the cluster would refuse it.
+      // No other pod is tried, since every pod of the cluster would refuse the order.
       if (error instanceof PageError && [BAD_REQUEST, CONFLICT].includes(error.status))
         throw new OrderError(printable(error.body));
       failures.push(`${name}: ${printable(whyNotTaken(error as Error))}`);

@@ -9,7 +9,7 @@ import { readHttpSection, problemsText, readProxyConfig } from '../config-file/p
 export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   const read = readProxyConfig(file, process.env);
   if (!read.ok) {
-    // The pod goes on with its former config, and reports what is wrong with this one.
+    // If the file is invalid, its pod is still asked: it goes on with its former config, and reports what is wrong.
     const http = readHttpSection(file, process.env);
     if (http) return [ownPod(http, token)];
     throw new UsageError(`${problemsText(file, read.problems)}name a pod with --url or REHOME_URL instead`);

@@ -19,7 +19,7 @@ export function explainRefusal(error: unknown): never {
   );
 }
 
-/** For a step that a command can do without. Rethrows all other errors. */
+/** Swallows a MissingRoleError, for a step that a command can do without. Rethrows all other errors. */
 export function ignoreMissingRole(error: unknown): void {
   if (!(error instanceof MissingRoleError)) throw error;
 }

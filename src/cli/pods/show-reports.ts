@@ -31,7 +31,7 @@ export async function showReports<T>(
   let shown = '';
   for (;;) {
     const all = await source.pods();
-    // A script may ask one pod after the other, and add up.
+    // JSON shows only the named pods, since a script may ask one pod after another and add up the results.
     const pods = line.text('output') === 'json' ? all.filter((pod) => isNamed(line, pod)) : all;
     const { reports, failures, silent } = await askPods<T>(pods, page);
     const body =
@@ -53,7 +53,10 @@ export async function showReports<T>(
   }
 }
 
-/** With `--url`, only the pods in it decide: a script may reach just one, as through a tunnel. */
+/**
+ * The exit code for these failures. With `--url`, only the pods in it decide, since a script may reach just one, as
+ * through a tunnel.
+ */
 export function exitCodeOf(
   line: CommandLine,
   pods: readonly PodSource[],

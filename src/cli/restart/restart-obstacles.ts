@@ -1,7 +1,10 @@
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { ProblemKind } from '../../schema/reports/problem-kinds.ts';
 
-/** A running pod goes on with the last good content of such a file. */
+/**
+ * The problems of files that would keep a new process from starting. A running pod goes on with their last good
+ * content.
+ */
 const OF_FILES: readonly string[] = ['ConfigRefused', 'FileUnusable', 'TableRefused'] satisfies ProblemKind[];
 
 /** Why a restart would do harm, according to the problems that the pods list; '' if it would not. */

@@ -13,10 +13,16 @@ import { whyUnableToStart } from './restart-obstacles.ts';
 import { whyNotBack, whyNotNext } from './restart-waits.ts';
 import { WATCH_EVERY_MS } from '../pods/show-reports.ts';
 
-/** A drain with the default settings takes at most 143 s, and the start of a pod with large tables some more. */
+/**
+ * How long a pod may take to come back, in ms. A drain with the default settings takes at most 143 s, and a start with
+ * large tables some more.
+ */
 const RETURN_WITHIN_MS = 300_000;
 const SETTLED_WITHIN_MS = 60_000;
-/** A pod lists a corrected file for up to 10 s, and may list a problem of its start for a moment. */
+/**
+ * How long to wait for a problem to clear, in ms. A pod lists a corrected file for up to 10 s, and may list a problem
+ * of its start for a moment.
+ */
 const CLEARED_WITHIN_MS = 12_000;
 
 /**
@@ -64,7 +70,10 @@ export async function restartProcesses(
   }
 }
 
-/** Witnesses go first: they show no problems of calls, so the last proxy could not be compared with them. */
+/**
+ * The pods in the order of their restart. Witnesses go first: they show no problems of calls, so the last proxy could
+ * not be compared with them.
+ */
 function podsToRestart(
   named: readonly DirectPod[],
   { reports, silent }: Omit<Answers<PodDetails>, 'failures'>,
@@ -93,13 +102,19 @@ async function restartProcess(pod: DirectPod, context: ConsoleContext, isForced:
   context.stdout.write(`pod/${printable(name)} restarted\n`);
 }
 
-/** A witness shows no problems of calls. */
+/**
+ * Whether the pod that was restarted last is the first proxy. Witnesses do not count, since they show no problems of
+ * calls.
+ */
 async function isFirstProxy(restarted: readonly DirectPod[]): Promise<boolean> {
   const { reports } = await askStatus(restarted);
   return reports.findIndex(({ role }) => role === 'proxy') === reports.length - 1;
 }
 
-/** What is no fault of a restart. A pod that has just started has yet to find a broken path again, so each path counts that is not known to work. */
+/**
+ * The keys of the problems that must not be blamed on the restart. They include each path that is not known to work,
+ * since a pod that has just started has yet to find it broken again.
+ */
 function knownKeys(reports: readonly PodDetails[]): string[] {
   const unproven = reports
     .flatMap(({ targets = [] }) => targets)
@@ -127,7 +142,7 @@ async function problemsOf(pods: readonly DirectPod[]): Promise<ClusterProblem[]>
   return mergedProblems((await askStatus(pods)).reports);
 }
 
-/** `why` resolves to what is still missing. */
+/** Polls `why`, which says what is still missing, until it resolves to ''. Rejects with OrderError after `limitMs`. */
 async function until(
   why: () => Promise<string>,
   limitMs: number,
@@ -141,7 +156,7 @@ async function until(
   }
 }
 
-/** The same, but prints what it waits for. */
+/** Like `until`, but prints what it waits for. */
 function untilTold(why: () => Promise<string>, limitMs: number, context: ConsoleContext): Promise<void> {
   let isTold = false;
   const telling = async (): Promise<string> => {

@@ -16,10 +16,13 @@ import { announceConnections } from './restart-connections.ts';
 import { whyUnableToStart } from './restart-obstacles.ts';
 import { WATCH_EVERY_MS } from '../pods/show-reports.ts';
 
-/** As `kubectl rollout restart` sets it, which deployment tools leave alone. */
+/**
+ * The annotation that triggers a rollout. `kubectl rollout restart` sets the same one, so deployment tools leave it
+ * alone.
+ */
 const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
 
-/** A shorter halt may come from a hiccup. */
+/** How long a rollout must be halted before the command fails, in ms. A shorter halt may come from a hiccup. */
 const HALTED_MS = 30_000;
 
 /** Has the operator replace the pods of a SipCluster, or of the only one in the namespace. Rejects with OrderError, UsageError and KubeError. */
@@ -50,7 +53,10 @@ export async function restartSipCluster(
     await untilRolledOut(() => api.get(SIP_CLUSTERS, ref), patched.metadata.generation ?? 0, context);
 }
 
-/** The annotation goes with the old pods, so the next rollout has its brake again. */
+/**
+ * Turns the brake off at all present pods. The annotation disappears with them, so the next rollout has its brake
+ * again.
+ */
 async function forceAll(session: Session, cluster: string): Promise<void> {
   for (const { name } of await proxiesIn(session, session.namespace, cluster))
     await setForced(session, name, true);
@@ -86,7 +92,7 @@ async function untilRolledOut(
   throw new OrderError('interrupted; the rollout goes on');
 }
 
-/** Undefined until the operator has seen this generation. */
+/** The conditions of a SipCluster; undefined until the operator has seen this generation. */
 function conditionsSince(generation: number, { status }: SipCluster): readonly Condition[] | undefined {
   const { conditions, observedGeneration = 0 } = sipClusterStatusSchema.sanitise(status) ?? {};
   return observedGeneration >= generation ? conditions : undefined;

@@ -5,7 +5,10 @@ import { askStatus, type PodSource } from '../pods/ask-pods.ts';
 
 // What `rehome restart` waits for without an operator. The pods in `wereOut` were out of service when it began, and need not come back.
 
-/** Why the next pod may not leave, as far as the statuses of all pods show; '' if it may. The pod adds the quorum and its calls. */
+/**
+ * Why the next pod may not leave, as far as the statuses of all pods show; '' if it may. The pod itself checks the
+ * quorum and its calls.
+ */
 export async function whyNotNext(
   next: PodSource,
   pods: readonly PodSource[],
@@ -42,7 +45,7 @@ function stateOf(status: PodDetails, wereOut: readonly string[]): 'aside' | 'ser
   return staysOut(status, wereOut) ? 'aside' : 'unready';
 }
 
-/** Cordons and broken paths outlast a restart, so those pods never become ready. */
+/** Whether a pod is not expected to become ready. Cordons, site drains and broken paths outlast a restart. */
 function staysOut(status: PodDetails, wereOut: readonly string[]): boolean {
   const { pod, reason, unsettledReason = reason } = status;
   const state = podStateOf(status);
@@ -50,7 +53,7 @@ function staysOut(status: PodDetails, wereOut: readonly string[]): boolean {
   return wereOut.includes(pod) || state === 'Cordoned' || (state === 'SiteDrained' && lacksNothingElse);
 }
 
-/** Before 0.6, a ready pod is settled. */
+/** Why a pod is not settled, or lacks replicas; empty if neither. A pod before 0.6 counts as settled if it is ready. */
 function whatIsMissing(status: PodDetails, wereOut: readonly string[]): string[] {
   const { pod, settled = status.ready, shards, unsettledReason: reason = status.reason } = status;
   if (!settled && !staysOut(status, wereOut)) return [`${pod}: ${reason}`];

@@ -35,7 +35,7 @@ export function advertisedText(pods: readonly PodDetails[]): string {
   return `${table(['LISTENER', 'POD', 'ADVERTISES', 'TRANSPORTS'], rows)}\n${lists.join('')}${missingSitesText(pods)}`;
 }
 
-/** Through the API of Kubernetes, only the pods of one site are asked. */
+/** Names the sites whose pods were not asked. Through the API of Kubernetes, only the pods of one site are reached. */
 function missingSitesText(pods: readonly PodStatus[]): string {
   const asked = new Set(pods.map(({ site }) => site));
   const others = pods

@@ -46,7 +46,7 @@ function targetTables(pods: readonly PodDetails[], prefix: string): string[] {
   const servers = targetSummaries(pods);
   // Traffic and registration are those of the whole target.
   const firsts = new Set([...groupBy(servers, ({ target }) => target).values()].map(([first]) => first));
-  // A pod that lists problems names its failures there.
+  // A pod that reports `problems` has its failures in that list, so only its limits are shown here.
   const remarks = pods.flatMap((pod) => (pod.problems ? targetLimits(pod) : targetProblems(pod)));
   return [
     filledTable(
@@ -81,7 +81,10 @@ function targetTables(pods: readonly PodDetails[], prefix: string): string[] {
   ];
 }
 
-/** The shards that no pod acts for, by their last pod. Of a pod that was not asked, only its death is known. */
+/**
+ * The shards that no pod acts for, by their last owner. The shards of a pod that was not asked count only if it is
+ * dead.
+ */
 function idleShardsTable(pods: readonly PodDetails[]): string {
   const members = pods.flatMap((pod) => pod.members);
   const runs = (name: string): boolean =>

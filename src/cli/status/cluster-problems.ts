@@ -10,7 +10,10 @@ import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { sipClusterStatusSchema } from '../../schema/status/cluster-status-schema.ts';
 import type { Session } from '../console-context.ts';
 
-/** The problems of all pods that have answered, those of the others, and those that only operators know; worst first. */
+/**
+ * The problems of a cluster, worst first: those that pods report, one for each pod that did not answer, and those that
+ * only operators know.
+ */
 export function clusterProblems(
   pods: readonly PodDetails[],
   silent: ReadonlyMap<string, string>,

@@ -20,7 +20,7 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
     page: '/debug/status',
     scope: 'all',
     text: async (pods, silent, source) => {
-      // Without any report, standard error names each pod.
+      // If no pod has answered, only the operator's problems are shown. Standard error names each silent pod.
       if (pods.length === 0) return problemListText(await source.problems());
       const entries = [...(await problemsIn(line, { reports: pods, silent }, source)), ...mergedNotes(pods)];
       const missing = missingPods(pods, silent);

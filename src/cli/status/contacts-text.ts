@@ -44,7 +44,7 @@ export function boundTrunksText(pods: readonly PodDetails[]): string {
 
 /** The floating addresses that the machine of a pod has, without their ports. */
 export function floatingAddressesOf(pod: string, pods: readonly PodDetails[]): string[] {
-  // Its own report is the most recent.
+  // The pod's own report is preferred, since it is the most recent.
   const own = pods.filter((each) => podNameOf(each.pod) === pod);
   const held = (own.length > 0 ? own : pods)
     .flatMap(({ contacts = [] }) => contacts)
@@ -63,7 +63,9 @@ export function mergedContacts(pods: readonly PodDetails[]): ContactReport[] {
   );
 }
 
-/** The transports and targets with the same address and result stand together. */
+/**
+ * Describes the lasting Contacts, with one text for all transports and targets that have the same address and result.
+ */
 function givenTexts(contacts: readonly ContactReport[]): string[] {
   const alike = groupBy(contacts, (each) => [each.target === undefined, each.address, resultOf(each)].join());
   return [...alike.values()].flatMap((reports) => {

@@ -9,12 +9,15 @@ import { LEVELS, type ProblemKind } from '../../schema/reports/problem-kinds.ts'
 /** A problem or a note of a cluster. */
 export type Entry = ClusterProblem | ClusterNote;
 
-/** A cause with the worst level of its consequences. `pods` is empty if all pods see it. */
+/** A problem that causes others (`results`), with the worst level among them. `pods` is empty if all pods see it. */
 export type Explained = Entry & { readonly results?: readonly string[] };
 
 type Pods = readonly Pick<PodStatus, 'pod' | 'role'>[];
 
-/** What follows from pods that are down or have no vote, in this order. Without a sentence here, the problem's own is used. */
+/**
+ * The problems that follow from pods that are down or have no vote, in the order shown. Where there is no sentence
+ * here, the problem's own is used.
+ */
 const OF_MISSING_PODS: ReadonlyMap<string, string | undefined> = new Map<ProblemKind, string | undefined>([
   ['NoMajority', undefined],
   ['ShardsOutOfService', 'No pod acts for some calls.'],
@@ -22,7 +25,7 @@ const OF_MISSING_PODS: ReadonlyMap<string, string | undefined> = new Map<Problem
   ['NoFailover', undefined],
 ]);
 
-/** What follows from a target that cannot be reached. */
+/** The problems that follow from a target that cannot be reached. */
 const OF_LOST_TARGET: readonly string[] = [
   'TargetDown',
   'TargetFailing',
@@ -78,7 +81,7 @@ function downTexts(down: readonly Entry[], haveAllMoved: boolean): string[] {
   return [`${new Intl.ListFormat('en-GB').format(names)} ${state}.`, ...(count > 0 ? [moved] : [])];
 }
 
-/** The remedies of the causes also end their consequences. */
+/** What to do about missing pods: the remedies of the causes, which also end their consequences. */
 function remedyOf(worst: Entry, causes: readonly Entry[]): string {
   const faults = causes.filter(({ severity }) => severity !== 'note');
   if (faults.length === 0 || worst.kind === 'NoMajority') return worst.action;

@@ -60,7 +60,7 @@ export function missingPods(
   });
 }
 
-/** Whoever changes the pods in a config file needs this number. With an operator, nobody does. */
+/** The roster number, which is needed to change the pods in a config file. It is left out under an operator. */
 function rosterText(pods: readonly PodDetails[]): string {
   const numbers = new Set(pods.flatMap(({ httpAddresses, roster }) => (httpAddresses ? roster.number : [])));
   return numbers.size === 0 ? '\n' : ` Roster number: ${[...numbers].sort((a, b) => a - b).join(', ')}.\n`;

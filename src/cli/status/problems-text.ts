@@ -2,10 +2,10 @@ import { printable } from '../../common/printable.ts';
 import { localTimeText } from '../output/list-text.ts';
 import type { Explained } from './explained-problems.ts';
 
-/** Notes must not push the problems off the screen. */
+/** The most notes in the brief status, so that they do not push the problems off the screen. */
 const MAX_BRIEF_NOTES = 3;
 
-/** Problems with their costs and remedies, which stand once under those that share them. */
+/** Lists problems with their costs and remedies. Consecutive problems that share these have them printed once. */
 export function problemListText(problems: readonly Explained[]): string {
   const lines = problems.flatMap((problem, index) => {
     const { action, cost, results = [] } = problem;
@@ -18,7 +18,7 @@ export function problemListText(problems: readonly Explained[]): string {
   return lines.map((line) => `${printable(line)}\n`).join('');
 }
 
-/** The same, but with only one line for each of the first notes. */
+/** Like `problemListText`, but shows only the first few notes, with one line each. */
 export function briefProblemsText(entries: readonly Explained[]): string {
   const notes = entries.filter(({ severity }) => severity === 'note');
   const lines = notes.slice(0, MAX_BRIEF_NOTES).map(firstLineOf);

@@ -17,11 +17,11 @@ export interface SiteSummary {
   /** Its proxies and its voters, each as "1 of 2"; '' if it has none. */
   readonly pods: string;
   readonly voters: string;
-  /** The shards that its pods own, and where its own are if they have left. */
+  /** How many shards the site's pods own, and where the site's own shards are if they have left. */
   readonly shards: string;
   /** How many of the shards that its pods own have a copy in sync in another site; '' if they own none. */
   readonly remoteCopies: string;
-  /** What a person should know besides: the progress of a drain, cuts, a lost vote, and faults of its list. */
+  /** Further facts: the progress of a drain, partitions, a lost vote, and faults of the site's list. */
   readonly notes: readonly string[];
   readonly isWell: boolean;
 }
@@ -57,7 +57,7 @@ export function siteSummaries(pods: readonly PodStatus[]): SiteSummary[] {
   });
 }
 
-/** A member is alive if it has answered, or any pod hears it. */
+/** All members that any pod knows. A member is alive if it has answered, or any pod hears it. */
 function membersOf(pods: readonly PodStatus[]): Map<string, Member> {
   const members = new Map<string, Member>();
   for (const member of pods.flatMap((pod) => [selfOf(pod), ...pod.members])) {
@@ -71,7 +71,7 @@ function membersOf(pods: readonly PodStatus[]): Map<string, Member> {
   return members;
 }
 
-/** Under operators, only witnesses vote; in static mode all members do. */
+/** A pod that has answered, as a member. Under operators only witnesses vote; in static mode all members do. */
 function selfOf({ lists, pod, role, site }: PodStatus): Member {
   return { pod, role, ...(site !== undefined && { site }), alive: true, voter: lists === undefined };
 }
@@ -103,7 +103,7 @@ function cutNotes(asked: readonly PodStatus[], members: ReadonlyMap<string, Memb
   return unheard.length === 0 ? [] : [`does not hear ${unheard.sort().join(', ')}`];
 }
 
-/** A witness that has lost its file runs, but the others refuse its votes. */
+/** A note for each witness of a site that runs without a vote. That happens if it has lost its voter file. */
 function voteNotes(pods: readonly PodStatus[], name: string): string[] {
   const heard = pods
     .flatMap(({ members }) => members)
@@ -117,7 +117,7 @@ function aliveText(members: readonly Member[]): string {
   return members.length === 0 ? '' : `${members.filter(({ alive }) => alive).length} of ${members.length}`;
 }
 
-/** `sites` has one entry for each shard. */
+/** Says where the shards are that have left their home. `sites` has the owner's site for each of them. */
 function awayTexts(sites: readonly string[]): string[] {
   return [...new Set(sites)].sort().map((site) => {
     const count = sites.filter((each) => each === site).length;
@@ -125,7 +125,7 @@ function awayTexts(sites: readonly string[]): string[] {
   });
 }
 
-/** Only the owner of a shard knows which copies are in sync. */
+/** How many of these shards have a remote copy in sync. That is unknown for shards whose owner was not asked. */
 function copiesText(shards: readonly ShardStatus[]): string {
   if (shards.length === 0) return '';
   const known = shards.flatMap(({ remoteCopiesInSync }) => remoteCopiesInSync ?? []);

@@ -15,7 +15,10 @@ export interface RelaySummary {
 
 /** An address of a target as all pods see it. */
 export interface TargetSummary extends RelaySummary {
-  /** The same for all addresses of a target; '' if no pod that was asked registers there. */
+  /**
+   * The state of the target's registration, the same for all its addresses; '' if no pod that was asked registers
+   * there.
+   */
   readonly registration: string;
   /** Its calls on all pods, ringing ones included. */
   readonly calls: number;
@@ -53,7 +56,7 @@ export function targetSummaries(pods: readonly PodDetails[]): TargetSummary[] {
     );
     return {
       ...summary,
-      // Each pod counts the calls of all.
+      // The maximum and not the sum, since each pod counts the calls of all pods.
       calls: Math.max(...group.map(({ calls }) => calls)),
       traffic: trafficText(pods, summary.target),
       registration: [...new Set(texts)].join(', '),
@@ -66,7 +69,7 @@ function trafficText(pods: readonly PodDetails[], name: string): string {
   const own = pods.flatMap(({ traffic = [] }) => traffic.filter(({ target }) => target === name));
   const failures = sumOf(own, ({ failuresPerSecond }) => failuresPerSecond);
   const attempts = sumOf(own, ({ callsPerSecond }) => callsPerSecond);
-  // A call also fails if its target has no address to try.
+  // There can be more failures than attempts, since a call also fails if its target has no address to try.
   const calls = Math.max(failures, attempts);
   return calls === 0
     ? ''
@@ -114,7 +117,7 @@ export function targetLimits({
   return [...replacementsOff, ...unchecked];
 }
 
-/** Two sites may have the same private address. */
+/** An address with its site, since two sites may have the same private address. */
 function shownAddress({ address, site }: Pick<TargetReport, 'address' | 'site'>): string {
   return site === undefined ? address : `${address} (${site})`;
 }

@@ -12,9 +12,9 @@ export interface Verdict {
 
 type Kinds = readonly (ProblemKind | ConditionReason)[];
 
-/** With these, the whole target that is their subject does not work. */
+/** The problems that mean that a whole target, their subject, does not work. */
 const OF_TARGET: Kinds = ['TargetDown', 'TargetFailing', 'TargetUnregistered'];
-/** With these, calls fail, even if they are only a warning. */
+/** The problems with which calls fail, even if their level is only a warning. */
 const FAILING: Kinds = [
   ...OF_TARGET,
   'CallsBroken',
@@ -26,7 +26,10 @@ const FAILING: Kinds = [
   'Overloaded',
   'ShardsOutOfService',
 ];
-/** If these are critical, calls work until the next failure. With any other critical problem, some may fail already. */
+/**
+ * The problems with which, even if they are critical, calls work until the next failure. With any other critical
+ * problem, some calls may fail already.
+ */
 const EXPOSING: Kinds = [
   'DiskFailing',
   'FloatingAddressShared',
@@ -39,7 +42,7 @@ const EXPOSING: Kinds = [
   'PeerNotFollowing',
   'RosterDiffers',
 ];
-/** If these are critical, CDRs are being lost. */
+/** The problems with which CDRs are being lost, if they are critical. */
 const OF_CDRS: Kinds = ['CdrsDropped', 'OutputFailing'];
 /** The first line names at most so many targets. */
 const MAX_NAMED = 2;
@@ -63,7 +66,7 @@ export function verdictOf(pods: readonly PodDetails[], entries: readonly Entry[]
   return { text, tone: gap ? 'warn' : 'good' };
 }
 
-/** A proxy that was not asked may be ready. */
+/** Whether any proxy may be ready. A living one that was not asked gets the benefit of the doubt. */
 function mayServe(pods: readonly PodDetails[]): boolean {
   const isUnasked = (name: string): boolean => !pods.some(({ pod }) => pod === name);
   return pods.some(
@@ -87,7 +90,10 @@ function harmIn(problems: readonly Entry[]): string | undefined {
     : undefined;
 }
 
-/** Ends the sentence "Calls work, but"; undefined if they are protected. The reports show a gap at once, and the problems after some seconds. */
+/**
+ * The end of the sentence "Calls work, but"; undefined if calls are protected. It reads the pods' reports too, which
+ * show a gap at once, whereas problems take some seconds.
+ */
 function gapIn(pods: readonly PodDetails[], entries: readonly Entry[]): string | undefined {
   const exposing = entries.filter(isOf(EXPOSING)).filter(({ severity }) => severity === 'critical');
   const lacksVotes = [...groupBy(pods, ({ cluster }) => cluster).values()].some(
@@ -101,7 +107,10 @@ function gapIn(pods: readonly PodDetails[], entries: readonly Entry[]): string |
   return `are not protected against ${isDown ? 'a further failure' : 'the failure of a pod'}`;
 }
 
-/** Where operators list the pods of their sites, only witnesses vote. */
+/**
+ * Whether the quorum would survive the loss of one more voter. Where operators list the pods of their sites, only
+ * witnesses vote.
+ */
 function hasSpareVote({ lists, members, ready, role, roster }: PodDetails): boolean {
   const votes = ready && (lists === undefined || role === 'witness');
   return members.filter(({ alive, voter }) => alive && voter).length + Number(votes) > roster.majority;

@@ -13,7 +13,7 @@ export interface MessageStep extends TracedMessage {
   /** Name of the pod that has seen it. */
   readonly pod: string;
   readonly callId: string;
-  /** Undefined if it is malformed. */
+  /** The parsed message; undefined if it is malformed. */
   readonly sip: SipMessage | undefined;
   readonly repeatsAtMs: number[];
 }
@@ -27,9 +27,9 @@ export type Step = MessageStep | DecisionStep;
 
 /** All that the pods know of one call or request. */
 export interface CallStory {
-  /** The caller's first. */
+  /** The Call-IDs of the call, with the caller's first. */
   readonly callIds: readonly string[];
-  /** By time, but in its own order for each pod. */
+  /** Sorted by time, but the steps of each pod keep the order in which it has recorded them. */
   readonly steps: readonly Step[];
   /** The last decision with an outline. */
   readonly outlined: OutlinedStep | undefined;
@@ -56,7 +56,7 @@ export function messagesOf(steps: readonly Step[]): MessageStep[] {
   return steps.filter((step) => step.kind === 'message');
 }
 
-/** Whether a message is a request that begins something. */
+/** Whether a message is an initial request: outside a dialog, and neither CANCEL nor ACK. */
 export function isFirstRequest({ sip }: MessageStep): boolean {
   return sip?.isRequest === true && sip.toTag === '' && sip.method !== 'CANCEL' && sip.method !== 'ACK';
 }
@@ -95,7 +95,7 @@ function stepOf(event: TracedMessage | TracedDecision, pod: string): Step {
   return { ...event, pod, callId: callIdIn(event.text), sip, repeatsAtMs: [] };
 }
 
-/** For each Call-ID, all those of its call. Decisions join the Call-IDs of two legs. */
+/** For each Call-ID, all Call-IDs of the same call. Decisions link the Call-IDs of two legs. */
 function callIdGroups(steps: readonly Step[]): Map<string, string[]> {
   const groups = new Map<string, string[]>();
   for (const callIds of steps.map(callIdsOf)) {

@@ -33,7 +33,9 @@ export function storyOfCdr(cdr: Cdr, left: CallStory | undefined): CallStory {
   };
 }
 
-/** The decision that the pod has made at the end of the call, unless that is left, too. */
+/**
+ * The step with the diagnosis from a CDR; none if the call was normal, or if the pod still has its own such decision.
+ */
 function diagnosisSteps(
   { diagnosis = 'normal', suspect = '' }: Partial<Cdr>,
   left: CallStory | undefined,
@@ -50,7 +52,7 @@ function diagnosisSteps(
 }
 
 function outlineOf(cdr: Cdr, left: CallStory | undefined): CallOutline {
-  // A CDR has no tags, by which a ladder tells the sides apart.
+  // A ladder tells the sides apart by tags. A CDR has none, so the caller's tag is taken from a message.
   const step = messagesOf(left?.steps ?? []).find(
     ({ remote, sip }) => sip && hostPortOf(remote) === cdr.source,
   );
@@ -94,7 +96,7 @@ function textOf(cdr: Cdr): string {
   return `from its CDR: ${facts.filter(Boolean).join('; ')}`;
 }
 
-/** Stories have one character for each byte. */
+/** The UTF-8 bytes of a text, with one character for each byte, as stories have them. */
 export function asBytes(text: string): string {
   return Buffer.from(text).toString('latin1');
 }

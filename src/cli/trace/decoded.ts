@@ -7,7 +7,7 @@ export function decoded(latin1: string): Pick<LadderMessage, 'encoding' | 'text'
   return isUtf8(bytes) ? { text: bytes.toString(), encoding: 'utf8' } : { text: latin1, encoding: 'latin1' };
 }
 
-/** The same for display only. */
+/** The decoded text alone, for display. */
 export function shown(latin1: string): string {
   return decoded(latin1).text;
 }

@@ -17,7 +17,7 @@ import { ladderOf } from './ladder-of.ts';
 
 const DEFAULT_LADDERS = 10;
 export const MAX_LADDERS = 100;
-/** A call may match with the Call-ID of each leg. */
+/** How many matches are requested for each call, since a call may match with the Call-ID of each leg. */
 const MATCHES_PER_CALL = 3;
 /** How often the pods are asked for the other Call-IDs that their answers name. */
 const MAX_ROUNDS = 4;
@@ -32,7 +32,7 @@ export interface FoundLadders {
   hasMore: boolean;
   /** The pods have the messages of all calls since this time; undefined if a pod is missing or keeps none. */
   keptSinceMs: number | undefined;
-  /** Whether a pod has kept back what could end a call. */
+  /** Whether a pod has hidden the tokens, tags and branches with which a client could end a call. */
   isForReader: boolean;
 }
 

@@ -10,7 +10,10 @@ interface Followed {
   isShown: boolean;
 }
 
-/** Chooses from repeated searches the ladders that are worth showing: those that have changed, and then stayed the same once. */
+/**
+ * Chooses from repeated searches the ladders that are worth showing: those that have changed, and then stayed the same
+ * for one search.
+ */
 export class FollowedLadders {
   readonly #calls = new Map<string, Followed>();
 
@@ -37,7 +40,7 @@ export class FollowedLadders {
   }
 }
 
-/** Keep-alives and retransmissions are no change. */
+/** A text that changes when a ladder is worth showing again. Keep-alives and retransmissions do not change it. */
 function versionOf({ outcome, rows }: Ladder): string {
   const last = rows.findLast((row) => row.kind === 'message' && !row.cseq.endsWith('OPTIONS'));
   return `${outcome.state} ${String(last?.atMs)}`;

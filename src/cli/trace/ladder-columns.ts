@@ -44,7 +44,10 @@ export class LadderColumns {
     return this.all.findIndex((column) => endpoint && column === this.#ofEndpoints.get(endpoint));
   }
 
-  /** Which endpoint has sent or got a message. Unless the legs have their own Call-IDs, the From tag tells whose request it is. */
+  /**
+   * Which endpoint has sent or got a message. If both legs have the same Call-ID, the From tag tells whose request it
+   * is.
+   */
   sideOf({ callId, direction, pod, sip }: MessageStep): Side {
     const { callIds } = this.#story;
     if (callId !== callIds[0]) return 'callee';
@@ -53,7 +56,10 @@ export class LadderColumns {
     return isAtRequester === (sip.fromTag === this.#callerTags.get(pod)) ? 'caller' : 'callee';
   }
 
-  /** Each server that gets the first request has a column. Within the call, an endpoint keeps its column at any address. */
+  /**
+   * The endpoint of a message, which is added if it is new. Each server that gets the initial request has its own
+   * column. Within the call, an endpoint keeps its column even if its address changes.
+   */
   #endpointOf(message: MessageStep): Endpoint {
     const { listener, remote, target, transport } = message;
     const side = this.sideOf(message);
@@ -69,7 +75,10 @@ export class LadderColumns {
   }
 }
 
-/** The caller's tag as each pod shows it. A reader gets stand-ins, which differ between releases, and while keys change. */
+/**
+ * The caller's tag as each pod shows it. A client without admin rights gets stand-ins for tags, which differ between
+ * releases, and while keys change.
+ */
 function callerTagsOf({ outlined, steps }: CallStory): Map<string, string> {
   const messages = messagesOf(steps);
   const usual =
@@ -83,7 +92,7 @@ function callerTagsOf({ outlined, steps }: CallStory): Map<string, string> {
   return new Map([...new Set(messages.map(({ pod }) => pod))].map((pod) => [pod, tagAt(pod)]));
 }
 
-/** A call that a pod has refused has no callee. */
+/** The endpoints in an outline. A call that a pod has refused has no callee. */
 function endpointsOf([caller, callee]: CallOutline['legs']): Endpoint[] {
   const both: Endpoint[] = [
     { ...caller, side: 'caller' },

@@ -9,7 +9,7 @@ import { gapsOf, startOf } from './ladder-gaps.ts';
 import { Outcome } from './ladder-outcome.ts';
 import { MessageRows } from './message-rows.ts';
 
-/** Decisions that only the last line tells. */
+/** The decisions that get no row, because the last line of the ladder reports them. */
 const IN_LAST_LINE: ReadonlySet<DecisionCode> = new Set(['ended', 'live']);
 
 /** Which pods could be asked. */
@@ -54,7 +54,7 @@ function rowsOf({ steps }: CallStory, columns: LadderColumns): LadderRow[] {
   });
 }
 
-/** What the missing messages would show of the audio. */
+/** A row with the audio facts from the outline, in place of the missing messages that would show them. */
 function audioRows({ outlined }: CallStory, columns: LadderColumns): LadderRow[] {
   if (!outlined?.outline.audio) return [];
   const { calleeMedia, callerMedia, codec, mediaRelay } = outlined.outline.audio;
@@ -64,7 +64,7 @@ function audioRows({ outlined }: CallStory, columns: LadderColumns): LadderRow[]
   return text === '' ? [] : [{ kind: 'decision', atMs, column: columns.ofPod(pod), code, text }];
 }
 
-/** The first request, or else the outline, or else any message tells who calls whom. */
+/** The method and the parties, taken from the initial request, or else the outline, or else any message. */
 function headOf({ outlined, steps }: CallStory): Pick<Ladder, 'from' | 'method' | 'to'> {
   const messages = messagesOf(steps);
   const first = messages.find((message) => message.direction === 'received' && isFirstRequest(message));

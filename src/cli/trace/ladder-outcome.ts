@@ -30,7 +30,7 @@ function ofLiveCall(pod: string, { audio, talkMs = 0 }: Partial<CallOutline> = {
 
 /** Finds the last line of a ladder. */
 export class Outcome {
-  /** Of the final response to the first request; 0 if there is none. */
+  /** The status of the final response to the initial request; 0 if there is none. */
   readonly status: number;
   readonly #story: CallStory;
   readonly #columns: LadderColumns;
@@ -65,7 +65,7 @@ export class Outcome {
     };
   }
 
-  /** A call that a pod has refused at once has no decision about its diagnosis. */
+  /** The diagnosis of the call. One that a pod has refused at once has no such decision, and gets `refused`. */
   #diagnosis(): string | undefined {
     const decision = this.#attempt.decision('diagnosis');
     if (decision) return diagnosisIn(decision.text);

@@ -8,7 +8,7 @@ const WIDTH = 120;
 const TIMES_WIDTH = 19;
 /** Distance between two columns. */
 const SPAN = { least: 22, most: 34 };
-/** A text has at least this much room, however far to the right it begins. */
+/** The least width of a text, however far to the right it begins. */
 const MIN_TEXT_WIDTH = 40;
 
 /** A ladder for a terminal. `isFull`: each message stands below its arrow. */
@@ -53,12 +53,12 @@ class Canvas {
     this.#lines = '|'.padEnd(this.span).repeat(columns);
   }
 
-  /** The lines with a text over them. */
+  /** One row of the vertical lines, with a text over them from position `x`. */
   draw(x: number, text: string): string {
     return this.#lines.slice(0, x) + text + this.#lines.slice(x + text.length);
   }
 
-  /** The same for a text that may need several lines. */
+  /** Like `draw`, but wraps the text over several rows. `start` precedes the first. */
   write(x: number, start: string, text: string): string[] {
     const width = Math.max(MIN_TEXT_WIDTH, WIDTH - TIMES_WIDTH - x - start.length);
     const parts =
@@ -86,7 +86,7 @@ function rowLines(row: LadderRow, canvas: Canvas): string[] {
   return [canvas.draw(left, arrow), ...canvas.write(left, '   ', row.marks.join(', '))];
 }
 
-/** What the pod has written itself has a dotted line. */
+/** The arrow of a message, with its label. It is dotted if the pod has written the message itself. */
 function arrowText({ cseq, from, isOwn, label, repeatsAtMs, to }: LadderMessage, length: number): string {
   const repeats = repeatsAtMs.length === 0 ? '' : ` x${String(repeatsAtMs.length + 1)}`;
   const number = /^\d{1,10}/.exec(cseq)?.[0];

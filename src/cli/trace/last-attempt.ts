@@ -8,12 +8,15 @@ import {
   type Step,
 } from './call-story.ts';
 
-/** A story from its last first request on: a caller tries again after a challenge, and a phone registers again and again. */
+/**
+ * The part of a story from its last initial request on. There may be several: a caller tries again after a challenge,
+ * and a phone registers again and again.
+ */
 export class LastAttempt {
   /** The request as a pod has received it, or else as one has sent it; undefined if it is gone. */
   readonly request: MessageStep | undefined;
   readonly steps: readonly Step[];
-  /** That request, and those that pods have made of it. */
+  /** The initial request, and the requests that pods have sent on for it. */
   readonly #requests: readonly MessageStep[];
 
   constructor({ steps }: CallStory) {
@@ -36,7 +39,7 @@ export class LastAttempt {
     );
   }
 
-  /** The first request that a response belongs to. */
+  /** The initial request that a response belongs to. */
   requestOf({ direction, sip }: MessageStep): MessageStep | undefined {
     return this.#requests.find(
       (request) =>

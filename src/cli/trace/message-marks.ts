@@ -11,11 +11,14 @@ interface Told {
   timer?: string;
 }
 
-/** Finds what messages set or change, by the way that they go. */
+/**
+ * Finds what each message sets or changes (Contact, media, session timer), compared with earlier ones in the same
+ * direction.
+ */
 export class MessageMarks {
   readonly #told = new Map<string, Told>();
 
-  /** `way` names the endpoint and the direction. */
+  /** The marks of a message. `way` names the endpoint and the direction. */
   of(message: SipMessage, way: string): string[] {
     const told = this.#told.get(way) ?? {};
     this.#told.set(way, told);
@@ -34,7 +37,10 @@ export function sessionTimerOf(message: SipMessage): string {
   return `session timer of ${seconds} s${refresher ? `, which the ${who} of the ${message.method} refreshes` : ''}`;
 }
 
-/** The first Contact of a call is no change, unless the messages with the one before are gone. */
+/**
+ * A mark if the Contact has changed. The first Contact seen is no change, unless it is in a re-INVITE, whose earlier
+ * messages are gone.
+ */
 function contactMarks(message: SipMessage, told: Told): string[] {
   const contact = message.contact?.uri.split(';')[0];
   const former = told.contact;
@@ -62,7 +68,7 @@ function mediaMarks(message: SipMessage, told: Told): string[] {
   return marks.filter((mark) => mark !== '');
 }
 
-/** That of the first stream, or else that of the session. */
+/** The direction attribute of the first stream, or else of the session. */
 function directionOf(sdp: string): string {
   const [session = '', stream = ''] = sdp.split(/^m=/m);
   return [...(session + stream).matchAll(DIRECTION)].at(-1)?.[1] ?? 'sendrecv';

@@ -48,7 +48,10 @@ export class MessageRows {
     this.#received.add(`${this.#columns.sideOf(message)} ${kindOf(message)}`, 1);
   }
 
-  /** Whether a sent message relays one of the other endpoint. The first request may be relayed many times. */
+  /**
+   * Whether a sent message passes on one that came from the other endpoint. The initial request may be passed on many
+   * times.
+   */
   #takeReceived(message: MessageStep): boolean {
     const key = `${this.#columns.sideOf(message) === 'caller' ? 'callee' : 'caller'} ${kindOf(message)}`;
     if (this.#received.countOf(key) === 0) return isFirstRequest(message) && this.#hasFirstRequest;

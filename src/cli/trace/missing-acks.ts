@@ -4,9 +4,12 @@ import { labelOf } from './message-rows.ts';
 
 /** After this time, an ACK counts as missing even if nobody has repeated the answer, in ms. */
 const OVERDUE_MS = 2_000;
-/** An answer that comes this often after its ACK shows that the ACK does not arrive. */
+/** An answer that is retransmitted this often after its ACK shows that the ACK does not arrive. */
 const MIN_LATE_REPEATS = 2;
-/** Repeats that a pod reads sooner than this after its ACK may have waited in its socket, in ms. */
+/**
+ * Retransmissions that a pod reads sooner than this after its ACK do not count, since they may have waited in its
+ * socket. In ms.
+ */
 const BACKLOG_MS = 1_000;
 
 /** What is wrong with the ACKs of a call; undefined if nothing is. `isComplete`: no pod with messages is missing. */

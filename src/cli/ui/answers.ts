@@ -59,7 +59,7 @@ export interface ClusterView {
 
 /** A line in the list of calls. */
 export interface CallRow {
-  /** The same while the call is live, and after its end. */
+  /** The id is the same while the call is live and after its end. */
   id: string;
   callId: string;
   startMs: number;
@@ -67,7 +67,7 @@ export interface CallRow {
   to: string;
   target: string;
   duration: string;
-  /** How it stands, or why it has ended. */
+  /** The state of the call, or why it has ended. */
   result: string;
   tone: 'open' | 'ended' | 'failed' | 'warn';
   /** Whether the row will stay as it is. */
@@ -76,7 +76,7 @@ export interface CallRow {
 
 /** Body of GET calls. */
 export interface CallList {
-  /** The newest of each pod, in no order. */
+  /** The newest calls of each pod, in no order. */
   rows: CallRow[];
   /** One line for each pod whose calls are missing. */
   failures: string[];

@@ -12,10 +12,16 @@ import { findLadders } from '../trace/find-ladders.ts';
 import { audioHints } from '../trace/hints.ts';
 import { ROWS_PER_PAGE, type CallList, type CallRow } from './answers.ts';
 
-/** In the Reason of a call that a 481 to a re-home has ended. Its CDR names that endpoint as the one that has left. */
+/**
+ * The text in the Reason of a call that was ended by a 481 to a re-home. Such a call has failed, although its CDR names
+ * that endpoint as the one that has left.
+ */
 const REHOME_REFUSED = 'Re-home refused';
 
-/** The newest live and ended calls that a search selects. The page has those that ended before `knownMs`, so pods need not read all their CDRs. */
+/**
+ * The newest live and ended calls that a search selects. The page already has those that ended before `knownMs`, so
+ * pods need not read all their CDRs.
+ */
 export async function listCalls(
   pods: readonly PodSource[],
   search: URLSearchParams,
@@ -51,7 +57,7 @@ export async function listCalls(
   };
 }
 
-/** Pods of 0.3 cannot page, so they are asked for more. */
+/** Wraps a pod so that a query also works with release 0.3, which cannot page and is asked for more calls instead. */
 function ofAnyRelease(pod: PodSource): PodSource {
   const read = (path: string): Promise<string> =>
     pod.read(path).catch((error: unknown) => {

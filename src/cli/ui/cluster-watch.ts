@@ -7,7 +7,7 @@ import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
 import { Polled } from './polled.ts';
 
-/** How long a look waits for answers. Later ones are part of the next look. */
+/** How long a look waits for answers, in ms. Answers that come later are part of the next look. */
 const PATIENCE_MS = 400;
 
 /** Follows the state of the pods. Neither a pod nor an API server that hangs holds up the news of the others. */

@@ -40,7 +40,10 @@ export async function runUi(line: CommandLine, context: ConsoleContext): Promise
   return 0;
 }
 
-/** Any other failure may pass, and the page shows it. */
+/**
+ * Rejects if the user lacks the role to ask the pods. Other failures are ignored: they may pass, and the page shows
+ * them.
+ */
 async function checkRole(findPods: () => Promise<PodSource[]>): Promise<void> {
   try {
     await askPods(await findPods(), '/readyz');

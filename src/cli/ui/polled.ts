@@ -1,6 +1,6 @@
 import { failureText } from '../../runtime/failure-text.ts';
 
-/** After this time without an answer, the last one is out of date. */
+/** After this long without an answer, the last answer counts as out of date, in ms. */
 const SILENT_AFTER_MS = 2000;
 
 /** The latest answer to a question that is asked again and again, but never twice at a time. */

@@ -13,9 +13,9 @@ import type { Content, Resources } from './ui-server.ts';
 
 /** The least time between two rounds of questions to the pods, however many pages are open. */
 const LOOK_PAUSE_MS = 250;
-/** Ladders of one search. */
+/** The most ladders that one search returns. */
 const MAX_LADDERS = 20;
-/** What the page may ask the pods for. It cannot have secrets unmasked. */
+/** The filters that the page may pass to the pods. `secrets` is not among them, so it cannot have secrets unmasked. */
 const SEARCH_KEYS = ['party', 'callId', 'endpoint', 'status', 'since', 'until', 'method'];
 
 const INDEX = `<!doctype html>
@@ -70,7 +70,7 @@ export async function uiResources(source: ClusterSource): Promise<Resources> {
   ]);
 }
 
-/** Throws UsageError. */
+/** Converts the page's search form into a query for the pods. Throws UsageError. */
 function ladderQuery(form: URLSearchParams): URLSearchParams {
   const query = new URLSearchParams({ limit: String(form.has('callId') ? 1 : MAX_LADDERS) });
   for (const [key, value] of form) {

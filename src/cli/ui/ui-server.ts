@@ -9,12 +9,12 @@ import { openHttpServer } from '../../runtime/open-http-server.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 
 const ADDRESS = '127.0.0.1';
-/** Any port is allowed, because a tunnel may end at another one. */
+/** The allowed values of Host. Any port is allowed, because a tunnel may end at another one. */
 const LOOPBACK_HOST = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d{1,5})?$/;
 const SECRET_BYTES = 24;
 /** Requests that may wait for pods at the same time. */
 const MAX_OPEN_REQUESTS = 8;
-/** Longer than a search may wait for the API server and the pods. */
+/** The idle timeout of a connection, in ms. It is longer than a search may wait for the API server and the pods. */
 const IDLE_MS = 120_000;
 
 const HEADERS = {
@@ -97,7 +97,10 @@ export class UiServer {
   }
 }
 
-/** A site that lets its own name resolve to loopback (DNS rebinding) still has that name in Host. */
+/**
+ * Whether Host and Origin are those of this server. A site that lets its own name resolve to loopback (DNS rebinding)
+ * still has that name in Host.
+ */
 function isFromOwnPage({ headers: { host = '', origin } }: IncomingMessage): boolean {
   return LOOPBACK_HOST.test(host) && (origin === undefined || origin === `http://${host}`);
 }

@@ -8,7 +8,10 @@ import { SearchForm } from './search-form.ts';
 import { counted, reasonOf, timeOfDay } from './wording.ts';
 
 const LIST_PAUSE_MS = 2000;
-/** A CDR may be written a while after the end of its call, and clocks differ. */
+/**
+ * How far each query for ended calls overlaps the last, in ms. A CDR may be written a while after the end of its call,
+ * and clocks differ.
+ */
 const OVERLAP_MS = 15_000;
 const NOTHING: CallList = { rows: [], failures: [], atMs: 0 };
 
@@ -30,7 +33,8 @@ export function CallsPanel(): ComponentChild {
     location.hash = '';
   };
   const only = query !== '' && rows.length === 1 ? rows[0]?.callId : undefined;
-  // The call stays open when others join the list, or while it changes pods.
+  // A single result is opened through the URL, so that it stays open when other calls join the list, or while it
+  // changes pods.
   useEffect(() => {
     if (only !== undefined) location.replace(`#${linkTo(only)}`);
   }, [only, pages]);

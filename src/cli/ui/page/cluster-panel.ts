@@ -68,7 +68,7 @@ function peerItem({ isWell, peer, text }: ClusterView['peers'][number]): Compone
   );
 }
 
-/** The first server of a target also has its heading. */
+/** The line of one server. The first server of a target also gets the target's heading. */
 function serverItem(server: ServerView, index: number, all: readonly ServerView[]): ComponentChild {
   const { target, address, calls, health, registration = '', problems = [], isWell } = server;
   const facts = [calls === undefined ? '' : counted(calls, 'call'), health, registration];

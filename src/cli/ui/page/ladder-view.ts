@@ -50,7 +50,7 @@ export function isolated(text: string): ComponentChild {
   return h('bdi', null, printable(text));
 }
 
-/** Keeps a message open while rows are added before it. */
+/** The key of a row. It does not depend on the position, so a message stays open while rows are added before it. */
 function keyOf(row: LadderRow): string {
   return `${row.atMs} ${row.text}`;
 }

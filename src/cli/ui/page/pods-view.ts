@@ -80,7 +80,7 @@ function curveView(curve: readonly number[], most: number): ComponentChild {
   );
 }
 
-/** A shard that comes to a pod is a new element, which the style sheet lets flash. */
+/** The shards of a pod. One that has just come to the pod is a new element, which the style sheet lets flash. */
 function shardList(shards: readonly ShardView[]): ComponentChild {
   const items = shards.map(({ name, owner, epoch, isActing }) => {
     const title = `shard ${name}, owner ${owner || 'unknown'}, epoch ${epoch}${isActing ? '' : ', not known to act'}`;

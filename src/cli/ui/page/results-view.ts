@@ -7,7 +7,7 @@ const TITLES = ['Began', 'From', 'To', 'Target', 'Duration', 'State or cause'];
 
 interface Props {
   rows: readonly CallRow[];
-  /** A Call-ID. */
+  /** The Call-ID of the selected row. */
   chosen: string;
   onChoose: (callId: string) => void;
 }
