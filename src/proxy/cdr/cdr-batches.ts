@@ -1,10 +1,15 @@
+// Sorts the CDRs that wait for delivery into lanes, by how they have failed so far, so that one bad CDR cannot block
+// the others. Delivery runs in turns: in each turn, a lane sends batches until it is empty or has failed too often.
+
 const MAX_BATCH = 500;
 /** How many batches of a lane may fail in a turn in which the receiver has shown that it works. */
 const TRIES_AFTER_SUCCESS = 64;
 
 /**
- * What a CDR has been through, and how many batches of such CDRs may fail in a turn. New ones have never failed, and a suspect has failed
- * in a batch with others. One that has failed alone counts as refused once it is clear that the receiver works.
+ * The stages of a waiting CDR, each with the number of its batches that may fail in a turn. A `new` CDR has never
+ * failed, a `suspect` has failed in a batch with others, and `alone` has failed in a batch of its own. It counts as
+ * `refused` if the receiver has blamed it, or if it fails alone again although the receiver has confirmed a batch in
+ * between.
  */
 const TRIES = { new: 1, suspect: 10, alone: 1, refused: 1 } as const;
 type Stage = keyof typeof TRIES;
@@ -12,10 +17,10 @@ type Stage = keyof typeof TRIES;
 /** CDRs that may share a batch. */
 interface Lane<Cdr> {
   readonly stage: Stage;
-  /** With the number of the last batch in which each has failed alone; 0 if there is none. */
+  /** The CDRs of the lane, each with the number of the last batch in which it has failed alone, or 0. */
   readonly cdrs: Map<Cdr, number>;
   batchSize: number;
-  /** The failures that are left in this turn. */
+  /** How many more batches of this lane may fail in the current turn. */
   tries: number;
 }
 
@@ -62,7 +67,11 @@ export class CdrBatches<Cdr extends { readonly isAnswered: boolean }> {
     for (const { cdrs } of this.#lanes) cdrs.delete(cdr);
   }
 
-  /** The CDR that is worth less than a new one, and least of all: that of an unanswered call, or one that is refused. */
+  /**
+   * The CDR to drop in favour of a new one, if any. For a new CDR of an answered call, that is a CDR of an unanswered
+   * call, or else a refused CDR. For a new CDR of an unanswered call, it can only be a refused CDR of an unanswered
+   * call.
+   */
   leastFor(isAnswered: boolean): Cdr | undefined {
     const { alone, new: fresh, refused, suspect } = this.#stages;
     const lanes = isAnswered ? [refused[1], alone[1], suspect[1], fresh[1], refused[0]] : [refused[1]];
@@ -80,7 +89,7 @@ export class CdrBatches<Cdr extends { readonly isAnswered: boolean }> {
     this.#firstLane = 0;
   }
 
-  /** Lets new CDRs go within a turn that takes long. */
+  /** Lets new CDRs be sent within the current turn, so that they need not wait for the end of a long turn. */
   admitNew(): void {
     for (const lane of this.#stages.new) lane.tries ||= TRIES.new;
   }
@@ -96,7 +105,7 @@ export class CdrBatches<Cdr extends { readonly isAnswered: boolean }> {
     return undefined;
   }
 
-  /** The caller deletes the CDRs. */
+  /** Notes that the receiver has stored a batch, which gives the lanes more tries. The caller deletes the CDRs. */
   confirmed({ cdrs, lane }: Batch<Cdr>): void {
     this.#numbers.confirmed = this.#numbers.last;
     this.#firstLane = 0;
@@ -106,7 +115,10 @@ export class CdrBatches<Cdr extends { readonly isAnswered: boolean }> {
     else for (const each of this.#stages.new) each.tries = cdrs.length === MAX_BATCH ? TRIES.new : 0;
   }
 
-  /** Sets the CDRs apart. `isRefusal`: the receiver has blamed them. Returns whether they count as refused. */
+  /**
+   * Moves the CDRs of a failed batch to their next stage, and halves the batch size. `isRefusal` means that the
+   * receiver has blamed the content of the batch. Returns whether the CDRs now count as refused.
+   */
   failed({ cdrs, lane }: Batch<Cdr>, isRefusal: boolean): boolean {
     const isAlone = cdrs.length === 1;
     const stage = isAlone ? this.#stageAfterFailingAlone(lane, cdrs, isRefusal) : lane.stage;
@@ -135,7 +147,10 @@ export class CdrBatches<Cdr extends { readonly isAnswered: boolean }> {
     this.#firstLane = this.#lanes.indexOf(lane) + 1;
   }
 
-  /** New CDRs of both kinds share a batch, since a request costs as much CPU time as a few calls. */
+  /**
+   * The CDRs for the next batch of a lane. New CDRs of answered and unanswered calls share a batch, since a request
+   * costs as much CPU time as a few calls.
+   */
   #firstOf(lane: Lane<Cdr>): Cdr[] {
     const first: Cdr[] = [];
     for (const { cdrs } of lane.stage === 'new' ? this.#stages.new : [lane])

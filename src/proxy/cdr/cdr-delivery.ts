@@ -1,3 +1,6 @@
+// Delivers waiting CDRs to the HTTP or PostgreSQL receiver, one batch at a time. It backs off while the receiver fails,
+// checks the receiver while there is nothing to send, and makes a last attempt when the pod stops.
+
 import { HOUR_MS } from '../../common/time-units.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
@@ -7,12 +10,17 @@ import { CdrBatches, type Batch } from './cdr-batches.ts';
 import { decodeCdr } from './cdr-record.ts';
 import { countOf, DroppedCdrs } from './dropped-cdrs.ts';
 
-/** How long CDRs wait to leave together, in ms. A request costs as much CPU time as a few calls. */
+/**
+ * How long CDRs are collected before they are sent as a batch, in ms. A request costs as much CPU time as a few calls.
+ */
 const ROUND_MS = 1_000;
 const TIMEOUT_MS = 15_000;
 const MAX_RETRY_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 60_000;
-/** A refused CDR waits at least so many times as long as its last attempt has kept the others waiting. */
+/**
+ * A refused CDR is retried no sooner than this many times the duration of its last attempt, which blocked the other
+ * CDRs.
+ */
 const REFUSED_WAIT_FACTOR = 20;
 /** How long a pod that stops waits for the receiver, in ms. */
 const FLUSH_MS = 3_000;
@@ -22,7 +30,7 @@ const CHECK_MS = 10_000;
 
 /** Why a receiver has not confirmed a batch. */
 export interface DeliveryFailure {
-  /** For the log; without credentials. */
+  /** The error as text for the log, without credentials. */
   readonly error: string;
   /** The receiver says that it works, but not for the content or size of this batch. */
   readonly isRefusal?: boolean;
@@ -35,7 +43,9 @@ export interface DeliveryFailure {
 export interface CdrReceiver {
   /** Calls `done` later, without a failure if all lines are stored. Only the first call counts. */
   send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void;
-  /** Like `send` without a CDR: finds out as much as it can about whether one would be stored. */
+  /**
+   * Tests, as far as possible without sending a CDR, whether the receiver would store one. Calls `done` like `send`.
+   */
   check?(done: (failure?: DeliveryFailure) => void): void;
   /** Closes the connection. The next batch opens another one. */
   close(): void;
@@ -58,7 +68,7 @@ export interface CdrDeliveryParts {
 
 /** Sends CDRs to the receiver, in a turn of batches each second, and less often while it fails. */
 export class CdrDelivery<Cdr extends DeliveredCdr> {
-  /** Each call asks for it, so it is no getter. */
+  /** Whether a receiver is configured. It is a plain field instead of a getter, because it is read for every call. */
   hasReceiver = false;
   readonly dropped: DroppedCdrs;
   readonly #parts: CdrDeliveryParts;
@@ -66,7 +76,7 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
   readonly #batches = new CdrBatches<Cdr>();
   readonly #rounds: RepeatedTask;
   readonly #checks: RepeatedTask;
-  /** The last error, unless a batch was confirmed since; and that of the last CDR that was refused. */
+  /** `#failure` is the last error, until a batch is confirmed. `#refusal` is the error for the last refused CDR. */
   #failure: string | undefined;
   #refusal: string | undefined;
   /** Whether a batch was sent since the last check was due. */
@@ -97,7 +107,7 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     return this.#failure ?? (this.#batches.hasRefused ? this.#refusal : undefined);
   }
 
-  /** What waits goes to this receiver from now on. */
+  /** Switches to another receiver, or to none. The CDRs that are already waiting go to the new receiver. */
   use(receiver: CdrReceiver | undefined): void {
     this.#receiver?.close();
     this.#receiver = receiver;
@@ -124,7 +134,7 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     return cdr !== undefined;
   }
 
-  /** Makes a last attempt, because the process ends. */
+  /** Makes a last attempt to deliver the waiting CDRs, because the process ends. */
   async stop(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#flushed = resolve;
@@ -143,12 +153,15 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
       this.#batches.beginTurn({ withRefused: nowMs >= this.#refusedAtMs });
       this.#sendNext();
     }
-    // The setting may only be on its way to this pod.
+    // CDRs are kept for an hour without a receiver, since the config that names one may not have reached this pod yet.
     if (this.#unwantedMs >= HOUR_MS) this.#drop('no receiver is configured', this.#batches.all);
     return this.#batches.size > 0;
   }
 
-  /** Returns whether the receiver can be checked. */
+  /**
+   * Checks the receiver if it has been idle since the last check. Returns false if the receiver does not support
+   * checks.
+   */
   #check(): boolean {
     const receiver = this.#receiver;
     const check = receiver?.check?.bind(receiver);
@@ -184,7 +197,7 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
     });
   }
 
-  /** Calls `use` once, and in time. */
+  /** Runs a send or a check at the receiver, and calls `use` exactly once: with the result, or with a timeout error. */
   #ask(receiver: CdrReceiver, question: (done: Settled) => void, use: Settled): void {
     const { wheel } = this.#parts;
     let isOpen = true;

@@ -7,7 +7,10 @@ import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { textOf, unmaskedTextOf } from './cdr-text.ts';
 
-/** More than a CDR shows, so that a secret at the end of that part is still recognised. */
+/**
+ * How many characters of a header value are kept. It is more than a CDR shows, so that a secret that crosses the end of
+ * the shown part is still recognised and masked.
+ */
 const MAX_KEPT = 512;
 
 type Attempt = Cdr['attempts'][number];
@@ -19,7 +22,10 @@ export function headersForCdr(invite: SipMessage, names: readonly string[]): Kep
     .filter(({ value }) => value !== '');
 }
 
-/** Named texts as an object of a CDR. Of two with one name, the first counts. Some secrets are known by the name of their header. */
+/**
+ * Turns headers or hook fields into an object for a CDR, with secrets masked. Of two with the same name, the first
+ * counts. Each value is masked together with its name, since some secrets are only recognised by their header.
+ */
 export function namedTexts(texts: readonly KeptHeader[] | undefined): Record<string, string> {
   if (!texts?.length) return {};
   const masked = ({ name, value }: KeptHeader): string =>
@@ -28,7 +34,7 @@ export function namedTexts(texts: readonly KeptHeader[] | undefined): Record<str
   return Object.fromEntries(first.map((each) => [each.name, unmaskedTextOf(masked(each))]));
 }
 
-/** The fields that come from the row of a table. */
+/** The fields of a CDR that come from the call's row in a number table. */
 export function rowFields({ terms }: Pick<DialogRecord, 'terms'>): Pick<Cdr, 'prefix' | 'rate' | 'row'> {
   const { pattern = '', place = '', rate = '' } = terms?.row ?? {};
   return { row: textOf(place), prefix: pattern, rate };

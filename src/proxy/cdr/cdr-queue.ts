@@ -1,3 +1,6 @@
+// Keeps CDRs safe until they are delivered. Each CDR is a replicated record of its call's shard, so the next owner
+// delivers it if this pod dies. CDRs of shards that this pod does not own are also sent to their owner.
+
 import { flat } from '../../common/flat.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
@@ -14,23 +17,23 @@ import { countOf } from './dropped-cdrs.ts';
 import { revisionIn } from './revision.ts';
 
 const DEFAULT_BUFFER_BYTES = 64 * 1024 * 1024;
-/** The memory of a waiting CDR besides its bytes, here and in the mesh. */
+/** The memory that a waiting CDR takes besides its encoded bytes, in this queue and in the mesh. */
 const ENTRY_BYTES = 450;
 /** A draft is delivered if nothing has replaced it in this time, in ms. A BYE has timed out by then. */
 const DRAFT_MS = 40_000;
 const SHARE_MS = 500;
-/** More at once could overflow the stream to an owner. */
+/** The most CDRs that are sent to other pods in one round. More could overflow the stream to an owner. */
 const SHARED_AT_ONCE = 500;
 
 /** A CDR that the receiver has not confirmed. */
 export interface QueuedCdr extends CdrCopy {
   readonly key: KindKey;
   readonly isAnswered: boolean;
-  /** It has come with its shard. */
+  /** The CDR was inherited from a former owner of its shard. */
   readonly isTakenOver: boolean;
-  /** The last epoch whose owner has got it from this pod. */
+  /** The last epoch of the shard in which this pod has sent the CDR to the shard's owner. */
   sharedIn?: number;
-  /** It was in its shard when a handover began. */
+  /** This pod owned the CDR's shard when a handover began, so the handover includes the CDR. */
   isHandedOver?: boolean;
   draftTimer?: TimerEntry;
 }
@@ -44,15 +47,15 @@ export interface CdrQueueParts extends CdrDeliveryParts {
 }
 
 /**
- * Keeps each CDR as a record of a shard until the receiver has confirmed it (protocol §6). Any pod that has one delivers it, with or without
- * a lease, since a repeat does no harm.
+ * Keeps each CDR as a record of a shard until the receiver has confirmed it (protocol §6). Any pod that has a CDR
+ * delivers it, with or without a lease, since a duplicate does no harm.
  */
 export class CdrQueue implements RecordKind {
   readonly keyPrefix: string = CDR_PREFIX;
   readonly delivery: CdrDelivery<QueuedCdr>;
   readonly #parts: CdrQueueParts;
   readonly #cdrs = new Map<string, QueuedCdr>();
-  /** Those whose shard is another pod's. */
+  /** The waiting CDRs whose shard belongs to another pod. */
   readonly #foreign = new Set<QueuedCdr>();
   readonly #sharing: RepeatedTask;
   #bytes = 0;
@@ -77,7 +80,10 @@ export class CdrQueue implements RecordKind {
     return this.#cdrs.size;
   }
 
-  /** Whether the CDRs in this pod's shards would be lost if it stopped without a successor: the disk of a managed pod goes with it. */
+  /**
+   * Whether the CDRs in this pod's shards would be lost if it stopped without a successor. That is so if it saves
+   * nothing to disk, or is managed by the operator, since the disk of a managed pod is deleted with the pod.
+   */
   get needsSuccessor(): boolean {
     const { managed, replication } = this.#parts.config;
     return (
@@ -96,7 +102,7 @@ export class CdrQueue implements RecordKind {
     });
   }
 
-  /** Whether a CDR waits here that no former owner of its shard has had. */
+  /** Whether this CDR is waiting here and was not inherited from a former owner of its shard. */
   hasMade(key: string): boolean {
     return this.#cdrs.get(key)?.isTakenOver === false;
   }
@@ -111,7 +117,10 @@ export class CdrQueue implements RecordKind {
     if (draft) this.#end(draft);
   }
 
-  /** Queues the CDR of a call without a shard. Anyone can cause those, so they leave half of the buffer to calls that had a target. */
+  /**
+   * Queues the CDR of a refused call, which has no shard of its own. Anyone can cause such CDRs, so they are dropped
+   * once the buffer is half full, which leaves the rest to calls that had a target.
+   */
   addRefusal(id: string, line: string): void {
     const { mesh, shards } = this.#parts;
     if (2 * this.#bytes >= this.#maxBytes)
@@ -122,7 +131,7 @@ export class CdrQueue implements RecordKind {
     else this.add(mesh.takenOverShards()[0] ?? shards.all[0] ?? '', id, line);
   }
 
-  /** Gives the standbys a CDR for the case that this pod dies before it has the complete one. */
+  /** Replicates a draft of a CDR to the standbys, in case this pod dies before the CDR is complete. */
   addDraft(shard: string, id: string, line: string): void {
     const key = this.#keyOf(shard, id, 'draft');
     if (!this.#isNew(shard, key) || !this.#findRoom(line)) return;
@@ -134,10 +143,13 @@ export class CdrQueue implements RecordKind {
     return this.#cdrs.get(key)?.bytes;
   }
 
-  /** The buffer is no limit here, because the copy has its memory already. */
+  /**
+   * Queues a CDR of a shard that this pod takes over. The buffer limit does not apply, because the replica is in memory
+   * already.
+   */
   takeOver(shard: string, { bytes, key }: KindRecord): void {
     if (this.#cdrs.has(key) || !decodeCdr(bytes)) return;
-    // A view would keep a whole chunk of the stream in memory.
+    // The bytes are copied if they are a view, which would keep a whole chunk of the stream in memory.
     const cdr = {
       key: flat(key),
       shard,
@@ -164,7 +176,10 @@ export class CdrQueue implements RecordKind {
       if (cdr.shard === shard) cdr.isHandedOver = !this.#foreign.has(cdr);
   }
 
-  /** Without a handover, the next owner may lack the copies, so this pod goes on, too. */
+  /**
+   * This pod has lost a shard. It forgets the CDRs that it has handed over, and goes on delivering the others, since
+   * without a handover the next owner may lack their replicas.
+   */
   lost(shard: string): void {
     const { mesh, messenger } = this.#parts;
     const isIgnored = messenger.isOutdated(mesh.ownerOf(shard)?.pod ?? '', CDR_LEVEL);
@@ -196,7 +211,9 @@ export class CdrQueue implements RecordKind {
     return Math.min(this.#parts.config.cdr?.buffer ?? DEFAULT_BUFFER_BYTES, MEMORY_SHARES.waitingCdrs);
   }
 
-  /** A record that has ended cannot return, so each revision is one of its own. */
+  /**
+   * The key of a CDR's record. Each revision has its own key, because a record that has ended cannot be created again.
+   */
   #keyOf(shard: string, id: string, revision: number | 'draft'): KindKey {
     return flat(`${this.keyPrefix}${shard}:${id}:${revision}`);
   }
@@ -211,7 +228,10 @@ export class CdrQueue implements RecordKind {
     else this.delivery.dropped.add('cdr.buffer is full', countOf([{ isAnswered: isOfAnsweredCall(line) }]));
   }
 
-  /** After a takeover, the buffer may be far more than full. A CDR then displaces only as much as it takes. */
+  /**
+   * Drops less valuable CDRs until a new one fits, and returns false if that is impossible. After a takeover, the
+   * buffer may be far over its limit; the new CDR then displaces only as many bytes as it takes.
+   */
   #findRoom(line: string): boolean {
     const limit = Math.max(this.#maxBytes, this.#bytes - Buffer.byteLength(line) - ENTRY_BYTES);
     while (this.#bytes >= limit) if (!this.delivery.makeRoom(isOfAnsweredCall(line))) return false;
@@ -238,7 +258,10 @@ export class CdrQueue implements RecordKind {
     this.#bytes += cdr.bytes.length + ENTRY_BYTES;
   }
 
-  /** The shard may have left and returned while the CDR was on its way, so the key decides. */
+  /**
+   * Ends the record of a delivered or dropped CDR. The CDR is looked up by its key, since its shard may have left and
+   * returned during the delivery.
+   */
   #end({ key, shard }: QueuedCdr): void {
     this.#parts.mesh.end(shard, key);
     this.ended(shard, key);

@@ -2,10 +2,13 @@ import { decode, encode, list, record, struct, text, uint } from '../../common/c
 import type { DiskRank } from '../../mesh/node/held-back-records.ts';
 import type { KindKey } from '../cluster/record-kinds.ts';
 
-/** How the keys of these records start. */
+/** The prefix of the keys under which the mesh stores undelivered CDRs. */
 export const CDR_PREFIX = 'cdr:';
 const LAYOUT = 1;
-/** No text of an endpoint can look like this, since JSON escapes its quotes. */
+/**
+ * The text that marks the CDR of an unanswered call. An endpoint cannot fake it, since JSON escapes the quotes in
+ * values.
+ */
 const UNANSWERED = '"answer":""';
 const NO_LEGS = [{}, {}];
 
@@ -16,14 +19,17 @@ export interface CdrRecord {
   readonly line: string;
 }
 
-/** Such a record as the mesh has it. */
+/** The encoded record of a CDR, as the mesh stores it. */
 export interface CdrCopy {
   readonly key: string;
   readonly shard: string;
   readonly bytes: Uint8Array;
 }
 
-/** The low ids are those of a call's record. So 0.2 and 0.3 read an unanswered call, which they keep and ignore. */
+/**
+ * The encoding of a CDR's record. The low field ids are the same as in a call's record, so releases 0.2 and 0.3 decode
+ * it as an unanswered call, which they keep and ignore.
+ */
 const cdrRecord = record<Record<keyof CdrRecord, string> & { legs: object[]; layout: number }>({
   key: [1, text],
   shard: [2, text],
@@ -32,12 +38,12 @@ const cdrRecord = record<Record<keyof CdrRecord, string> & { legs: object[]; lay
   line: [101, text],
 });
 
-/** The bytes have memory of their own, since they may wait for hours. */
+/** Encodes a CDR's record. The bytes get their own buffer instead of a shared one, since they may be kept for hours. */
 export function encodeCdr({ key, line, shard }: CdrRecord): Uint8Array {
   return new Uint8Array(encode(cdrRecord, { key, shard, legs: NO_LEGS, layout: LAYOUT, line }));
 }
 
-/** Undefined if the bytes are malformed, or have another layout. */
+/** Decodes a CDR's record. Returns undefined if the bytes are malformed, or have another layout. */
 export function decodeCdr(bytes: Uint8Array): CdrRecord | undefined {
   const value = decode(cdrRecord, bytes);
   if (typeof value === 'string' || value.layout !== LAYOUT) return undefined;
@@ -49,13 +55,16 @@ function isCdrKey(key: string): key is KindKey {
   return key.startsWith(CDR_PREFIX);
 }
 
-/** Whether a CDR can be billed, by its line or the bytes of its record. Anyone can cause the others. */
+/**
+ * Whether a CDR, given as a line or as an encoded record, is of an answered call, and so can be billed. Anyone can
+ * cause CDRs of unanswered calls.
+ */
 export function isOfAnsweredCall(cdr: string | Uint8Array): boolean {
   const text = typeof cdr === 'string' ? cdr : Buffer.from(cdr.buffer, cdr.byteOffset, cdr.length);
   return !text.includes(UNANSWERED);
 }
 
-/** On a small disk, CDRs give way to calls, and those of unanswered calls give way first. */
+/** The priority of a record when the disk is too small for all: calls, then CDRs of answered calls, then other CDRs. */
 export function rankOnDisk(key: string, bytes: Uint8Array): DiskRank {
   if (!isCdrKey(key)) return 'needed';
   return isOfAnsweredCall(bytes) ? 'wanted' : 'spare';

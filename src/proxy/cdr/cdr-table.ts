@@ -25,7 +25,10 @@ export function createStatement(table: string): string {
   return `CREATE TABLE IF NOT EXISTS ${quoted(table)} (${columns}, PRIMARY KEY (cdr))`;
 }
 
-/** The statement that stores a batch. A key must not occur twice in it, and the order keeps two pods from a deadlock. */
+/**
+ * The statement that inserts or updates a batch of CDRs. It removes duplicates, since one statement must not touch a
+ * key twice, and sorts the rows, so that two pods cannot deadlock.
+ */
 export function upsertStatement(table: string): string {
   const names = COLUMNS.map(([name]) => name);
   return `INSERT INTO ${quoted(table)} AS stored (${names.join(', ')})
@@ -52,14 +55,19 @@ export function keylessStatements(table: string): [update: string, insert: strin
   ];
 }
 
-/** The parameter of these statements. Characters that PostgreSQL cannot store become U+FFFD. */
+/**
+ * The batch as a JSON array, for `$1` of the statements above. Characters that PostgreSQL cannot store become U+FFFD.
+ */
 export function batchParameter(lines: readonly string[]): string {
   return `[${lines.join(',')}]`.replace(ESCAPE, (escape, code: string | undefined) =>
     code === undefined ? escape : characterOf(code),
   );
 }
 
-/** `JSON.stringify` escapes only those surrogates that have no partner. */
+/**
+ * The character for the hex code of a JSON escape. U+0000 and surrogates become U+FFFD, since `JSON.stringify` escapes
+ * only unpaired surrogates.
+ */
 function characterOf(code: string): string {
   return /^(0000|d[89a-f])/.test(code) ? '\ufffd' : String.fromCharCode(parseInt(code, 16));
 }

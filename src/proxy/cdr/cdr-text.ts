@@ -6,14 +6,20 @@ const MAX_TEXT = 256;
 /** A longer list of identities is cut off. RFC 3325 §9.1 allows two. */
 const MAX_ADDRESSES = 4;
 const SEPARATOR = ', ';
-/** The quotes around a display name, and the space after it. */
+/** The length of the quotes around a display name, and of the space after it. */
 const AROUND_NAME = 3;
 /** The start of a UTF-8 sequence without its end. */
 const CUT_CHARACTER = /(?:[\xc0-\xff]|[\xe0-\xff][\x80-\xbf]|[\xf0-\xff][\x80-\xbf]{2})$/;
-/** Most values are words or an address without password, parameters and token, and need no search for secrets. */
+/**
+ * Matches values that need no search for secrets, as most do: words, or an address without password, parameters and
+ * token.
+ */
 const PLAIN = /^[^:=]{0,32}(?::[^:=@]{0,32}@[^:=@]{1,32}(?::\d+\W?)?)?$/;
 
-/** A string of an endpoint for a CDR or a list. It is masked before it is cut, or the rest of a secret would not be found. */
+/**
+ * Masks the secrets in a string from an endpoint, and shortens it for a CDR or a list. Masking comes first, because a
+ * secret that is cut off would not be recognised.
+ */
 export function textOf(text: string): string {
   return text && unmaskedTextOf(withoutSecrets(text));
 }
@@ -22,7 +28,10 @@ function withoutSecrets(text: string): string {
   return PLAIN.test(text) ? text : maskSecrets(text);
 }
 
-/** The same for a Call-ID, by which calls are found. SIP messages are read as Latin-1, so that no byte is lost, but their text is UTF-8. */
+/**
+ * Shortens a string from an endpoint without masking it, as a Call-ID needs, by which calls are looked up. It also
+ * decodes UTF-8, since SIP messages are read as Latin-1 so that no byte is lost.
+ */
 export function unmaskedTextOf(text: string): string {
   const bounded = cut(text, MAX_TEXT);
   return /[\u0080-\u00ff]/.test(bounded) ? Buffer.from(bounded, 'latin1').toString() : bounded;
@@ -33,7 +42,9 @@ export function addressOf(value: string): string {
   return unmaskedTextOf(shortened(withoutSecrets(value), MAX_TEXT));
 }
 
-/** A list of addresses. If it is too long, each gets the same room. */
+/**
+ * A list of addresses from an endpoint, masked for a CDR. If it is too long, each address is cut to the same length.
+ */
 export function addressesOf(list: string): string {
   if (list.length <= MAX_TEXT) return textOf(list);
   const values = splitList(withoutSecrets(list)).slice(0, MAX_ADDRESSES);

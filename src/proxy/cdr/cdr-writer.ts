@@ -1,3 +1,7 @@
+// Makes the CDR of each call that ends, queues it for the receiver, and writes it to standard output and the history.
+// So that an answered call's CDR is written only once, the pod sends it to the shard's owner until that pod confirms
+// it.
+
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { flat } from '../../common/flat.ts';
 import { maxDurationOf } from '../../dialog/billing.ts';
@@ -20,17 +24,20 @@ import { cdrLine, cdrOfCall, mediaOf, withDiagnosis, type CallEnd } from './cdr.
 import type { RecentCdrs } from './recent-cdrs.ts';
 import { revisionIn, REVISIONS } from './revision.ts';
 
-/** How long a CDR waits until its pod knows who owns the shard, in ms. */
+/** How long a CDR waits for its shard's owner to write it, before this pod writes it itself, in ms. */
 const MAX_WAIT_MS = 60_000;
 const RETRY_MS = 500;
-/** An owner that has got a CDR has at least so long to confirm it, or both pods would write it, in ms. */
+/**
+ * The least time that an owner gets to confirm a CDR after it was sent, in ms. With less, both pods could write the
+ * CDR.
+ */
 const CONFIRMATION_MS = 10_000;
 /** Beyond this number, CDRs are written without waiting. */
 const MAX_WAITING = 10_000;
 /** Number of calls taken over from other pods of which this one remembers that it has written the CDR. */
 const MAX_REMEMBERED = 10_000;
 
-/** What the cause adds to who ended a call. */
+/** The explanation of each cause, which the trace appends to its text about who ended the call. */
 const CAUSES: Readonly<Partial<Record<CdrCause, string>>> = {
   unreachable: 'the other endpoint did not respond to the BYE',
   left: 'an endpoint no longer knew the call',
@@ -83,7 +90,7 @@ export class CdrWriter {
   readonly #parts: CdrWriterParts;
   /** CDRs that wait for the lease, or until the owner has written them, by id. */
   readonly #waiting: Questions<string, WaitingCdr>;
-  /** The revisions of the CDRs of calls that other pods had to do with, and may report again. */
+  /** By dialog id, the revision of each written CDR that another pod may report again. */
   readonly #written = new BoundedMap<string, number>({ count: MAX_REMEMBERED });
 
   constructor(runtime: Runtime, parts: CdrWriterParts) {
@@ -100,7 +107,9 @@ export class CdrWriter {
     });
   }
 
-  /** A call ended without an answer. No other pod knows of it. */
+  /**
+   * Writes the CDR of a call that ended without an answer. It is written at once, since no other pod knows of that end.
+   */
   unanswered(record: DialogRecord, end: CallEnd): void {
     const cdr = this.#cdrOf(record, end);
     const line = cdrLine(cdr);
@@ -109,7 +118,10 @@ export class CdrWriter {
     this.#parts.recentCdrs.write(line);
   }
 
-  /** An answered call ended on this pod. Ends its media session, whose statistics complete its CDR, and `others`. */
+  /**
+   * An answered call ended on this pod. Ends its media session, and passes the relay's statistics to the call's CDR and
+   * to the callbacks in `others`.
+   */
   answered(record: DialogRecord, end: CallEnd, others: readonly Measured[] = []): void {
     if (!record.media) {
       this.#complete(record, end, this.#cdrOf(record, end));
@@ -121,7 +133,10 @@ export class CdrWriter {
     });
   }
 
-  /** The same for a call whose media session somebody else ends. Returns what takes the statistics. */
+  /**
+   * Begins the CDR of an answered call whose media session is ended elsewhere. Returns the callback that completes the
+   * CDR with the relay's statistics.
+   */
   begin(record: DialogRecord, end: CallEnd): Measured {
     const cdr = this.#cdrOf(record, end);
     this.draft(record, cdr);
@@ -131,7 +146,10 @@ export class CdrWriter {
     };
   }
 
-  /** The standbys are about to forget a call whose CDR is not complete. By default, its BYE awaits a response. */
+  /**
+   * Replicates a draft CDR, because the standbys are about to forget a call whose CDR is not complete. Without `known`,
+   * the draft is that of a call whose BYE awaits its response.
+   */
   draft(record: DialogRecord, known?: Cdr): void {
     const { cdrQueue } = this.#parts;
     if (!cdrQueue.delivery.hasReceiver || record.subscription) return;
@@ -143,7 +161,10 @@ export class CdrWriter {
     );
   }
 
-  /** An answered call of this pod's shard ended on the pod `from`, which repeats that until it is told that the CDR is written. */
+  /**
+   * Handles the CDR of an answered call of this pod's shard that ended on the pod `from`. That pod resends the CDR
+   * until it is told that the CDR is written.
+   */
   received(from: string, cdr: AnsweredCdr): void {
     const { cdrQueue, mesh, messenger } = this.#parts;
     if (mesh.owns(cdr.shard)) cdrQueue.add(flat(cdr.shard), publicPartOf(cdr.id), cdr.line);
@@ -222,7 +243,11 @@ export class CdrWriter {
     return (this.#written.get(id) ?? -1) >= revisionIn(line);
   }
 
-  /** `isPartitioned`: a pod beyond a network partition may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
+  /**
+   * Keeps a CDR until the shard's owner has written it. `isPartitioned` means that a pod beyond a network partition may
+   * write a CDR, too, and must learn of the end however long the partition lasts. Only calls that began before the
+   * partition wait that long.
+   */
   #wait(cdr: AnsweredCdr, isPartitioned = false): void {
     const waiting = {
       ageMs: 0,

@@ -1,3 +1,5 @@
+// Builds the fields of a CDR, from a call's record or from an INVITE that the pod refuses, and formats the CDR as JSON.
+
 import { formatHostPort } from '../../common/host-port.ts';
 import { printableJson } from '../../common/printable.ts';
 import { DAY_MS } from '../../common/time-units.ts';
@@ -46,7 +48,7 @@ export interface CallEnd {
   readonly offer?: string;
   /** The call may have ended earlier, unseen by this pod. */
   readonly isGuess?: boolean;
-  /** Then, when it was last known to be up; by default, at its answer. */
+  /** If `isGuess` is set: when the call was last known to be up. The default is the time of its answer. */
   readonly aliveMs?: number;
   /** The id in the CDR of the call whose transfer has dialled this one. */
   readonly transferOf?: string;
@@ -66,7 +68,7 @@ export interface Refusal {
   readonly chosenBy?: string | undefined;
   readonly numbers?: CallNumbers | undefined;
   readonly cdrHeaders?: readonly KeptHeader[] | undefined;
-  /** Those of a hook. */
+  /** The fields that a hook has returned for the CDR. */
   readonly fields?: readonly KeptHeader[] | undefined;
 }
 
@@ -74,11 +76,11 @@ export interface Refusal {
 export interface CdrContext {
   readonly cluster: string;
   readonly pod: string;
-  /** By the clock of the pod's records. */
+  /** The current time by the pod's own clock, which also gives the times in records. */
   readonly nowMs: number;
-  /** What turns a time of that clock into one of the system clock. */
+  /** What to add to a time of the pod's own clock to get the time of the system clock. */
   readonly offsetMs: number;
-  /** The longest call; 0 or undefined without a limit. */
+  /** The limit on a call's duration; 0 or undefined without a limit. */
   readonly maxDurationMs?: number;
 }
 
@@ -344,7 +346,7 @@ export function audioOf(
   };
 }
 
-/** What the endpoint itself has sent, before a media relay changed it. */
+/** The SDP as the leg's endpoint has sent it, before a media relay changed it. */
 function descriptionOf({ sdpOriginal, sdpReceived }: Leg): string {
   return sdpOriginal || sdpReceived;
 }
@@ -376,7 +378,7 @@ function timesOf(
   };
 }
 
-/** The day of the last CDR and how its times start, such as `2026-12-24T`: V8 takes long to write a date. */
+/** Caches the day that was formatted last, and its prefix, such as `2026-12-24T`, because V8 formats dates slowly. */
 let day = { number: NaN, start: '' };
 
 function timeText(ms: number): string {

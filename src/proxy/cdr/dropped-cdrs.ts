@@ -9,10 +9,10 @@ export interface CdrCount {
   answered: number;
 }
 
-/** Counts the CDRs that will never reach the receiver, and logs each of them in some line. */
+/** Counts the CDRs that will never reach the receiver, and logs their number, summed up for each interval and cause. */
 export class DroppedCdrs {
   readonly #runtime: Runtime;
-  /** By cause, those that are not logged yet. A cause stays while its lines follow each other. */
+  /** By cause, the dropped CDRs that are not logged yet. A cause is removed after an interval without a drop. */
   readonly #unlogged = new Map<string, CdrCount>();
   readonly #logging: RepeatedTask;
   #recent: (CdrCount & { why: string; lastMs: number }) | undefined;

@@ -9,7 +9,7 @@ import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { BLOCK_BYTES, sizeOf, type CdrBlock, type RecentCdrs } from './recent-cdrs.ts';
 
-/** Its number is the version of the layout. */
+/** The folder of the history files. The number in its name is the version of their format. */
 const FOLDER = 'ended-calls-1';
 /** ID.jsonl for an open block, and LAST_MS-COUNT-ID.jsonl.gz for the others. */
 const FILE_NAME = /^(?:(\d{1,15})-\d{1,6}-)?([\da-f]{16})\.jsonl(\.gz)?$/;
@@ -28,7 +28,7 @@ export interface HistoryFileParts {
   readonly wheel: TimingWheel;
 }
 
-/** Keeps a file in `dataDir` for each block of recent CDRs. Nothing waits for that. */
+/** Keeps a file in `dataDir` for each block of recent CDRs. The files are written in the background. */
 export class HistoryFiles {
   readonly #parts: HistoryFileParts;
   readonly #folder: string;
@@ -44,7 +44,7 @@ export class HistoryFiles {
     this.#room = room;
   }
 
-  /** Loads what former processes have saved, and begins to save. Nothing has to wait for it. */
+  /** Loads the blocks that former processes have saved, and begins to save changes. Both happen in the background. */
   start(): void {
     const { live, recentCdrs, wheel } = this.#parts;
     const saves = new RepeatedTask(wheel, SAVE_MS, () => {
@@ -110,7 +110,7 @@ export class HistoryFiles {
     }
   }
 
-  /** Answered calls come first. */
+  /** The blocks that fit into the history's share of the disk. Blocks of answered calls are preferred. */
   async #blocksThatFit(): Promise<CdrBlock[]> {
     const { recentCdrs } = this.#parts;
     if (recentCdrs.blocks.length === 0) return [];

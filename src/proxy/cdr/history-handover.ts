@@ -11,7 +11,7 @@ import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
 /** A pod that has not taken a block in this time gets no more, in ms. */
 const ANSWER_MS = 1_000;
 const LIMIT_MS = 5_000;
-/** Blocks on their way to one pod. */
+/** How many blocks may be in flight to one pod. */
 const WINDOW = 4;
 
 export interface HistoryHandoverParts {
@@ -24,11 +24,11 @@ export interface HistoryHandoverParts {
   readonly wheel: TimingWheel;
 }
 
-/** Moves the recent CDRs of a pod that stops to those that stay, since its disk may go with it. */
+/** Moves the recent CDRs of a pod that stops to the pods that stay, since its disk may be deleted with it. */
 export class HistoryHandover {
   readonly #parts: HistoryHandoverParts;
   readonly #recent: RecentCdrs;
-  /** By the id of a block, what waits until it is taken. */
+  /** By block id, the callbacks that wait for another pod to confirm the block. */
   readonly #waiting: Questions<string, Question & { readonly settle: (isTaken: boolean) => void }>;
   #isLeaving = false;
 
@@ -41,7 +41,7 @@ export class HistoryHandover {
       },
     });
     parts.inbox.on('history', (from, block) => {
-      // The id becomes a part of a file name.
+      // The id is validated because it becomes a part of a file name.
       if (this.#isLeaving || !/^[\da-f]{16}$/.test(block.id)) return;
       recent.add(block);
       parts.messenger.send(from, { kind: 'historyTaken', id: block.id });

@@ -40,7 +40,7 @@ export class HttpReceiver implements CdrReceiver {
     });
   }
 
-  /** It only connects, since a receiver need not understand a request without CDRs. */
+  /** Checks the receiver by only connecting to it, since a receiver need not understand a request without CDRs. */
   check(done: (failure?: DeliveryFailure) => void): void {
     this.#connect().then(done.bind(undefined, undefined), (error: unknown) => {
       done({ error: connectionErrorText(error as Error), isUnsent: true });
@@ -93,7 +93,10 @@ export class HttpReceiver implements CdrReceiver {
   }
 }
 
-/** Other errors, such as a reset, may be what the receiver makes of a CDR. */
+/**
+ * Whether an error proves that the batch never reached the receiver. Other errors, such as a reset, may be the
+ * receiver's reaction to a CDR.
+ */
 function isUnsent(error: unknown): boolean {
   const { code = '', syscall = '' } = error as NodeJS.ErrnoException;
   const isOfConnecting = error instanceof AggregateError || syscall === 'connect' || code === 'ENOTFOUND';

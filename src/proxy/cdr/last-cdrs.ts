@@ -19,7 +19,9 @@ export interface LastCdrsParts {
   readonly shards: ShardTable;
 }
 
-/** Tells what becomes of the CDRs that a pod has when it stops, and that no pod which stays has. */
+/**
+ * When a pod stops, finds the undelivered CDRs that no remaining pod has, and logs whether they are on disk or lost.
+ */
 export class LastCdrs {
   readonly #parts: LastCdrsParts;
   readonly #queue: CdrQueue;
@@ -34,7 +36,10 @@ export class LastCdrs {
     });
   }
 
-  /** Finds them among the waiting CDRs and the `copies` that the mesh has. Pods that stop, too, are told not to count them again. */
+  /**
+   * Finds the CDRs whose last copy is on this pod, among the waiting CDRs and the `copies` that the mesh has. Other
+   * pods that are stopping are told not to count them again.
+   */
   find(copies: readonly CdrCopy[]): CdrCopy[] {
     const { leaving, mesh, messenger } = this.#parts;
     const shards = [...new Set([...copies, ...this.#queue.unshared].map(({ shard }) => shard))];
@@ -50,11 +55,11 @@ export class LastCdrs {
     return [...last.values()];
   }
 
-  /** Logs them, once the call file is closed. */
+  /** Logs how many of the `last` CDRs stay on disk, and how many are lost. Call it after the call file is closed. */
   report(last: readonly CdrCopy[], isSaved: (cdr: CdrCopy) => boolean): void {
     const { config, mesh, runtime } = this.#parts;
     const { dropped } = this.#queue.delivery;
-    // The disk of a managed pod goes with it, and a pod that was removed does not return.
+    // The disk of a managed pod is deleted with the pod, and a pod that was removed does not return.
     const diskStays = !config.managed && !mesh.isRemoved;
     const cdrs = last.map((cdr) => ({
       isAnswered: isOfAnsweredCall(cdr.bytes),
@@ -72,7 +77,10 @@ export class LastCdrs {
     dropped.flush();
   }
 
-  /** An owner that lives answers for its shard itself. */
+  /**
+   * Whether no other pod will deliver a shard's CDRs: this pod owns the shard and has no successor, or the owner is
+   * dead. A living owner reports the CDRs of its shard itself.
+   */
   #isLeftHere(shard: string): boolean {
     const { leaving, mesh } = this.#parts;
     if (mesh.owns(shard)) return mesh.successor(shard, (pod) => !leaving.has(pod)) === undefined;

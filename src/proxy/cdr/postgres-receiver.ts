@@ -11,9 +11,12 @@ import type { Session } from './postgres/session.ts';
 const UNDEFINED_TABLE = '42P01';
 const NO_SUCH_KEY = '42P10';
 const UNTRANSLATABLE_CHARACTER = '22P05';
-/** The SQLSTATEs that blame a row: its data, a constraint, its size, or an exception of a trigger. Others may have the same cause. */
+/**
+ * The SQLSTATEs that blame a row: its data, a constraint, its size, or an exception of a trigger. Errors with other
+ * SQLSTATEs may be caused by a row, too.
+ */
 const REFUSAL = /^(?:22|23|54|P0)/;
-/** Makes the pods take turns. */
+/** Takes a lock for the rest of the transaction, so that only one pod at a time runs the statements after it. */
 const LOCK = { text: "SELECT pg_advisory_xact_lock(hashtext('rehome'))" };
 
 const MAX_ERROR_LENGTH = 1_000;
@@ -53,7 +56,7 @@ export class PostgresReceiver implements CdrReceiver {
     );
   }
 
-  /** An empty batch needs the same login, table and rights. */
+  /** Checks the database by sending an empty batch, which needs the same login, table and rights as a real one. */
   check(done: (failure?: DeliveryFailure) => void): void {
     this.send([], done);
   }
@@ -73,7 +76,7 @@ export class PostgresReceiver implements CdrReceiver {
     try {
       return (this.#session = await this.#connector.connect(database, this.#closing.signal));
     } catch (error) {
-      // A file that was missing may be there by the next time.
+      // The URI and its files are read again for the next attempt, since a file that was missing may exist by then.
       this.#database = undefined;
       throw error;
     }

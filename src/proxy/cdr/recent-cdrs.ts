@@ -7,9 +7,12 @@ import { storedCdr } from './stored-cdr.ts';
 
 /** CDRs are compressed, searched and forgotten this many bytes at a time. */
 export const BLOCK_BYTES: number = 256 * 1024;
-/** With more, a search would take too long. */
+/** The upper limit on the memory for the history. With more, a search would take too long. */
 export const MAX_HISTORY_BYTES: number = 8 * 1024 * 1024;
-/** Unanswered calls have this much on top, and what the answered ones leave. */
+/**
+ * The room for CDRs of unanswered calls, as a share of `maxBytes`. It comes on top of the room for answered calls,
+ * whose unused part they may take, too.
+ */
 const UNANSWERED_SHARE = 0.25;
 /** What even the smallest block takes on disk. */
 const MIN_BLOCK_BYTES = 4096;
@@ -28,7 +31,7 @@ export interface CdrBlock {
   readonly isOpen?: boolean;
 }
 
-/** The blocks of either the answered calls or the others. */
+/** The blocks of one kind of call: answered or unanswered. */
 interface Shelf {
   /** Newest first. */
   sealed: CdrBlock[];
@@ -49,19 +52,19 @@ export class RecentCdrs {
   readonly #shelves = [this.#answered, this.#unanswered];
   #keptSinceMs: number;
 
-  /** `maxBytes` is for the answered calls. */
+  /** `maxBytes` is the memory for the CDRs of answered calls. */
   constructor(runtime: Runtime, maxBytes: number) {
     this.#runtime = runtime;
     this.#maxBytes = maxBytes;
     this.#keptSinceMs = this.#systemMs();
   }
 
-  /** All CDRs that were written after this time are there. Earlier ones may be. */
+  /** The history has all CDRs that were written after this time. It may also have some earlier ones. */
   get keptSinceMs(): number {
     return this.#keptSinceMs;
   }
 
-  /** Those of answered calls first, and of each kind the newest first. Blocks overlap in time. */
+  /** All blocks: those of answered calls first, and within each kind the newest first. Blocks overlap in time. */
   get blocks(): CdrBlock[] {
     return this.#shelves.flatMap((shelf) => [this.#openBlock(shelf) ?? [], shelf.sealed].flat());
   }
@@ -85,13 +88,13 @@ export class RecentCdrs {
   }
 
   /**
-   * Keeps a block of another process, unless it is known or too old for the memory. One of 0.4 has calls of both kinds, and is split.
-   * Returns false if it is damaged.
+   * Adds a block of another process, unless it is known, or too old to fit into the memory. A block of release 0.4
+   * mixes answered and unanswered calls, and is split. Returns false if the block is damaged.
    */
   add(block: Omit<CdrBlock, 'count'>): boolean {
     const { id, isOpen = false, lastMs } = block;
     const all = linesIn(block);
-    // The others have a checksum.
+    // Only the lines of an open block are validated, since a compressed block has the checksum of gzip.
     const lines = isOpen ? all.filter((line) => storedCdr(line)) : all;
     const answered = lines.filter((line) => isOfAnsweredCall(line));
     const others = lines.filter((line) => !isOfAnsweredCall(line));
@@ -105,7 +108,7 @@ export class RecentCdrs {
     return lines.length === all.length && (isOpen || all.length > 0);
   }
 
-  /** Another pod has taken a block. */
+  /** Forgets a block that another pod has taken. */
   remove(id: string): void {
     for (const shelf of this.#shelves) shelf.sealed = shelf.sealed.filter((block) => block.id !== id);
     this.changed?.();
@@ -126,7 +129,10 @@ export class RecentCdrs {
     this.changed?.();
   }
 
-  /** Forgets the oldest blocks beyond that room, in which an open block counts, too. Returns what is left of it. */
+  /**
+   * Forgets the oldest blocks of a shelf that exceed `maxBytes`, reserving room for one open block. Returns the free
+   * bytes.
+   */
   #trim(shelf: Shelf, maxBytes: number): number {
     let left = maxBytes - BLOCK_BYTES;
     for (const [index, block] of shelf.sealed.entries()) {
@@ -168,7 +174,7 @@ export function cdrsIn(block: Pick<CdrBlock, 'bytes' | 'isOpen'>): Cdr[] {
   return linesIn(block).flatMap((line) => storedCdr(line) ?? []);
 }
 
-/** Without a last line that is cut off. */
+/** The lines of a block, without a last line that is cut off. A block that cannot be decompressed has no lines. */
 function linesIn({ bytes, isOpen }: Pick<CdrBlock, 'bytes' | 'isOpen'>): string[] {
   try {
     const whole = isOpen === true ? bytes : gunzipSync(bytes, { maxOutputLength: BLOCK_BYTES });

@@ -15,11 +15,13 @@ import type { CdrQueue } from './cdr-queue.ts';
 import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
 
-/** Anyone can cause such CDRs, and they take disk space. */
+/** The limit on the CDRs of refused calls, since anyone can cause them, and they take disk space. */
 const MAX_PER_SECOND = 10;
-/** A burst may use the CDRs of so many seconds, since a pod refuses all its waiting calls when an overload begins. */
+/**
+ * A burst may use up the limit of this many seconds, since a pod refuses all its waiting calls when an overload begins.
+ */
 const BURST_SECONDS = 10;
-/** An INVITE is repeated for 32 s. */
+/** How many ids of refused INVITEs are remembered: enough for the 32 s during which an INVITE is retransmitted. */
 const REMEMBERED = (32 + BURST_SECONDS) * MAX_PER_SECOND;
 
 export interface RefusedCallParts {
@@ -33,11 +35,11 @@ export interface RefusedCallParts {
   readonly routes: RouteTable;
 }
 
-/** Writes the CDRs of calls that the pod refuses, up to a rate. The others are counted. */
+/** Writes the CDRs of calls that the pod refuses, up to a rate. Refusals beyond that rate are only counted. */
 export class RefusedCalls {
   readonly #runtime: Runtime;
   readonly #parts: RefusedCallParts;
-  /** Ids of the last CDRs: a repeated INVITE is not a new call. */
+  /** The ids of the last CDRs, so that a retransmitted INVITE gets no second CDR. */
   readonly #ids = new RecentIds(REMEMBERED);
   readonly #room = new TokenBucket(MAX_PER_SECOND, 0, 1_000 * BURST_SECONDS);
 
@@ -46,7 +48,7 @@ export class RefusedCalls {
     this.#parts = parts;
   }
 
-  /** The pod answers a request itself; only new calls count. */
+  /** Writes the CDR for a request that the pod answers itself, if that request is an initial INVITE. */
   add(request: SipMessage, flow: Flow, refusal: Omit<Refusal, 'id'>): void {
     if (request.method !== 'INVITE' || request.toTag !== '') return;
     const nowMs = this.#runtime.monotonicMs();

@@ -1,8 +1,11 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 
-/** A revision says how much a pod knew. So pods that cannot reach each other agree on which CDR of a call counts, in whatever order they write. */
+/**
+ * The revisions of a CDR. A higher one means that its pod knew more about the call. So pods that cannot reach each
+ * other agree on which CDR of a call counts, in whatever order they write.
+ */
 export const REVISIONS = {
-  /** The call may even have been answered. */
+  /** The call was last known to be ringing, and may even have been answered since. */
   lostRinging: 0,
   guess: 1,
   /** The end is known, but the response to the BYE or the statistics of the relay are still to come. */
@@ -16,7 +19,7 @@ export function revisionFor({ answeredMs }: DialogRecord, isGuess: boolean): num
   return answeredMs === 0 ? REVISIONS.lostRinging : REVISIONS.guess;
 }
 
-/** The revision in the line of a CDR. One of 0.3 or earlier has none, and may be a guess. */
+/** The revision in the line of a CDR. A CDR of release 0.3 or earlier has none, and counts as a guess. */
 export function revisionIn(line: string): number {
   return Number(/,"revision":(\d+)/.exec(line)?.[1] ?? REVISIONS.guess);
 }

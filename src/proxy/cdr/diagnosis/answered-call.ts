@@ -9,24 +9,26 @@ import type { MediaQuality } from '../../media/engines/media-quality.ts';
 import { isErrorReason, isExpiryReason } from './reason-causes.ts';
 import { failedRequest, type CallSigns, type Diagnosed } from './signs.ts';
 
-/** By then, the answer has been sent four times, in ms. */
+/** How long after the answer a missing ACK counts as a fault, in ms. By then, the answer has been sent four times. */
 const ACK_OVERDUE_MS = 4_000;
 /** An endpoint without its ACK hangs up after about 32 s (RFC 3261 §13.3.1.4). */
 const GIVING_UP_MS = { from: 28_000, to: 45_000 };
 /** An endpoint's timer may run out this much sooner than that of the pod, in ms. */
 const EXPIRY_SLACK_MS = 2_000;
-/** Nobody stays this long in a call without audio, in ms. */
+/** A call that lasts this long is assumed to have had audio, since nobody stays that long in a silent call, in ms. */
 export const HEARD_MS = 30_000;
 const POOR_MOS = 3;
 
 const AUDIO_FORMATS = /^m=audio [1-9]\S* \S+ (.{1,512})/m;
-/** 13 is comfort noise (RFC 3551 §6). */
+/** Matches a static RTP payload type, except 13, which is comfort noise (RFC 3551 §6). */
 const STATIC_CODEC = /^(?!13)1?\d$/;
 
 const SIDES = ['caller', 'callee'] as const;
 const NORMAL: Diagnosed = { diagnosis: 'normal', suspect: '' };
 
-/** The causes that say all, unless something has gone wrong before. */
+/**
+ * The causes of a call's end that determine its diagnosis. Except for `interrupted`, an earlier fault takes precedence.
+ */
 const BY_CAUSE: Readonly<Partial<Record<CdrCause, Diagnosis>>> = {
   lost: 'interrupted',
   server_lost: 'interrupted',
@@ -41,7 +43,7 @@ export interface EndedCall {
   readonly record: DialogRecord;
   readonly cdr: Cdr;
   readonly signs: CallSigns;
-  /** Undefined unless a media relay has told it. */
+  /** The quality that the media relay has reported; undefined without such a report. */
   readonly quality: MediaQuality | undefined;
 }
 
@@ -86,12 +88,15 @@ function relayedAudioFault({ cdr, quality, record, signs }: EndedCall): Diagnose
   return found('one_way_audio', callerPackets === 0 ? 0 : 1);
 }
 
-/** A fax or a chat has no RTP. */
+/** Whether the SDPs of both endpoints have an audio stream. A fax or a chat has none, and so no RTP. */
 function hasAudio({ legs }: DialogRecord): boolean {
   return legs.every(({ sdpOriginal }) => /^m=audio [1-9]/m.test(sdpOriginal));
 }
 
-/** Only without a relay, which may transcode. */
+/**
+ * Finds a short call whose endpoints share no codec. It applies only to calls without a relay, since a relay may
+ * transcode.
+ */
 function codecFault({ cdr, record }: EndedCall): Diagnosed | undefined {
   if (cdr.codec !== '' || cdr.durationMs >= HEARD_MS) return undefined;
   const [caller, callee] = record.legs.map(({ sdpReceived }) =>
@@ -103,7 +108,10 @@ function codecFault({ cdr, record }: EndedCall): Diagnosed | undefined {
   return caller && callee && !caller.some(isShared) ? found('no_common_codec') : undefined;
 }
 
-/** Many endpoints give no Reason. But a session that is refreshed at half its interval never comes near its end (RFC 4028 §10). */
+/**
+ * Finds a call that ended because its session timer expired. Many endpoints give no Reason, so the time counts, too: a
+ * session that is refreshed at half its interval never comes near its end (RFC 4028 §10).
+ */
 function expiry({ cdr, record: { answeredMs, legs } }: EndedCall): Diagnosed | undefined {
   if (!legs[0].session && !legs[1].session && cdr.reason === '') return undefined;
   const lateMs = answeredMs + cdr.durationMs + EXPIRY_SLACK_MS;

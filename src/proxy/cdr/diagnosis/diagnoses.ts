@@ -18,7 +18,7 @@ import { diagnoseAttempt } from './unanswered-call.ts';
 const MAX_CALL_ID = 128;
 const MAX_DETAIL = 80;
 
-/** No caller can bring these about, so they also count in the calls of strangers. */
+/** The faults that no caller can provoke. They count against a peer even in the calls of strangers. */
 const BEYOND_CALLERS: ReadonlySet<Diagnosis> = new Set([
   'no_response',
   'unreachable',
@@ -40,7 +40,10 @@ export class Diagnoses {
     this.counts = new StepCounts(runtime);
   }
 
-  /** A call goes to an address. If it had `invite` at another one, that failure counts now, since the call may last for hours. */
+  /**
+   * Counts a call that is sent to an address. `invite` describes its failed INVITE to the previous address, if any.
+   * That failure is counted now instead of at the end, since the call may last for hours.
+   */
   trying(record: DialogRecord, invite: InviteSigns | undefined): void {
     this.counts.sent(record.target);
     const attempt = record.attempts?.at(-1);
@@ -50,7 +53,10 @@ export class Diagnoses {
     this.#count(record, keyOf('setup', record.legs[1]), diagnosis, detail);
   }
 
-  /** The first ACK has come. These passes count at once, or the faulty calls, which end sooner, would seem to be the majority. */
+  /**
+   * Counts the steps that a call has passed when its first ACK arrives. If they were counted at its end, the faulty
+   * calls, which end sooner, would seem to be the majority.
+   */
   established(record: DialogRecord): void {
     const [caller] = record.legs;
     this.#callers.add(caller.peer.address);
@@ -140,7 +146,7 @@ export class Diagnoses {
   }
 }
 
-/** By default, the part of a peer is the server that has the leg. */
+/** The key under which a step of a leg's peer is counted. `part` defaults to the address of the leg's server. */
 function keyOf(step: CallStep, leg: Leg, part?: string): CountKey {
   const { server } = leg;
   return {
@@ -159,7 +165,10 @@ function senderOf({ listener, login, peer, target }: Leg): Sender {
   return { address: peer.address, listener, login, target };
 }
 
-/** What an example shows of the fault of an answered call, and the part at which it counts if that is no server. */
+/**
+ * For the fault of an answered call: the detail that its example shows, and the part (a method or a relay) under which
+ * it is counted instead of the server.
+ */
 function particularsOf(
   { diagnosis, mediaRelay, reason }: Cdr,
   signs: CallSigns,

@@ -2,7 +2,7 @@ import { BoundedMap } from '../../../common/bounded-map.ts';
 import { flat } from '../../../common/flat.ts';
 import type { NamedSources } from '../../transport/named-sources.ts';
 
-/** Only calls that were answered and acknowledged add entries. */
+/** The limit on the remembered addresses of callers. Only calls that were answered and acknowledged add one. */
 const MAX_ADDRESSES = 10_000;
 
 /** Where a call comes from. */

@@ -33,7 +33,7 @@ export function isErrorReason(reason: string): boolean {
   return sip === 408 || sip === 488 || (sip >= 500 && sip < 600) || MEDIA_TIMEOUT.test(reason);
 }
 
-/** Whether it says that nobody has refreshed the session. */
+/** Whether a Reason header says that nobody has refreshed the session. */
 export function isExpiryReason(reason: string): boolean {
   return SESSION_EXPIRED.test(reason);
 }

@@ -11,7 +11,7 @@ export interface Diagnosed {
 export interface InviteSigns {
   /** The callee has sent at least a 100. */
   readonly hasResponse: boolean;
-  /** It went over UDP, and may have been fragmented. */
+  /** The INVITE went over UDP, and was so large that it may have been fragmented. */
   readonly isLarge: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface CallSigns {
   unknownTo?: LegIndex;
   /** The endpoint that has not answered the keep-alive. */
   silent?: LegIndex;
-  /** One for each endpoint and method. Of BYEs, only those that were refused. */
+  /** One result for each endpoint and method. A BYE is only listed if it was refused. */
   requests?: readonly RequestResult[];
 }
 

@@ -7,12 +7,12 @@ const FEW = { calls: 10, ms: 300_000 };
 const SLOT_MS = 2_000;
 /** For this long after a call has passed a step, the step is known to work, in ms. */
 export const WORKING_MS = 600_000;
-/** So many failures in a row end that knowledge early. */
+/** After this many failures in a row, a step is no longer known to work, even within `WORKING_MS`. */
 export const LONG_RUN = 50;
-/** So many calls in a row that pass a step end its problem. */
+/** A step's problem ends when this many calls in a row pass the step. */
 export const PASSES_TO_END = 8;
 
-/** The endpoint has done its part. */
+/** The diagnoses that count as a pass, because the endpoint has behaved correctly. */
 const PASSES: ReadonlySet<Diagnosis> = new Set(['normal', 'busy', 'no_answer']);
 
 /** Whose calls are counted. */
@@ -41,7 +41,7 @@ export class StepCount {
   #calls = 0;
   #passedMs = -Infinity;
   #failedMs = -Infinity;
-  /** The passes since then, and the times of the first ones. */
+  /** The number of passes since the last failure, and the times of the first of those passes. */
   #streak = 0;
   #passesMs: number[] = [];
   /** The times of the last failures of any class. */
@@ -55,7 +55,7 @@ export class StepCount {
     return this.#passedMs;
   }
 
-  /** Returns whether this is the first call for a moment. */
+  /** Counts a call. Returns whether the call has begun a new time slot. */
   add(diagnosis: Diagnosis, nowMs: number, example?: Example): boolean {
     const last = this.#slots.at(-1);
     const slot = last && nowMs - last.startMs < SLOT_MS ? last : this.#newSlot(nowMs);

@@ -9,11 +9,14 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { StepFacts } from '../../cluster/facts-message.ts';
 import { StepCount, WINDOW_MS, WORKING_MS, type CountKey, type Example } from './step-count.ts';
 
-/** Keys have only names and addresses of the config, so a stranger adds none. This bounds them in a very large config. */
+/**
+ * The limit on the number of counts, for a very large config. A stranger cannot add counts, since their keys have only
+ * names and addresses from the config.
+ */
 const MAX_COUNTS = 4_000;
 
 const TARGET = 'target ';
-/** Stands for the step in the counts of sent INVITEs, which only the traffic needs. */
+/** The pseudo-step under which sent INVITEs are counted. Only `traffic` uses these counts. */
 const SENT = 'sent';
 
 /** The diagnoses of this pod's recent calls, by peer and step. */
@@ -26,7 +29,7 @@ export class StepCounts {
     this.#counts = new BoundedMap({ count: MAX_COUNTS, age: { ms: WORKING_MS, nowMs: runtime.monotonicMs } });
   }
 
-  /** The count that was used last comes last. */
+  /** All counts in the form that pods exchange, with the most recently used count last. */
   get facts(): StepFacts[] {
     const [nowMs, { systemMs }] = [this.#runtime.monotonicMs(), this.#runtime.clock.read()];
     const counts = [...this.#counts].map(([, count]) => count).filter(({ key }) => key.step !== SENT);

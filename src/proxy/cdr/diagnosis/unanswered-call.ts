@@ -5,7 +5,9 @@ import type { Diagnosis } from '../../../schema/reports/diagnoses.ts';
 import { subscriberCauseIn } from './reason-causes.ts';
 import type { Diagnosed, InviteSigns } from './signs.ts';
 
-/** A caller who gives up later than this has waited in vain for any response, or for the ringing, in ms. */
+/**
+ * If the caller cancels after this long without any response, or without ringing, the call counts as timed out, in ms.
+ */
 const PATIENCE_MS = { response: 4_000, ringing: 15_000 };
 
 const BY_STATUS: Readonly<Record<number, Diagnosis>> = {
@@ -28,7 +30,7 @@ const BY_STATUS: Readonly<Record<number, Diagnosis>> = {
   607: 'declined',
 };
 
-/** Without an INVITE of this pod, as after a takeover. */
+/** The signs that are assumed if another pod has sent the INVITE, as after a takeover. */
 const UNKNOWN: InviteSigns = { hasResponse: true, isLarge: false };
 
 /** The diagnosis of a call that has ended without an answer. */
@@ -67,7 +69,7 @@ export function diagnoseAttempt(
 ): Diagnosis {
   if (outcome === 'timeout') return ofTimeout(invite, hasRung);
   if (outcome !== 'rejected') return outcome === 'failover' ? 'interrupted' : 'unreachable';
-  // A challenge for the caller would have ended the search.
+  // This challenge was for the pod's own credentials, since a challenge for the caller would have ended the search.
   return status === 401 || status === 407 ? 'credentials_rejected' : ofResponse(status, '', hasRung);
 }
 

@@ -9,7 +9,7 @@ const ADDRESS_TIMEOUT_MS = 4_000;
 
 /** Finds the server that takes writes among the hosts of a URI and their addresses. */
 export class Connector {
-  /** Loading blocks the event loop, so it should not wait for the first call. */
+  /** The library `pg`. Loading it blocks the event loop, so it is loaded at once instead of during the first call. */
   readonly #library = import('pg');
   readonly #names: HostNames;
   /** The address that was being tried when the last search ran out of time. The next one begins after it. */
@@ -19,7 +19,9 @@ export class Connector {
     this.#names = names;
   }
 
-  /** Rejects with what each address has said. */
+  /**
+   * Tries each address until a server takes writes. If none does, the promise rejects with the errors of all addresses.
+   */
   async connect(database: Database, signal: AbortSignal): Promise<Session> {
     const errors = new Set<string>();
     const servers = await serversOf(database, this.#names, errors);
@@ -40,7 +42,10 @@ export class Connector {
     throw new Error([...errors].join('; '));
   }
 
-  /** The session is closed when the signal is aborted. */
+  /**
+   * Opens a session at one address, with or without TLS as `sslmode` says. The session is closed when the signal is
+   * aborted.
+   */
   async #open(
     database: Database,
     server: Omit<Attempt, 'hasTls'>,
@@ -86,7 +91,7 @@ async function serversOf(
   return servers;
 }
 
-/** Closes the session if it does not. */
+/** Whether the session's server takes writes. If not, reports the reason to `said`, and closes the session. */
 async function takesWrites(session: Session, said: (error: string) => unknown): Promise<boolean> {
   const problem = await session.run({ text: "SELECT current_setting('transaction_read_only')" }).then(
     (value) => (value === 'off' ? undefined : 'the server is read-only'),

@@ -39,7 +39,7 @@ export interface Database {
   readonly files: ReadonlyMap<string, string>;
 }
 
-/** Reads the URI in a file as libpq does. Throws FileError for all that a pod could not obey. */
+/** Reads the connection URI in a file as libpq does. Throws FileError for any option that a pod cannot obey. */
 export function readDatabase(
   uriFile: string,
   caFile: string | undefined,
@@ -52,7 +52,7 @@ export function readDatabase(
     return file;
   };
   const uri = new UriOptions(read(uriFile), environment);
-  // CDRs can only go to a server that takes writes, so all of these mean the same.
+  // The value is only validated: CDRs can only go to a server that takes writes, so all these values mean the same.
   uri.oneOf('target_session_attrs', 'any', 'read-write', 'primary', 'prefer-standby');
   uri.oneOf('min_protocol_version', '3.0');
   const startup = startupOf(uri, environment);
@@ -73,7 +73,7 @@ export function readDatabase(
   };
 }
 
-/** Whether a file has another text by now, or is gone. */
+/** Whether one of the files from which the settings were read has changed or is gone. */
 export function isOutdated({ files }: Database): boolean {
   try {
     return [...files].some(([path, text]) => readTextFileSync(path).text !== text);

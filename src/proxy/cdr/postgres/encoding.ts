@@ -3,8 +3,8 @@ import type { Session } from './session.ts';
 const BEYOND_ASCII = /\P{ASCII}/gu;
 
 /**
- * JSON whose strings have text such as `\u0416` in the place of each character that the database's encoding lacks. Only the server knows
- * which those are.
+ * Replaces each character in the JSON that the database's encoding lacks with text such as `\u0416`. It asks the
+ * server, since only the server knows which characters those are.
  */
 export async function inEncodingOf(session: Session, json: string): Promise<string> {
   const characters = [...new Set(json.match(BEYOND_ASCII))];

@@ -1,7 +1,7 @@
 import type { UriOptions } from './uri-options.ts';
 
 const METHODS = ['none', 'password', 'md5', 'scram-sha-256', 'gss', 'sspi', 'oauth'];
-/** The methods that pods have, by the message with which a server asks for them. */
+/** The authentication methods that pods support, by the message with which a server asks for them. */
 const REQUESTS = new Map([
   ['authenticationCleartextPassword', 'password'],
   ['authenticationMD5Password', 'md5'],
@@ -44,11 +44,14 @@ export class LoginWatch {
     this.#rules = rules;
   }
 
-  /** What is wrong with a message; it must not be answered then. */
+  /**
+   * Why a message of the server breaks the login rules, or undefined if it does not. Such a message must not be
+   * answered.
+   */
   objectionTo({ mechanisms = [], name }: ServerMessage): string | undefined {
     const requested = REQUESTS.get(name);
     this.#method = requested ?? this.#method;
-    // The library verifies the proof.
+    // Only the arrival of the server's SCRAM proof is noted here. The library verifies it.
     if (name === 'authenticationSASLFinal') this.#hasProof = true;
     if (name === 'readyForQuery' && this.#method === 'scram-sha-256' && !this.#hasProof)
       return 'the server has not proved that it knows the password';

@@ -3,9 +3,12 @@ import type { Client, Connection } from 'pg';
 import { isSocket, type Database, type DatabaseHost } from './database.ts';
 import { LoginWatch, type ServerMessage } from './login-rules.ts';
 
-/** All that a server may send for one transaction. */
+/** The limit on what a server may send for one transaction. */
 const MAX_ANSWER_BYTES = 1024 * 1024;
-/** The server gives up before the pod does, since a session that waits does not notice that its client is gone. */
+/**
+ * Sets timeouts by which the server gives up before the pod does, since a waiting session on the server does not notice
+ * that its client is gone.
+ */
 const LIMITS: Statement = {
   text: "SELECT set_config('lock_timeout', '3s', true), set_config('statement_timeout', '10s', true)",
 };
@@ -17,7 +20,7 @@ export interface Statement {
   readonly values?: string[];
 }
 
-/** One way to a server: a host whose address is no name, with or without TLS. */
+/** One attempt to connect to a server: at a resolved address, with or without TLS. */
 export interface Attempt extends DatabaseHost {
   readonly hasTls: boolean;
   readonly timeoutMs: number | undefined;
@@ -66,7 +69,7 @@ export class Session {
   open(): Promise<void> {
     const { connection } = this.#client;
     return new Promise((resolve, reject) => {
-      // This event comes before the library answers.
+      // The event `message` fires before the library answers the message, so an objection comes in time.
       const watch = (message: ServerMessage): void => {
         const objection = this.#login.objectionTo(message);
         if (objection === undefined) return;
@@ -105,7 +108,10 @@ export class Session {
     return running.finally(() => (this.#isBusy = false));
   }
 
-  /** It says no goodbye, since the server may hang. */
+  /**
+   * Destroys the socket, after cancelling a running statement. It sends no Terminate message, since the server may
+   * hang.
+   */
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
@@ -114,7 +120,10 @@ export class Session {
     else destroy();
   }
 
-  /** No timeout ends a commit that waits for a standby. A pooler passes the request on only while the connection is open. */
+  /**
+   * Sends a CancelRequest, since no timeout ends a commit that waits for a standby. `then` closes the session
+   * afterwards, because a pooler passes the request on only while the session's connection is open.
+   */
   #cancel(key: readonly number[], then: () => void): void {
     const { address, port } = this.#attempt;
     const request = Buffer.alloc(16);

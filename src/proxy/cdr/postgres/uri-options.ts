@@ -39,9 +39,12 @@ const VARIABLES = {
 } as const;
 type Option = keyof typeof VARIABLES;
 
-/** These protect nothing, whatever their names suggest. */
+/** Unsupported options that are ignored, because they protect nothing, whatever their names suggest. */
 const HARMLESS = new Set(['gssdelegation', 'gsslib', 'krbsrvname', 'sslcompression', 'sslkeylogfile']);
-/** Any other option that looks like this may ask for security: a misspelt one, one of another client, or a service with more options. */
+/**
+ * Matches the names of unsupported options that may ask for security, and so are refused: a misspelt option, an option
+ * of another client, or a service with more options.
+ */
 const OF_SECURITY = /ssl|tls|cert|crl|auth|scram|crypt|secur|gss|requir|verif|binding|service/i;
 const DEMAND = /^(?:require|verify)/i;
 
@@ -50,7 +53,10 @@ export class UriOptions {
   readonly #path: string;
   readonly #values = new Map<string, string>();
 
-  /** Throws FileError. */
+  /**
+   * Parses the URI in a file. Throws FileError if it is malformed, or has an unsupported option that may ask for
+   * security.
+   */
   constructor({ path, text }: TextFile, environment: NodeJS.ProcessEnv) {
     this.#path = path;
     const given = optionsIn(text.trim());
@@ -70,7 +76,7 @@ export class UriOptions {
     return this.#values.get(name);
   }
 
-  /** Throws FileError if the option has another value. */
+  /** The value of an option, or undefined if it is not set. Throws FileError if the value is not among `values`. */
   oneOf<const Value extends string>(name: Option, ...values: Value[]): Value | undefined {
     const given = this.get(name);
     const value = values.find((each) => each === given);
@@ -87,7 +93,10 @@ function mayAskForSecurity(name: string, value: string): boolean {
   return !HARMLESS.has(name) && (OF_SECURITY.test(name) || DEMAND.test(value));
 }
 
-/** In the order in which they override each other. Undefined also if a password has a bare / or ?, since its parts would be taken for names. */
+/**
+ * Parses a URI into its options, of which later ones override earlier ones. Returns undefined if the URI is malformed,
+ * which includes a password with a bare / or ?, since its parts would be taken for names.
+ */
 function optionsIn(text: string): (readonly [name: string, value: string])[] | undefined {
   const [whole, userInfo = '', hostList = '', database = '', query = ''] = URI.exec(text) ?? [];
   const hosts = hostList.split(',').map((each) => HOST.exec(each));

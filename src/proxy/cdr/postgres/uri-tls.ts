@@ -29,7 +29,10 @@ export interface UriTls {
 /** Reads a file that a URI names. Throws FileError. */
 export type ReadFile = (path: string) => TextFile;
 
-/** `caFile` overrides `sslmode` and `sslrootcert`. Throws FileError for what a pod cannot obey. */
+/**
+ * The TLS settings of a URI. `caFile` overrides `sslmode` and `sslrootcert`. Throws FileError for what a pod cannot
+ * obey.
+ */
 export function tlsOf(uri: UriOptions, caFile: string | undefined, read: ReadFile): UriTls {
   const mode = caFile === undefined ? modeOf(uri) : 'verify-full';
   const roots = caFile ?? uri.get('sslrootcert');
@@ -61,7 +64,9 @@ function modeOf(uri: UriOptions): Mode {
   return mode;
 }
 
-/** Whoever names a certificate wants no connection without it. */
+/**
+ * The mode for a URI without `sslmode`. If the URI names a certificate, the user is assumed to want verified TLS only.
+ */
 function defaultMode(uri: UriOptions): Mode {
   const names = ['sslrootcert', 'sslcert', 'sslkey', 'sslcrl'] as const;
   if (names.some((name) => uri.get(name)) || uri.get('sslnegotiation') === 'direct') return 'verify-full';
@@ -74,7 +79,7 @@ function socketOptions(
   read: ReadFile,
 ): ConnectionOptions {
   const rejectUnauthorized = roots !== undefined || mode.startsWith('verify');
-  // Anyone can get a certificate from a public CA, so only its name proves something.
+  // Without `sslrootcert`, the host name is always checked, since anyone can get some certificate from a public CA.
   const checksName = mode === 'verify-full' || roots === undefined;
   const options = {
     ...(roots !== undefined &&
@@ -95,7 +100,10 @@ function socketOptions(
   }
 }
 
-/** The CAs of Node.js apply in an image that has no others, and before Node.js 22.15, which cannot list them. */
+/**
+ * The CAs of the operating system. Node.js uses its built-in CAs instead in an image that has no others, and before
+ * version 22.15, which cannot list them.
+ */
 function systemAuthorities(): { ca?: string[] } {
   const node: object & { getCACertificates?: (store: 'system' | 'extra') => string[] } = tls;
   const system = node.getCACertificates?.('system') ?? [];
@@ -121,7 +129,7 @@ function identity(uri: UriOptions, read: ReadFile): { cert?: string; key?: strin
   return { ...files, passphrase: uri.get('sslpassword') ?? '' };
 }
 
-/** Pods speak nothing older than TLS 1.2. */
+/** The range of TLS versions that the URI allows. Pods speak nothing older than TLS 1.2. */
 function versions(uri: UriOptions): { minVersion: SecureVersion; maxVersion: SecureVersion } {
   const isLatestOnly = uri.oneOf('ssl_min_protocol_version', ...VERSIONS) === 'TLSv1.3';
   const allowed = VERSIONS.slice(isLatestOnly ? -1 : -2);
