@@ -1,3 +1,6 @@
+// Holds back requests and re-homes for endpoints that have lost their connection and that the pod cannot connect to. It
+// checks at intervals whether such an endpoint has connected again, and gives up after a time limit.
+
 import type { EditableLeg, Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { EDIT, editableOf, type Dialog } from '../base/edit-key.ts';
@@ -62,7 +65,8 @@ export class AbsentEndpoints {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#checks = new RepeatedTask(runtime.wheel, RECONNECT_CHECK_MS, () => {
-      // Waiting requests leave first, because their CSeq numbers are lower than that of the re-INVITE.
+      // Waiting requests are sent before endpoints are re-homed, because their CSeq numbers are lower than the
+      // re-INVITE's.
       for (const [leg, unsent] of [...this.#unsent]) this.#checkUnsent(leg, unsent);
       for (const [call, legs] of [...this.#lost])
         for (const [leg, lost] of [...legs]) this.#check(call, leg, lost);
@@ -79,7 +83,7 @@ export class AbsentEndpoints {
     const side = call.record.legs[leg];
     if (!this.#parts.nextHops.isAwaited(side)) return false;
     const legs = this.#lost.get(call) ?? new Map<LegIndex, LostEndpoint>();
-    // A later attempt may fail while the endpoint connects.
+    // The first entry is kept, since a later attempt may fail just while the endpoint opens its new connection.
     if (!legs.has(leg)) legs.set(leg, { connection: connectionOf(side), over });
     this.#lost.set(call, legs);
     this.#count();
@@ -96,12 +100,15 @@ export class AbsentEndpoints {
     if (this.#lost.size > 0 || this.#unsent.size > 0) this.#reopened.add(keyOf(flow));
   }
 
-  /** The call is not re-homed any more. */
+  /** Stops waiting for the endpoints of a call, because the call is no longer being re-homed. */
   forget(call: Call): void {
     if (this.#lost.delete(call)) this.#count();
   }
 
-  /** Keeps a request until its receiver has connected again; false if others can connect to it, its time is over, or there is no room. */
+  /**
+   * Keeps a request until its receiver has connected again. Returns false if the pods can connect to that endpoint
+   * themselves, the request's time is over, or there is no room.
+   */
   hold(dialog: Dialog, leg: LegIndex, request: UnsentRequest): boolean {
     const to = editableOf(dialog).legs[leg];
     if (this.#unsentBytes >= MAX_UNSENT_BYTES || !this.#parts.nextHops.isAwaited(to)) return false;
@@ -114,7 +121,10 @@ export class AbsentEndpoints {
     return true;
   }
 
-  /** Whether a request failed because the endpoint has lost its connection: not if it ignores requests on a live one. */
+  /**
+   * Whether a request failed because the endpoint has lost its connection. A timeout on a live connection does not
+   * count.
+   */
   isAway(leg: Leg, cause: 'timeout' | 'transport'): boolean {
     return this.#parts.nextHops.isAwaited(leg) && !(cause === 'timeout' && this.#isConnected(leg));
   }
@@ -126,7 +136,10 @@ export class AbsentEndpoints {
     return peerFlows.of(leg).length === 0 ? flowTo(leg) : undefined;
   }
 
-  /** Whether requests to this endpoint wait. Those that follow have higher CSeq numbers, and must not overtake them. */
+  /**
+   * Whether requests to this endpoint are being held. Later requests have higher CSeq numbers, and must not overtake
+   * them.
+   */
   isHolding(call: Call, leg: LegIndex): boolean {
     return this.#unsent.has(call[EDIT].legs[leg]);
   }
@@ -154,7 +167,7 @@ export class AbsentEndpoints {
     const legs = this.#lost.get(call);
     legs?.delete(leg);
     if (legs?.size === 0) this.forget(call);
-    // An endpoint that has sent something to this pod meanwhile needs no request.
+    // If the leg is no longer unreached, its endpoint has sent something to this pod meanwhile, and needs no re-home.
     if (isUnreached) over(isConnected);
   }
 
@@ -177,7 +190,10 @@ export class AbsentEndpoints {
   }
 }
 
-/** The connection that an endpoint has opened; over UDP, the pod that its NAT lets in. */
+/**
+ * A key for the connection that an endpoint has opened. Over UDP, it is the name of the pod that the endpoint's NAT
+ * lets in.
+ */
 export function connectionOf(leg: Leg): string {
   return leg.transport === 'UDP' ? leg.connectedTo : keyOf(flowTo(leg));
 }

@@ -1,3 +1,6 @@
+// Every call and subscription ends here. The closer notes who has hung up, sends the pod's own BYEs, ends the record at
+// the standbys, and has the CDR written, for which it decides whether the end time is known or only guessed.
+
 import { maxDurationOf } from '../../dialog/billing.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { lastAliveOf } from '../../dialog/last-alive.ts';
@@ -30,14 +33,14 @@ import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.
 import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
 import type { TransferredCalls } from './transferred-calls.ts';
 
-/** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
+/** How often a call that needs the lease to end checks whether the lease is back, in ms. That may take hours. */
 const LEASE_CHECK_MS = 1_000;
-/** A call that outlasts `calls.maxDuration` by more than this, in ms, had no pod to end it. */
+/** If a call has outlasted `calls.maxDuration` by more than this, in ms, no pod was there to end it in time. */
 const OVERDUE_MS = 5_000;
 /** An end that is at most this long after the last sign of life is no guess, in ms. */
 const CERTAIN_MS = 1_000;
 
-/** With these causes, the pod only finds out that a call is over. */
+/** The causes with which the pod only discovers that a call is already over, so that its end time is a guess. */
 const FOUND_ENDED: readonly EndCause[] = [
   'left',
   'lost',
@@ -59,13 +62,18 @@ export interface Ending {
   readonly legs?: readonly LegIndex[];
 }
 
-/** When this pod has read a BYE, and when that may have reached the socket of a pod, by the wall clock. */
+/**
+ * When this pod has read a BYE, and the earliest time at which the BYE may have reached a pod's socket, by the wall
+ * clock.
+ */
 export interface Arrival {
   readonly readMs: number;
   readonly earliestMs: number;
 }
 
-/** Is told of the end of a call. It may ask for what the media relay has measured, if there is one. */
+/**
+ * A listener for the end of a call. With `awaitMedia`, it can ask for the statistics of the call's media relay, if any.
+ */
 type CloseListener = (record: EditableRecord, end: CallEnd, awaitMedia: (measured: Measured) => void) => void;
 
 export interface CallCloserParts extends ServiceGapsParts {
@@ -81,14 +89,17 @@ export interface CallCloserParts extends ServiceGapsParts {
   readonly writer: CallWriter;
 }
 
-/** The only one that ends calls, and subscriptions, which have no CDR. */
+/** Ends calls and subscriptions, which no other class may do. Subscriptions get no CDR. */
 export class CallCloser {
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
   readonly #ends: RecordEnds;
   readonly #gaps: ServiceGaps;
   readonly #listeners: CloseListener[] = [];
-  /** For calls whose BYE has waited. A response that was read meanwhile has waited, too, and proves nothing. */
+  /**
+   * The earliest time at which a BYE may have arrived, for calls whose BYE was read late. A response that was read
+   * after that time may have been delayed, too, so it does not prove that the call was still up.
+   */
   readonly #earliestByeMs = new WeakMap<Call, number>();
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
@@ -108,7 +119,10 @@ export class CallCloser {
     noteHangUp(call[EDIT], by, message, this.#runtime.wallMs());
   }
 
-  /** The same for a BYE, which may be older than it seems. It may have overtaken the answer. */
+  /**
+   * Notes that an endpoint has hung up with a BYE. The BYE may have been sent well before it was read, and may have
+   * overtaken the answer.
+   */
   noteBye(
     call: Call,
     by: LegIndex,
@@ -124,12 +138,15 @@ export class CallCloser {
       this.#earliestByeMs.set(call, Math.min(earliestMs, this.#earliestByeMs.get(call) ?? Infinity));
   }
 
-  /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */
+  /**
+   * Puts a call that is up into the phase `ending`, while an endpoint's BYE is passed on. A call in any other phase
+   * stays there until it ends.
+   */
   beginEnd(call: Call): void {
     if (call.phase.name === 'up') call[ENTER]({ name: 'ending' });
   }
 
-  /** That BYE was challenged or postponed, so the call goes on. */
+  /** Takes a call from `ending` back to `up`, because the BYE that was passed on has been challenged or postponed. */
   cancelEnd(call: Call): void {
     if (call.phase.name !== 'ending') return;
     const record = call[EDIT];
@@ -144,7 +161,10 @@ export class CallCloser {
     return mesh.mayAct(call.record.shard) && legs.every((leg) => writer.prepareCSeq(call, leg));
   }
 
-  /** Ends a call with BYEs of the pod's own. `answered` is called for each when it is answered, or its first attempt is over. */
+  /**
+   * Ends a call with the pod's own BYEs. `answered` is called for each leg when its BYE has a response, or the first
+   * attempt is over.
+   */
   hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
     call.outbox.add(() => {
       for (const leg of legs)
@@ -160,7 +180,10 @@ export class CallCloser {
     this.hangUp(call, { cause: 'bye', legs: [otherLeg(hangUp.by)], reason: hangUp.reason });
   }
 
-  /** The same, once this pod has its lease again. If it loses the call instead, the next owner finds the hang-up in the record. */
+  /**
+   * Calls `finishHangUp` once this pod has its lease again. If the pod loses the call instead, the next owner finds the
+   * hang-up in the record.
+   */
   finishUnderLease(call: Call): void {
     const { mesh, pacer, wheel } = this.#parts;
     const run = (): Turn => {
@@ -189,7 +212,7 @@ export class CallCloser {
     this.#ends.end(shard, record);
   }
 
-  /** The same for a call that this pod does not carry: no copy of it that turns up later counts. */
+  /** Makes the standbys forget a call that this pod does not carry, so that any copy that turns up later is ignored. */
   discard({ id, shard }: Pick<DialogRecord, 'id' | 'shard'>): void {
     this.#parts.mesh[EDIT].end(shard, id, 0);
   }
@@ -256,7 +279,10 @@ export class CallCloser {
   }
 }
 
-/** A BYE that the former owner relayed before it died explains why the endpoints no longer know the call. */
+/**
+ * Turns the cause `left` or `lost` into `bye` if the record has a hang-up. The former owner then passed on a BYE before
+ * it died, which explains why the endpoints no longer know the call.
+ */
 function knownCause({ hangUp }: DialogRecord, cause: EndCause): EndCause {
   return (cause === 'left' || cause === 'lost') && hangUp ? 'bye' : cause;
 }

@@ -28,7 +28,10 @@ export type CallPhase =
   | { readonly name: 'up' }
   /** A BYE has been sent and is not answered yet. */
   | { readonly name: 'ending' }
-  /** Taken over, but the former owner still finishes an exchange (protocol §5). Ends when it has, or dies, or at `untilMs`. */
+  /**
+   * The call was taken over, but its former owner is still finishing an exchange (protocol §5). The phase ends when
+   * that pod has finished or dies, or at `untilMs`.
+   */
   | { readonly name: 'awaited'; readonly pod: string; readonly untilMs: number }
   /** Another pod owns the shard; this one still finishes an exchange. */
   | { readonly name: 'finishing' }

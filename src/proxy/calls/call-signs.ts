@@ -4,21 +4,28 @@ import { keyPressIn, sdpOf, type SipMessage } from '../../sip/index.ts';
 import type { CallSigns } from '../cdr/diagnosis/signs.ts';
 import type { Call } from './call.ts';
 
-/** A repeat that comes sooner after the ACK may have crossed it, or waited in a socket, in ms. */
+/**
+ * A 2xx that is retransmitted within this time after the ACK may have crossed the ACK, or waited in a socket, in ms.
+ */
 const CROSSING_MS = 1_000;
 
-/** Responses that ask for another try, or that are about the whole call. */
+/** The statuses that are not noted as a request's result: they ask for another try, or are about the whole call. */
 const UNDECIDED: ReadonlySet<number> = new Set([401, 407, 422, 481, 487, 491]);
-/** An endpoint may refuse fax or video, and the call goes on as it was. */
+/**
+ * Matches media other than audio. An endpoint may refuse fax or video without harm, since the call goes on as it was.
+ */
 const FURTHER_MEDIA = /^m=(?!audio )/m;
 
-/** The answer to an INVITE is repeated, although the pod has passed its ACK on. Only the first INVITE counts. */
+/** Notes that the callee retransmits its 2xx although the pod has passed on the ACK. Only the initial INVITE counts. */
 export function noteRepeatedAnswer(call: Call, invite: SipMessage, nowMs: number): void {
   if (invite.toTag !== '' || nowMs - call.record.answeredMs - call.ackDelayMs < CROSSING_MS) return;
   call.signs = { ...call.signs, lateRepeats: (call.signs?.lateRepeats ?? 0) + 1 };
 }
 
-/** The endpoint of leg `to` has given a relayed request this final response, which is applied to the record; 408 stands for none. */
+/**
+ * Notes the final response of leg `to` to a request that was passed on, after the response was applied to the record.
+ * The status 408 stands for no response.
+ */
 export function noteResult(call: Call, to: LegIndex, request: SipMessage, status: number): void {
   const { method } = request;
   if (UNDECIDED.has(status) || !(method === 'BYE' ? status >= 400 : isOfUser(request))) return;
@@ -28,7 +35,7 @@ export function noteResult(call: Call, to: LegIndex, request: SipMessage, status
   call.signs = signs;
 }
 
-/** Whether somebody would miss the effect of a request. */
+/** Whether a user would notice the failure of a request: a re-INVITE for audio only, a key press, or a transfer. */
 function isOfUser(request: SipMessage): boolean {
   switch (request.method) {
     case 'INVITE':

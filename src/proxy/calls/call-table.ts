@@ -1,3 +1,6 @@
+// The table of this pod's calls and subscriptions. It finds a call by its id, Call-ID or tags, and keeps the totals
+// that limits need: the estimated memory, and the number of calls for each route, target and account.
+
 import { Tally } from '../../common/tally.ts';
 import { TransientMap } from '../../common/transient-map.ts';
 import { endCall } from '../../dialog/apply.ts';
@@ -15,7 +18,7 @@ import { Call, type CallEvents } from './call.ts';
 import type { CallPhase, PhaseName } from './call-phase.ts';
 import type { ServerCalls } from './server-calls.ts';
 
-/** The table for all but the writer and the closer, which alone change and remove calls. */
+/** The call table as most classes see it: without the methods that only `CallWriter` and `CallCloser` may use. */
 export type Calls = Omit<CallTable, 'end' | 'remove' | 'update'>;
 
 /** The calls on this pod, by token and by Call-ID. */
@@ -27,7 +30,7 @@ export class CallTable {
 
   /** Numbers of calls by route and target. */
   readonly #counts = new Tally();
-  /** The same for those among them that do not count towards limits. */
+  /** How many of the calls in `#counts` are exempt from limits, by route and target. */
   readonly #exemptCounts = new Tally();
   readonly #events: CallEvents;
   readonly #listeners: ((record: EditableRecord) => void)[] = [];
@@ -95,7 +98,10 @@ export class CallTable {
     return call.exemptFrom !== undefined;
   }
 
-  /** Such a call is probably dead, and must not keep new ones from a route or target with a limit. */
+  /**
+   * Marks a call as left alone, or clears the mark. A call that is left alone is probably dead, so it does not count
+   * towards the limits of its routes and targets.
+   */
   setLeftAlone(call: Call, isLeftAlone: boolean): void {
     if (isLeftAlone === this.isLeftAlone(call)) return;
     const { decisions, metrics } = this.#runtime;
@@ -189,9 +195,9 @@ export class CallTable {
   }
 
   /**
-   * Whether an INVITE has arrived twice: the call of the first one still rings, and both came to the same URI and route (RFC 3261
-   * §8.2.2.2). A server has sent it back, or a proxy has sent it twice. A caller whose call continues after the death of its pod may try
-   * again, because no server has seen the Call-ID of that call.
+   * Whether an INVITE has arrived twice: the call of the first one still rings, and both came to the same URI and route
+   * (RFC 3261 §8.2.2.2). A server has then sent it back, or a proxy has sent it twice. It does not count if the call
+   * was resumed after the death of its pod: the callee's leg then has another Call-ID, so the caller may try again.
    */
   isRinging({ callId, cseq, fromTag, requestUri }: SipMessage, route: string): boolean {
     const found = this.#byCallId.get(callId);
@@ -240,7 +246,7 @@ export class CallTable {
 
   #discount(call: Call): void {
     call.left?.();
-    // Whatever still refers to the call must not keep its INVITE in memory.
+    // The callback is dropped, so that remaining references to the call do not keep its INVITE in memory.
     call.left = undefined;
     if (isCounted(call.phase.name)) this.#count(call.record, -1);
     this.#serverCalls.discount(call);
@@ -286,7 +292,9 @@ function loginKey({ login = '' }: Pick<DialledLeg, 'login'>): string {
   return login && limitKeyOf(login);
 }
 
-/** The next owner of a call counts it, too. */
+/**
+ * Whether a call in this phase counts towards limits here. A call that has gone to another pod is counted by that pod.
+ */
 function isCounted(phase: PhaseName): boolean {
   return phase !== 'relayed' && phase !== 'finishing';
 }

@@ -46,24 +46,24 @@ export interface CallWriterParts {
 
 /** When the standbys get a change, and how long what follows from it waits for them. */
 export type Durability =
-  /** With the next change. */
+  /** The standbys get the change only with the next replicated one. */
   | 'local'
-  /** With the next batch. */
+  /** The standbys get the change with the next batch. Nothing waits; `now` sends it at once. */
   | 'soon'
   | 'now'
-  /** Waits as long as `replication` allows. */
+  /** What follows waits for a standby as long as the settings in `replication` allow. */
   | 'request'
-  /** The same, and a wait in vain counts as an unprotected answer. */
+  /** Like `request`, and if no standby has acknowledged by then, that counts as an unprotected answer. */
   | 'answer'
-  /** Waits whatever `replication` says. Without a standby in sync, the lease is enough. */
+  /** What follows waits for a standby whatever `replication` says. Without a standby in sync, the lease is enough. */
   | 'confirmed'
-  /** The same, but a remote standby that is in sync must have it. */
+  /** Like `confirmed`, but if a remote standby is in sync, a remote standby must acknowledge the change. */
   | 'remote';
 
 /** A record as the writer lends it out. The epoch and the version decide which replica wins, so an edit cannot set them. */
 type RecordDraft = Omit<EditableRecord, 'epoch' | 'version'> & Pick<DialogRecord, 'epoch' | 'version'>;
 
-/** What follows from a change. `isSafe`: it is as durable as was asked for. */
+/** The action that follows a change. `isSafe` says whether the change is as durable as was asked for. */
 type AfterChange = (isSafe: boolean) => void;
 
 /**
@@ -75,7 +75,10 @@ const COPY_TIMEOUT_MS = 4_000;
 /** Methods that never wait for a CSeq: an ACK has that of its INVITE, and no request follows a BYE. */
 const NEVER_HELD: ReadonlySet<string> = new Set(['ACK', 'BYE']);
 
-/** Changes calls, whose records are read-only for all others. It sends the changes to the standbys, and holds messages back until they have them (promise 2). */
+/**
+ * Changes the records of calls, which are read-only for all other classes. It replicates the changes, and holds
+ * messages back until a standby has them (promise 2).
+ */
 export class CallWriter {
   readonly #runtime: Runtime;
   readonly #parts: CallWriterParts;
@@ -91,12 +94,18 @@ export class CallWriter {
     this.save(call, durability, then);
   }
 
-  /** Applies a message to a record, or notes what the standbys need only with the next change. The endpoints of the call stay the same. */
+  /**
+   * Edits a record without replicating it: to apply a message, or to note what the standbys need only with the next
+   * change. The edit must not give the call another endpoint.
+   */
   edit<Result>(call: Call, edit: (record: RecordDraft) => Result): Result {
     return edit(call[EDIT]);
   }
 
-  /** Saves what a message has changed, and delivers it: after the acknowledgement, if it completes an offer and answer. */
+  /**
+   * Saves what a message has changed, and delivers the message. If it completes an offer and answer, the delivery waits
+   * for a standby's acknowledgement.
+   */
   saveApplied(call: Call, applied: Applied, deliver: () => void): void {
     if (applied.completesOfferAnswer) {
       this.save(call, 'answer', deliver);
@@ -127,12 +136,17 @@ export class CallWriter {
     this.save(call, 'answer', then);
   }
 
-  /** This pod acts for a call that has come from another one, or waits for that pod first. False if its phase does not allow that. */
+  /**
+   * Lets this pod act for a call that has come from another pod (`up`), or wait for that pod first (`awaited`). Returns
+   * false if the call's phase does not allow that.
+   */
   enter(call: Call, phase: CallPhase & { name: 'up' | 'awaited' }): boolean {
     return call[ENTER](phase);
   }
 
-  /** Goes on with a record that another pod has written. What this pod was doing with its own one ends. */
+  /**
+   * Replaces a call's record with one that another pod has written, and interrupts this pod's operations on the call.
+   */
   adopt(call: Call, record: EditableRecord): void {
     this.#runtime.clock.adopt(record);
     this.#parts.routes.completeRewrites(record);
@@ -149,7 +163,10 @@ export class CallWriter {
     this.save(call, 'now');
   }
 
-  /** Has the standbys of a shard store where a call goes from there. Returns the sequence; undefined if another pod owns the shard. */
+  /**
+   * Tells the standbys of a shard to which shard a call has moved. Returns the sequence of that change, or undefined if
+   * another pod owns the shard.
+   */
   saveDeparture(
     shard: string,
     { id, version }: Pick<DialogRecord, 'id' | 'version'>,
@@ -158,7 +175,7 @@ export class CallWriter {
     return this.#parts.mesh[EDIT].put({ shard, key: id, version, prompt }) || undefined;
   }
 
-  /** Gives the standbys a call that has come from another shard, in the version that the former one has. */
+  /** Replicates a call that has come from another shard, with the same version that it had in that shard. */
   saveArrival({ record: { id, shard, version } }: Call): void {
     this.#parts.mesh[EDIT].put({ shard, key: id, version, prompt: true });
   }
@@ -174,7 +191,8 @@ export class CallWriter {
       if (owner && record.state === 'confirmed') this.#giveTo(owner.pod, call);
       return undefined;
     }
-    // The shard is coming back. In its new epoch, this record would win over that of the owner in between.
+    // The shard is returning to this pod. The record is not replicated, since in the new epoch it would win over the
+    // record of the pod that owned the shard in between.
     if (call.isTakenOver && call.phase.name === 'finishing') return undefined;
     const broken = brokenInvariant(call, owner.epoch);
     if (broken !== undefined)
@@ -234,15 +252,16 @@ export class CallWriter {
     });
   }
 
-  /** Starts again from a record that came from a copy. */
+  /** Resets what is known about a call's replicas, after its record was loaded from a replica. */
   reset({ record, replication }: Call): void {
     replication.acknowledged = copiedCSeqs(record);
     replication.sent = undefined;
   }
 
   /**
-   * Whether a request of the pod's own may have the next CSeq of a leg. It must not overtake one that waits in the outbox. If the number is too
-   * high, the standbys get a newer copy, which allows it.
+   * Whether a request of the pod's own may take the next CSeq of a leg now. It may not while messages wait in the
+   * outbox, which it would overtake. If the CSeq is too high for the standbys' replica, this method sends them a newer
+   * one, so that a later try succeeds.
    */
   prepareCSeq(call: Call, leg: LegIndex): boolean {
     if (call.outbox.isWaiting) return false;
@@ -273,7 +292,9 @@ export class CallWriter {
   }
 }
 
-/** What must never hold for a record that the owner of `epoch` gives to its standbys; undefined if nothing does. */
+/**
+ * Checks a record that the owner of `epoch` is about to replicate. Returns the broken invariant in words, or undefined.
+ */
 function brokenInvariant({ phase, record }: Call, epoch: number): string | undefined {
   const [caller, callee] = record.legs;
   if (Math.max(record.epoch, caller.localCSeqEpoch, callee.localCSeqEpoch) > epoch)

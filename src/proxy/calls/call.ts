@@ -1,3 +1,6 @@
+// The object for one call on this pod. It holds the replicated record, the call's phase, outbox and operation slot, and
+// the local state that other classes keep for the call, which is lost in a failover.
+
 import type { DialogRecord, EditableRecord, HangUp, LegIndex } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
 import type { SipMessage } from '../../sip/index.ts';
@@ -19,7 +22,7 @@ export const BOTH_LEGS: readonly LegIndex[] = [0, 1];
 /** For each leg, its last CSeq in a copy of the record, and the epoch in which that was used (protocol §8). */
 export type CopiedCSeqs = Readonly<Record<LegIndex, { last: number; epoch: number }>>;
 
-/** How the copies of a call stand. The writer writes it. */
+/** Which CSeqs of a call the standbys have. Written by `CallWriter`. */
 export interface ReplicationState {
   /** The CSeqs in a version that a standby is known to have. */
   acknowledged: CopiedCSeqs | undefined;
@@ -37,7 +40,10 @@ export interface KeepAliveState {
   isAsked: boolean;
   /** OPTIONS in a row without an answer. */
   misses: number;
-  /** False if the endpoint ignores or denies every OPTIONS; undefined until it has answered one, or ignored one and sent something else. */
+  /**
+   * Whether the endpoint answers OPTIONS: false if it ignores or denies them all. Undefined until it has answered one,
+   * or ignored one and sent something else.
+   */
   answers: boolean | undefined;
 }
 
@@ -52,7 +58,7 @@ export interface RequestWatcher {
   requested(leg: LegIndex, request: SipMessage, flow: Flow): void;
 }
 
-/** The time during which the pod repeats the 2xx responses of a call. */
+/** The state of a call while the pod retransmits its 2xx responses. */
 export interface Repeats {
   /** The requests of the callee that wait for the caller's first ACK, and what ends their wait. */
   early?: Outbox | undefined;
@@ -94,9 +100,9 @@ export class Call implements MediaCall {
   rehomed: RequestWatcher | undefined;
   /** Written by `OwedAnswers`. */
   repeats: Repeats | undefined;
-  /** How long after the answer the caller's first ACK came, if to this pod; Infinity if the call ends without one. */
+  /** How long after the answer the caller's first ACK reached this pod; Infinity if the call ends without that ACK. */
   ackDelayMs = 0;
-  /** What its diagnosis has to know besides the record; undefined in a plain call. */
+  /** What the call's diagnosis needs to know besides the record; undefined in a call without incident. */
   signs: CallSigns | undefined;
   /** Whether its INVITE first went to a pod that has died. The caller may have retransmitted it to a third pod meanwhile. */
   isResumed = false;
@@ -105,11 +111,11 @@ export class Call implements MediaCall {
   hasLostMedia = false;
   relayedOffer: MediaCall['relayedOffer'];
   /**
-   * An endpoint has rejected a CSeq or dialog of this pod, which had no lease: another pod may have taken the call over, so requests wait for the
-   * lease. The next request clears it.
+   * Set when an endpoint has rejected a CSeq or dialog of this pod while the pod had no lease. Another pod may then
+   * have taken the call over, so requests wait for the lease. The next request clears the flag.
    */
   needsLease = false;
-  /** This pod has last lost the call without a handover, so the next owner does not wait for it. */
+  /** When this pod last lost the call, that was without a handover, so the next owner does not wait for this pod. */
   isTakenOver = false;
   /** The routes and targets towards whose limits the call does not count. Written by `CallTable`. */
   exemptFrom: readonly string[] | undefined;
@@ -117,7 +123,7 @@ export class Call implements MediaCall {
   unconfirmedMs = 0;
   /** The copy from which the call was taken over last. */
   takenFrom: Pick<DialogRecord, 'epoch' | 'version'> | undefined;
-  /** Undefined unless the server of the call may be replaced. Written by `InDialogExchange`. */
+  /** The requests that await the response of a server which may be replaced. Written by `InDialogExchange`. */
   waitingRequests: Set<WaitingRequest> | undefined;
   /** Called when the call leaves the table of this pod. */
   left: (() => void) | undefined;
@@ -141,12 +147,15 @@ export class Call implements MediaCall {
     return this.#bytes;
   }
 
-  /** The same for a copy on a standby. */
+  /** Estimated memory of a replica on a standby, when the call was last measured. */
   get copyBytes(): number {
     return this.#copyBytes;
   }
 
-  /** To be called when the record or the early dialogs have changed. */
+  /**
+   * Estimates the call's memory again, and notifies its operation. Call it when the record or the early dialogs have
+   * changed.
+   */
   measure(): void {
     const before = this.#bytes;
     const copyBefore = this.#copyBytes;

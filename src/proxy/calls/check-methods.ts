@@ -1,3 +1,6 @@
+// Finds out which request, OPTIONS or INFO, can ask a peer whether it still knows a call. A method is only useful if
+// the peer answers it with 481 in an unknown dialog, so each peer is first tested with an invented dialog.
+
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { allows } from '../../dialog/peer-capabilities.ts';
 import type { Leg, LegIndex } from '../../dialog/record.ts';
@@ -10,7 +13,10 @@ import type { OwnRequests, PingMethod } from './own-requests.ts';
 /** How long the result of a test holds, in ms. Another program may come to the address of a server at any time. */
 const VALID_MS = { endpoint: 600_000, server: 60_000 };
 const MAX_ENDPOINTS = 20_000;
-/** Besides a 2xx, the responses that show that a dialog was found. A challenge or an overload may come before the search. */
+/**
+ * The responses besides a 2xx that show that the endpoint has found the dialog. A challenge or an overload response
+ * does not show that, since it may be sent before the dialog is looked up.
+ */
 const REFUSALS_IN_DIALOG: Readonly<Record<PingMethod, readonly number[]>> = {
   OPTIONS: [404, 405, 501],
   INFO: [400, 405, 415, 469, 488, 501],
@@ -69,7 +75,7 @@ export class CheckMethod {
   #inUnknownCall = new Map<PingMethod, number>();
   #name: PingMethod | undefined;
   #testDueMs = 0;
-  /** Those who wait for the test that is under way. */
+  /** The callbacks that wait for the test that is under way. */
   #waiting: (() => void)[] | undefined;
 
   constructor(parts: CheckMethodsParts, server?: Server) {
@@ -78,7 +84,7 @@ export class CheckMethod {
     if (server) this.#name = 'OPTIONS';
   }
 
-  /** Undefined if the responses of the peer tell nothing. */
+  /** The method with which to check the peer; undefined if its responses do not tell known calls from unknown ones. */
   get name(): PingMethod | undefined {
     return this.#name;
   }
@@ -102,7 +108,10 @@ export class CheckMethod {
     return false;
   }
 
-  /** Takes a response within a real call. Returns false if an unknown call gets the same response. */
+  /**
+   * Notes a response within a real call. Returns false if the response proves nothing, because an unknown call gets it,
+   * too.
+   */
   note(method: PingMethod, status: number): boolean {
     const isBlind = isAccepted(method, status) && status === this.#inUnknownCall.get(method);
     if (isBlind && method === this.#name) this.#name = undefined;

@@ -7,10 +7,16 @@ import type { Call } from './call.ts';
 /** How long the messages of a call wait for the copy that decides a move or a replacement, in ms. */
 const DECISION_TIMEOUT_MS = 500;
 
-/** What a standby in another site gets at least to acknowledge a change, besides the round trip (protocol §11). */
+/**
+ * The least time that a standby in another site gets to acknowledge a change, besides the round trip, in ms
+ * (protocol §11).
+ */
 const REMOTE_PROTECT_MS = 70;
 
-/** A longer round trip was measured during a stall, and would make the callee repeat its answer. */
+/**
+ * The cap on the round trip that is added to a wait, in ms. A longer round trip was measured during a stall, and
+ * waiting that long would make the callee retransmit its answer.
+ */
 const MAX_ROUND_TRIP_MS = 400;
 
 export interface CopyWaitsParts {
@@ -47,7 +53,7 @@ interface Wait {
 /** Holds the messages of calls back until a standby has a change (promise 2). */
 export class CopyWaits {
   readonly #wheel: TimingWheel;
-  /** By shard, in the order of their sequences. */
+  /** The open waits of each shard, in the order of their sequences. */
   readonly #waits = new Map<string, Wait[]>();
   readonly #remoteWaits = new Map<string, Wait[]>();
   /** By shard, the sequence up to which a standby has everything. */

@@ -5,7 +5,7 @@ import { allowedMethods, type CheckMethodsParts } from './check-methods.ts';
 import { inventedDialog } from './invented-dialog.ts';
 import type { Ping, PingMethod } from './own-requests.ts';
 
-/** By then, a request has been sent three times, in ms. */
+/** How long a check waits for a response, in ms. By then, its request has been sent three times. */
 const LIMIT_MS = 1_800;
 
 /** What an endpoint says about a call. In a cross-check, an earlier answer of this list outweighs a later one. */
@@ -13,7 +13,10 @@ const ANSWERS = ['known', 'gone', 'cannotTell', 'silent'] as const;
 export type Answer = (typeof ANSWERS)[number];
 
 export interface CrossQuestion extends Omit<Ping, 'method'> {
-  /** Asks with this method, waits as long as its transaction lasts, and goes on only after a 481. By default, both methods are tried briefly. */
+  /**
+   * If set, the check first asks with this method, waits as long as that transaction lasts, and tries the other method
+   * only after a 481. By default, both methods are tried with a short timeout.
+   */
   readonly first?: PingMethod;
   readonly done: (answer: Answer) => void;
 }
@@ -36,7 +39,10 @@ export class CrossCheck {
     this.#question = question;
   }
 
-  /** Every endpoint has to take an OPTIONS (RFC 3261 §11). */
+  /**
+   * Starts the check. It uses OPTIONS unless `first` is allowed, since every endpoint has to take an OPTIONS
+   * (RFC 3261 §11).
+   */
   start(): void {
     const { done, first } = this.#question;
     const allowed = allowedMethods(editableOf(this.#dialog).legs[this.#leg]);

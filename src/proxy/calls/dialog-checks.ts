@@ -1,3 +1,6 @@
+// Checks whether an endpoint still knows an answered call, with an OPTIONS or INFO within the dialog. A doubtful 481 is
+// confirmed by a re-INVITE. If the endpoint has lost the call, the call is ended, or gets another server.
+
 import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { noteInCall, provesAlive } from '../../dialog/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
@@ -27,17 +30,20 @@ const LEFT: Ending = {
 };
 
 export interface Question {
-  /** By default `check`, which is the lowest. */
+  /** The priority at the pacer. The default is `check`, which is the lowest. */
   readonly priority?: PacedTask['priority'];
-  /** Any response is of use, so the endpoint gets an OPTIONS whatever has been learnt about it. */
+  /**
+   * The check is a keep-alive, for which any response will do, so the endpoint gets an OPTIONS whatever its test has
+   * shown.
+   */
   readonly isKeepAlive?: boolean;
   /** No re-INVITE may confirm a 481. */
   readonly avoidsOffers?: boolean;
   /** How the call ends if it is gone. */
   readonly ending?: Ending;
-  /** Is called when the request has its turn. */
+  /** Called when the request has its turn at the pacer. If it returns false, the question is dropped. */
   readonly isWanted?: () => boolean;
-  /** Gets undefined if the question was dropped because of the state of the call. */
+  /** Gets the endpoint's answer, or undefined if the question was dropped because of the state of the call. */
   readonly done?: (answer: Answer | undefined) => void;
 }
 
@@ -47,7 +53,7 @@ export type Confirmer = (call: Call, leg: LegIndex, done: (answer: Answer) => vo
 interface Check extends Question {
   readonly call: Call;
   readonly index: LegIndex;
-  /** The call may get another endpoint meanwhile. */
+  /** The leg as it was when the check began, since the call may get another endpoint meanwhile. */
   readonly leg: Leg;
 }
 
@@ -81,13 +87,17 @@ export class DialogChecks {
     this.#confirmer = confirmer;
   }
 
-  /** A leg that is being re-homed gets other requests. */
+  /**
+   * Whether a leg may be checked now. A leg that is being re-homed may not, since it gets a re-INVITE or UPDATE anyway.
+   */
   mayAsk({ phase, record, slot }: Call, leg: LegIndex): boolean {
     if (phase.name !== 'up' || record.subscription || slot.offers?.isDue(leg)) return false;
     return !hasReferrerLeft(record, leg) && this.#parts.mesh.mayAct(record.shard);
   }
 
-  /** Whether the endpoint answers checks with 481 although it knows the call. It gets no more of them. */
+  /**
+   * Whether the endpoint answers checks with 481 although it knows the call. Such an endpoint gets no further checks.
+   */
   deniesAll(leg: Leg): boolean {
     return this.#accepted.get(leg) === 'none';
   }
@@ -121,7 +131,10 @@ export class DialogChecks {
     return 'sent';
   }
 
-  /** `testing`: the question is asked again when the method has been learnt. */
+  /**
+   * The method for a check, or undefined if none would tell anything. `testing` means that the peer is being tested,
+   * and that the question will be asked again afterwards.
+   */
   #choose(check: Check): PingMethod | 'testing' | undefined {
     const { call, index, isKeepAlive, leg } = check;
     if (isKeepAlive === true) return 'OPTIONS';
@@ -161,7 +174,10 @@ export class DialogChecks {
     else this.#pace(check, 'hangUp', this.#confirm.bind(this, check));
   }
 
-  /** The 481 stands if the endpoint ignores the re-INVITE, as PJSIP does in a dialog that has just ended. */
+  /**
+   * Confirms a 481 with a re-INVITE. The 481 stands if the endpoint ignores the re-INVITE, as PJSIP does in a dialog
+   * that has just ended.
+   */
   #confirm(check: Check): Turn {
     const { call, ending, index, leg } = check;
     if (!call.isFreeFor('confirmation')) return 'later';
@@ -171,7 +187,7 @@ export class DialogChecks {
       else check.done?.(answer);
     };
     this.#confirmer?.(call, index, confirmed, ending);
-    // The re-INVITE waits for a turn of its own.
+    // Nothing was sent in this turn, since the re-INVITE waits for a turn of its own.
     return 'needless';
   }
 

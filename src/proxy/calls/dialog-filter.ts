@@ -23,14 +23,14 @@ const KEYS: readonly string[] = [
 export interface DialogFilter {
   readonly limit: number;
   readonly selector: CallSelector;
-  /** In a list for an action, selects the calls that match exactly. */
+  /** Set if the list is for an action, such as a hang-up: the same selector, but with exact matching. */
   readonly exactly?: CallSelector | undefined;
   /** Seconds since the call was answered; while it rings, since it began. */
   readonly minAge?: number | undefined;
   readonly state?: 'early' | 'confirmed' | undefined;
   /** Whether an endpoint sends to another pod. */
   readonly away?: boolean | undefined;
-  /** Highest random part of the id: selects a part of the calls at random. */
+  /** Selects the calls whose id has a random part of at most this value, which gives a random sample. */
   readonly upTo?: string | undefined;
   /** The id of one call, as in reports. */
   readonly id?: string | undefined;
@@ -121,7 +121,7 @@ export function relayOf({ media }: DialogRecord): string {
   return media ? formatHostPort(media.relay.address, media.relay.port) : '';
 }
 
-/** True without a filter. */
+/** Whether a value passes a filter. An undefined filter matches every value. */
 function equals<T>(filter: T | undefined, value: T): boolean {
   return filter === undefined || value === filter;
 }

@@ -5,7 +5,10 @@ import type { Call } from './call.ts';
 /** How long a former owner forwards late messages and keeps its records, in ms (protocol §5). */
 export const FORMER_OWNER_MS = 32_000;
 
-/** Calls whose shard another pod owns by now. Their records go along with what their endpoints still send here. */
+/**
+ * Calls whose shard another pod owns by now. What their endpoints still send here is forwarded along with their
+ * records.
+ */
 export class FormerCalls {
   readonly #byShard = new Map<string, { calls: Set<Call>; untilMs: number }>();
 
@@ -28,7 +31,9 @@ export class FormerCalls {
     for (const listener of this.#listeners) listener();
   }
 
-  /** A call has moved to another shard. It is kept for as long as it lasts, because its token names this one. */
+  /**
+   * A call has moved to another shard. It is kept for as long as it lasts, because its token still names the old shard.
+   */
   addMoved(call: Call): void {
     call.left?.();
     call.left = undefined;
@@ -55,7 +60,8 @@ export class FormerCalls {
 }
 
 /**
- * An exchange of an awaited call is under way at its former owner, not here. A subscription is early until this pod gets the
+ * Whether this pod has to finish an exchange of a call that it loses. It does not for an awaited call, whose exchange
+ * is under way at the former owner. It does for a subscription that is still early, which it is until this pod gets the
  * answer or the first NOTIFY.
  */
 function isFinishedHere({ phase, record }: Call): boolean {

@@ -1,3 +1,7 @@
+// Deals with a callee whose INVITE was sent by a pod that has died, so that its responses to that INVITE are lost. The
+// new owner cancels the INVITE, finds out whether the callee has already answered, and then continues or ends that
+// dialog.
+
 import { formatHostPort } from '../../common/host-port.ts';
 import { shownTagOf } from '../../dialog/early-dialogs.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
@@ -17,10 +21,12 @@ import { MistakenInvite } from './mistaken-invite.ts';
 import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 
-/** How often a callee is asked, if it challenges that or is still busy with the first INVITE. */
+/** How many re-INVITEs a callee gets at most, if it challenges them or is still busy with the first INVITE. */
 const MAX_QUESTIONS = 4;
 const QUESTION_PAUSE_MS = 500;
-/** By then, a re-INVITE has been sent twice, in ms. */
+/**
+ * After this time without a response, the callee may be ignoring the re-INVITE, in ms. It has been sent twice by then.
+ */
 const IGNORED_MS = 1_000;
 
 /** The numbers of the early dialogs that a copy may lack. */
@@ -40,7 +46,7 @@ export interface InheritedCalleeParts {
 
 /** The re-INVITE that asks a callee whether it has picked up. */
 export interface CalleeQuestion {
-  /** '' leaves the offer to the callee. */
+  /** The SDP offer of the re-INVITE; '' leaves the offer to the callee. */
   readonly offer: string;
   /** Changes the text of the re-INVITE. */
   readonly edit?: (text: string) => string;
@@ -57,12 +63,15 @@ export interface CalleeQuestion {
 export class InheritedCallee {
   /** The CANCEL has reached the endpoint that rang, and not a proxy with further branches. */
   isCancelled = false;
-  /** That of the former owner's INVITE; 0 for none. */
+  /** The CSeq of the former owner's INVITE; 0 if none was sent. */
   firstCSeq: number;
   readonly #parts: InheritedCalleeParts;
   readonly #record: EditableRecord;
   readonly #cancel: SipMessage | undefined;
-  /** The tags of the dialogs that the callee may have. The copy may lack one, and a proxy answers a CANCEL with its own. */
+  /**
+   * The tags of the dialogs that the callee may have. There can be several, since the replica may lack the callee's
+   * tag, and a proxy answers a CANCEL with a tag of its own.
+   */
   readonly #tags = new Set<string>();
   #state: 'open' | 'left' | 'ended' = 'open';
 
@@ -77,7 +86,7 @@ export class InheritedCallee {
     if (remoteTag !== '') this.#tags.add(remoteTag);
   }
 
-  /** Whether it has been neither left nor hung up on. */
+  /** Whether the callee is still being dealt with: neither `leave` nor `hangUp` has been called. */
   get isOpen(): boolean {
     return this.#state === 'open';
   }
@@ -86,7 +95,7 @@ export class InheritedCallee {
     return this.#tags.size > 0;
   }
 
-  /** The tags under which the caller may know those dialogs. */
+  /** The tags under which the caller may know the callee's dialogs. */
   get shownTags(): string[] {
     const shown = [...this.#tags].flatMap((tag) =>
       EARLY_DIALOGS.map((number) => shownTagOf(this.#record, tag, number)),
@@ -110,7 +119,7 @@ export class InheritedCallee {
       done();
     };
     const send = sendCancel.bind(undefined, this.#parts.transactions, this.#cancel, answered);
-    // A registered phone may have another connection by now.
+    // Over a connection, the path to a registered phone is looked up again, since it may have reconnected by now.
     if (legs[1].transport !== 'UDP' && legs[1].account !== '')
       this.#parts.nextHops.ofLeg(this.#record, 1, send);
     else send(flowTo(legs[1]));
@@ -120,7 +129,9 @@ export class InheritedCallee {
     this.#queue(question, 1, []);
   }
 
-  /** Stops the repeats of a 2xx, by default of that to the first INVITE. */
+  /**
+   * Sends an ACK, which stops the retransmissions of a 2xx. By default, it acknowledges the 2xx to the first INVITE.
+   */
   acknowledge(cseq: number = this.mayHaveDialog ? this.firstCSeq : 0): void {
     if (cseq > 0) this.#parts.requests.acknowledge(this.#record, 1, { cseq });
   }
@@ -130,7 +141,7 @@ export class InheritedCallee {
     this.#parts.requests.acknowledgeInstead(this.#record, 1, success);
   }
 
-  /** The callee is asked nothing more. */
+  /** Stops asking the callee, without ending its dialogs. */
   leave(): void {
     this.#state = 'left';
   }
@@ -147,7 +158,7 @@ export class InheritedCallee {
       this.#parts.requests.endFork(fork, this.firstCSeq, () => {
         if (open.delete(tag) && open.size === 0) done?.();
       });
-      // A callee that looks only at the Call-ID must not get one CSeq twice.
+      // Each BYE gets its own CSeq, since a callee that looks only at the Call-ID must not get one CSeq twice.
       takeCSeq(callee, this.#record.epoch);
     }
   }
@@ -205,7 +216,8 @@ export class InheritedCallee {
       } else if (status >= 300) {
         question.failed(status);
       } else if (status >= 200) {
-        // The first ACK may have been lost, and its 2xx is not repeated to this pod.
+        // The first INVITE is acknowledged again: the ACK may have been lost, and its 2xx is not retransmitted to this
+        // pod.
         this.acknowledge();
         question.answered(message, extraHeaders);
       }
@@ -218,7 +230,10 @@ export class InheritedCallee {
     });
   }
 
-  /** Only a callee that has got a CANCEL may have lost its dialog to it. */
+  /**
+   * Sends the re-INVITE. After a CANCEL, which may have ended the callee's dialog, it also watches whether the callee
+   * takes the re-INVITE for a new call.
+   */
   #open(invite: OwnRequest, user: OwnRequestUser, { failed }: CalleeQuestion): void {
     const mistaken = (toTag: string): void => {
       if (toTag !== '') this.#tags.add(toTag);
@@ -230,8 +245,8 @@ export class InheritedCallee {
   }
 
   /**
-   * PJSIP ignores a re-INVITE in a dialog that it has just cancelled, but answers an UPDATE with 500. In a live dialog, a 500 has a
-   * Retry-After (RFC 3311 §5.2).
+   * Asks with an UPDATE whether the dialog exists. PJSIP ignores a re-INVITE in a dialog that it has just cancelled,
+   * but answers an UPDATE with 500. In a live dialog, a 500 would have a Retry-After (RFC 3311 §5.2).
    */
   #askByUpdate({ edit }: CalleeQuestion, denied: () => void): void {
     const { listeners, mesh, requests } = this.#parts;
@@ -261,8 +276,8 @@ function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg {
 }
 
 /**
- * Sends the CANCEL that another pod has written for its INVITE, which it matches by branch and sent-by, whatever address it comes from.
- * `done` gets the callee's tag, or '' (RFC 3261 §9.2).
+ * Sends the CANCEL that another pod has written for its INVITE. The callee matches it by branch and sent-by, whatever
+ * address it comes from. `done` gets the callee's tag, or '' (RFC 3261 §9.2).
  */
 function sendCancel(
   transactions: Transactions,

@@ -11,28 +11,30 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { Forks } from './forks.ts';
 import { OutgoingInvite } from './outgoing-invite.ts';
 
-/** By then, the next owner has cancelled or acknowledged the INVITE if it can, in ms. */
+/** The time within which the next owner cancels or acknowledges an INVITE of this pod, if it can, in ms. */
 export const SUCCESSOR_MS = 8_000;
 
 /** What an attempt sends where. */
 export interface AttemptStart {
   readonly address: CalleeStart;
   readonly sent: ClientRequest;
-  /** The same for all INVITEs to one address. */
+  /** The state of digest authentication, which all INVITEs to one address share. */
   readonly logIn: LogIn;
   readonly forks: Forks;
   /** The record from which the INVITE was written, with the callee as leg 1. */
   readonly dialog: Dialog;
 }
 
-/** Is told how an attempt goes, until it abandons that. */
+/** Is told how an attempt goes, until the attempt is abandoned. */
 export interface AttemptUser {
   provisional(response: SipMessage): void;
-  /** May put off what follows from a final response. */
+  /** Can delay the handling of a final response, which happens when it calls `run`. */
   beforeFinal?(response: SipMessage, run: () => void): void;
   /** Gets each 2xx: repeats, and those of further branches, too. */
   answered(success: SipMessage): void;
-  /** With `repeat`, the `LogIn` has the credentials for the next attempt. */
+  /**
+   * Gets a final response of 300 or more. If `challenge` is `repeat`, the `LogIn` has credentials for the next attempt.
+   */
   refused(response: SipMessage, challenge: LogInStep): void;
   /** `unusable`: a malformed 2xx has come, and its dialog has been ended. */
   failed(cause: 'timeout' | 'transport' | 'unusable'): void;
@@ -51,15 +53,17 @@ export interface AttemptParts {
 export class InviteAttempt {
   readonly start: AttemptStart;
   readonly invite: OutgoingInvite;
-  /** Must be replaced by a copy before the call goes on to another callee. */
+  /** The dialog of the attempt. It must be replaced by a copy before the call goes on to another callee. */
   dialog: Dialog;
   isAbandoned = false;
-  /** It has its final response, has failed, or is abandoned. */
+  /** The INVITE has its final response, has failed, or is abandoned. */
   isFinished = false;
   /** The limits in `timeouts` that the address has yet to meet, by the monotonic clock. */
   limits: TimeLimits | undefined;
   readonly #parts: AttemptParts;
-  /** The pod that has taken the call over may have the dialog of its answer. */
+  /**
+   * Set while the target is left to the next owner. An answer then gets no BYE, since that pod may be using its dialog.
+   */
   #isLeft = false;
   #silence: SilenceTimer | undefined;
   #deadline: SilenceTimer | undefined;
@@ -121,7 +125,10 @@ export class InviteAttempt {
     this.isFinished = true;
   }
 
-  /** Leaves the target to the next owner. One that still rings or repeats its 2xx after a while has heard nothing from there. */
+  /**
+   * Leaves the target to the next owner. After `SUCCESSOR_MS`, a target that still rings or retransmits its 2xx has
+   * heard nothing from that pod, so this pod cancels the INVITE or ends the dialog.
+   */
   leave(): void {
     this.isAbandoned = true;
     this.#isLeft = true;
@@ -132,7 +139,10 @@ export class InviteAttempt {
     });
   }
 
-  /** Stops waiting for the target. If it answers anyway, that dialog is ended. One that does not `mayRing` gets no CANCEL before it responds. */
+  /**
+   * Stops waiting for the target. If it answers anyway, that dialog is ended. With `mayRing` false, the CANCEL is only
+   * sent after a provisional response.
+   */
   abandon(mayRing = true): void {
     this.isAbandoned = true;
     this.finish();

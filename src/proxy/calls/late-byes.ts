@@ -16,7 +16,10 @@ export interface LateByesParts {
   readonly stalled: StalledPods;
 }
 
-/** The BYEs that explain a 481: the endpoint has hung up, and its BYE is still at another pod, held, or in the backlog. */
+/**
+ * Waits for a BYE that would explain a 481: the endpoint may have hung up, while its BYE is still at another pod, held,
+ * or in the backlog.
+ */
 export class LateByes {
   readonly #runtime: Runtime;
   readonly #parts: LateByesParts;
@@ -27,7 +30,9 @@ export class LateByes {
     this.#parts = parts;
   }
 
-  /** The endpoint of a leg has answered 481. Unless its BYE still comes, that is when the call has ended. */
+  /**
+   * Notes that the endpoint of a leg has answered 481. Unless its BYE still comes, this counts as the call's end time.
+   */
   note(call: Call, leg: LegIndex): void {
     call.unknownSince ??= { by: leg, atMs: this.#runtime.wallMs() };
   }
@@ -35,7 +40,7 @@ export class LateByes {
   /** Notes a 481, and calls `done` when the BYE of that endpoint has had the time to arrive. */
   wait(call: Call, leg: LegIndex, done: () => void): void {
     const { mesh, stalled } = this.#parts;
-    // A Service may have led the BYE to any pod.
+    // Wait for all pods that may be stalled, since a Kubernetes Service may have led the BYE to any pod.
     const pods = new Set([...mesh.alivePods(), ...stalled.since(-Infinity)]);
     this.note(call, leg);
     if (pods.size === 0) this.#waitHere(call, leg, done);

@@ -2,7 +2,10 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Call } from './call.ts';
 
-/** A lease that still holds so long after a change was renewed since, so the standbys are not merely partitioned. In ms. */
+/**
+ * If the lease still holds this long after a change, it was renewed since, which shows that the pod is not cut off from
+ * its standbys by a partition. In ms.
+ */
 const LEASE_PROOF_MS = 1_000;
 
 export interface LeaseProofParts {
@@ -11,7 +14,10 @@ export interface LeaseProofParts {
   readonly monotonicMs: () => number;
 }
 
-/** Whether a change at `sinceMs` may be unknown to the next owner: the streams to the standbys break before the lease ends. */
+/**
+ * Whether a change at `sinceMs` may be unknown to the next owner. In a partition, the streams to the standbys break
+ * before the lease ends, so for a short time the pod cannot tell that case from having no standby.
+ */
 export function mayBePartitioned(
   { config, mesh, monotonicMs }: LeaseProofParts,
   { record }: Call,

@@ -1,3 +1,6 @@
+// Handles the calls whose server is lost, or has restarted and forgotten them. A ringing call tries the next address or
+// fails. An answered call gets another server if a `Rescuer` takes it, and is otherwise ended with BYEs.
+
 import { hasReferrerLeft } from '../../dialog/either-leg.ts';
 import { noteUnattended } from '../../dialog/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
@@ -28,11 +31,11 @@ const REASONS: Readonly<Record<Loss['cause'], Reason>> = {
   restarted: { protocol: 'SIP', cause: 481, text: 'Server lost the call' },
 };
 
-/** What can give a call another server. */
+/** Something that can give a call another server. */
 export interface Rescuer {
   /** Whether a server that is gone would be replaced. */
   mayRescue(call: Call, leg: LegIndex): boolean;
-  /** Returns whether the call is taken care of: it gets another server, or its BYE if none is found. */
+  /** Tries to give a call another server. Returns true if it takes the call, which then gets a new server or a BYE. */
   rescue(call: Call, loss: Loss): boolean;
 }
 
@@ -46,7 +49,7 @@ export interface LostCallParts {
   readonly servers: Servers;
 }
 
-/** Does with the calls of a lost server what `whenServerLost` says. */
+/** Applies the setting `whenServerLost` to the calls of a lost server. */
 export class LostCalls {
   readonly #parts: LostCallParts;
   /** The legs whose servers have answered 481. */
@@ -63,18 +66,25 @@ export class LostCalls {
       for (const call of serverCalls.at(server))
         if (server.isWatched || call.phase.name === 'ringing') this.add(call);
     });
-    // A call that is taken over may have lost its server before. A new one tries whether the server is back.
+    // A call that is taken over may have lost its server earlier. A ringing call is left alone, since it tests whether
+    // the server is back.
     serverCalls.onChange((server, call) => {
       if (server.isLost && server.isWatched && call.phase.name !== 'ringing') this.add(call);
     });
   }
 
-  /** Asks `rescuer` before an answered call is ended, and before those that were registered earlier. */
+  /**
+   * Adds a rescuer, which is asked before an answered call is ended. The rescuer that was registered last is asked
+   * first.
+   */
   register(rescuer: Rescuer): void {
     this.#rescuers.unshift(rescuer);
   }
 
-  /** Whether a server that is gone would be replaced. If not, whoever finds that out ends the call as in any other. */
+  /**
+   * Whether a leg's server would be replaced if it were gone. If not, the code that finds it gone ends the call as
+   * usual.
+   */
   mayRescue(call: Call, leg: LegIndex): boolean {
     return this.#rescuers.some((each) => each.mayRescue(call, leg));
   }
@@ -85,7 +95,7 @@ export class LostCalls {
     return server !== undefined && this.mayRescue(call, leg) && this.rescue(call, { leg, server, cause });
   }
 
-  /** Looks again whether a call has lost its server. */
+  /** Queues a check at the pacer of whether a call has lost its server. */
   add(call: Call): void {
     const priority =
       call.phase.name === 'ringing' || call.record.replacement || call.record.callerReplacement
@@ -94,7 +104,10 @@ export class LostCalls {
     this.#parts.pacer.add({ priority, peers: peersOf(call.record), run: () => this.#take(call) });
   }
 
-  /** The endpoint of a leg has answered 481, and no BYE explains that. False if `whenServerLost` leaves the call to whoever asked. */
+  /**
+   * The endpoint of a leg has answered 481, and no BYE explains that. Returns true if its server is watched
+   * (`whenServerLost`), so that the call is handled here. Otherwise, the code that has asked must end the call.
+   */
   forgotten(call: Call, leg: LegIndex): boolean {
     const server = call.servers[leg];
     if (server?.isWatched !== true) return false;
@@ -127,12 +140,12 @@ export class LostCalls {
     return 'sent';
   }
 
-  /** Returns whether a call without its server is taken care of. */
+  /** Offers a call that has lost its server to the rescuers. Returns whether one of them takes it. */
   rescue(call: Call, loss: Loss): boolean {
     return this.#rescuers.some((each) => each.rescue(call, loss));
   }
 
-  /** The server may be back by the time of a call's turn. */
+  /** Handles a call in its turn at the pacer. The loss is checked again, since the server may be back by then. */
   #take(call: Call): Turn {
     const { phase } = call;
     const loss = this.#lossOf(call);
@@ -147,7 +160,10 @@ export class LostCalls {
     return loss ? this.#takeAnswered(call, loss) : 'needless';
   }
 
-  /** A caller can take neither an offer nor a BYE before it has the 2xx, which a lost callee no longer repeats (RFC 3261 §15). */
+  /**
+   * Rescues or ends an answered call that has lost its server. A caller can take neither an offer nor a BYE before it
+   * has the 2xx (RFC 3261 §15), so the pod first retransmits the 2xx in place of a lost callee.
+   */
   #takeAnswered(call: Call, loss: Loss): Turn {
     const { mesh, owedAnswers } = this.#parts;
     if (call.phase.name !== 'up' || !mesh.mayAct(call.record.shard)) return 'later';
@@ -178,7 +194,10 @@ function endOf(cause: Loss['cause']): CallEnd {
   return { status: 503, cause: 'server_lost', reason: reasonOf(cause) };
 }
 
-/** A call whose callee has not rung yet may go on to the next address. */
+/**
+ * Whether a call depends on the server of a leg. It does not if that is a callee that has not rung yet, since the call
+ * can then go on to the next address.
+ */
 function isBoundTo({ phase, record }: Call, leg: LegIndex): boolean {
   return phase.name !== 'ringing' || leg === 0 || record.ringMs > 0;
 }

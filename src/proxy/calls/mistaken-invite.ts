@@ -6,7 +6,10 @@ import type { Flow } from '../transport/flow.ts';
 import type { DialogChecks } from './dialog-checks.ts';
 import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts';
 
-/** An endpoint that answers each re-INVITE with 180 has sent its 2xx twice by then, in ms. */
+/**
+ * How long a re-INVITE may ring before it counts as mistaken for a new call, in ms. An endpoint that answers every
+ * re-INVITE with 180 first has sent its 2xx twice by then.
+ */
 const RINGING_MS = 800;
 
 export interface MistakenInviteParts {
@@ -20,13 +23,14 @@ interface SentInvite {
   readonly record: EditableRecord;
   readonly invite: OwnRequest;
   readonly user: OwnRequestUser;
-  /** The callee has begun a new call with this tag. The user gets no further response. */
+  /** Called when the callee has begun a new call with this tag. `user` then gets no further response. */
   readonly mistaken: (toTag: string) => void;
 }
 
 /**
- * Notices that a callee takes a re-INVITE for a new call, which would lack the headers of the first INVITE, and cancels that call. Such a
- * callee rings, and either goes on ringing or denies no invented dialog.
+ * Notices that a callee takes a re-INVITE for a new call, which would lack the headers of the first INVITE, and cancels
+ * that call. The sign is an 18x, after which the callee either goes on ringing, or also fails to answer 481 in an
+ * invented dialog.
  */
 export class MistakenInvite implements OwnRequestUser {
   readonly #parts: MistakenInviteParts;

@@ -2,9 +2,9 @@ import type { PhaseName } from './call-phase.ts';
 
 /** How an operation that changes a call holds its slot. */
 export type ChangeKind =
-  /** It gives way when a server is lost or a transfer begins, as a move to another relay or pod does. */
+  /** The operation gives way when a server is lost or a transfer begins. Moves to another relay or pod are brief. */
   | 'brief'
-  /** Sessions are refreshed meanwhile, as while the new party of a transfer rings. */
+  /** The operation may take long, so sessions are refreshed meanwhile, as while the new party of a transfer rings. */
   | 'lasting'
   /** A leg is getting another endpoint, so everything else waits. */
   | 'switching';
@@ -28,7 +28,10 @@ export type Activity =
   | 'askingCaller'
   | 'askingCallee';
 
-/** An operation that neither list names goes on: its offers and those of the new one become one for each leg. */
+/**
+ * What a new operation waits for, and what it interrupts. A running operation that is in neither list goes on, and its
+ * offers are merged with those of the new operation into one offer for each leg.
+ */
 interface Rule {
   readonly waitsFor: readonly Activity[];
   readonly interrupts?: readonly OperationKind[];
@@ -47,19 +50,24 @@ const RULES = {
   refresh: { waitsFor: [...NOT_UP, 'offer', 'ack', ...BRIEF_WORK] },
   /** A refresh that replaces a dead gateway, through which no ACK will come. */
   newGateway: { waitsFor: [...NOT_UP, 'offer', ...BRIEF_WORK] },
-  /** The same for a dead connection. It needs a job of its own, which repeats what that connection has lost. */
+  /**
+   * A refresh that replaces a dead connection. It needs a job of its own, which resends what that connection has lost.
+   */
   newConnection: { waitsFor: [...NOT_UP, 'offer', 'rehome', 'refresh', ...BRIEF_WORK] },
-  /** A refresh that confirms a 481. An endpoint that has left sends no ACK. */
+  /** A refresh that confirms a 481. It does not wait for an ACK, since an endpoint that has left sends none. */
   confirmation: { waitsFor: [...NOT_UP, 'queue', 'offer', ...BRIEF_WORK] },
   /** Any change that can wait until the call is quiet. */
   change: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
   /** The move away from a relay that no longer carries the call. */
   newRelay: { waitsFor: [...NOT_UP, 'queue', 'offer', 'ack', ...BRIEF_WORK] },
-  /** The old server is alive, and a transfer needs it. */
+  /** The replacement of a server that is alive. It waits for a transfer, which needs that server. */
   replacement: { waitsFor: [...NOT_UP, 'transfer', ...ANY_EXCHANGE] },
   /** The replacement of a lost server, or a transfer, for which somebody waits in silence. */
   rescue: { waitsFor: [...NOT_UP, 'lasting', 'switching'], interrupts: ['brief'] },
-  /** The replacement of a server behind a network partition. What is open with that server will not end. */
+  /**
+   * The replacement of a server behind a network partition. It does not wait for exchanges with that server, which will
+   * never end.
+   */
   stranded: { waitsFor: [...NOT_UP, 'askingCaller', ...CHANGES] },
   /** The shard goes to another pod. This waits for a few seconds at most. */
   handover: { waitsFor: ['ending', ...ANY_EXCHANGE] },
@@ -70,7 +78,10 @@ const RULES = {
 /** Why the pod wants a call for itself. */
 export type Intent = keyof typeof RULES;
 
-/** What has to be over first, and what is ended instead. The end of a call, or its move to another pod, interrupts everything. */
+/**
+ * The rule of an intent: what has to be over before it begins, and what it interrupts. The end of a call, or its move
+ * to another pod, interrupts everything.
+ */
 export function ruleOf(intent: Intent): Rule {
   return RULES[intent];
 }

@@ -49,12 +49,12 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
     return record === this.#record && (phase.name === 'up' || phase.name === 'ending');
   }
 
-  /** Whether a step could run now. It is for what cannot wait for one, such as a retransmission. */
+  /** Whether a step could run now. This is for work that cannot wait for a step, such as a retransmission. */
   mayAct(): boolean {
     return this.isCurrent && this.call.phase.name === 'up' && this.#parts.hasLease(this.call.record);
   }
 
-  /** What a step does to the call needs no further step. */
+  /** Asks for a step because something has happened in the call, unless the current step has caused that itself. */
   notify(): void {
     if (!this.#isStepping) this.wake();
   }
@@ -68,7 +68,7 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
     });
   }
 
-  /** Asks for a step after this time, even if nothing happens. That replaces the time of the last call. */
+  /** Asks for a step after this delay, even if nothing happens. It replaces the delay of any earlier `wakeIn`. */
   wakeIn(delayMs: number): void {
     const { wheel } = this.#parts;
     wheel.clear(this.#alarm);
@@ -76,7 +76,10 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
       this.#alarm = wheel.set(Math.max(0, delayMs), this.proceed.bind(this));
   }
 
-  /** Takes a step at once, if it may. Nothing announces the return of a lease, so without one it looks again. */
+  /**
+   * Takes a step at once, if allowed. Without the lease, it tries again after a delay, since no event announces the
+   * lease's return.
+   */
   proceed(): void {
     if (!this.isCurrent) return;
     if (this.#isStepping) this.wake();
@@ -84,7 +87,10 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
     else this.wakeIn(RETRY_MS);
   }
 
-  /** Returns the callback for a wait. `next` gets its result under the conditions of a step, or else `dropped`, if the operation is over. */
+  /**
+   * Wraps the callback of a wait. `next` gets the result as soon as the conditions of a step hold. If the operation is
+   * over by then, `dropped` gets the result instead.
+   */
   resumeWith<Value>(next: (value: Value) => void, dropped?: (value: Value) => void): (value: Value) => void {
     return (value) => {
       if (!this.isCurrent) {
@@ -119,7 +125,7 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
     running?.delete(this);
     wheel.clear(this.#alarm);
     wheel.clear(this.#soon);
-    // The operation learns of an interruption first.
+    // The `dropped` callbacks are deferred, so that the operation learns of an interruption first.
     for (const { dropped } of this.#results.splice(0)) wheel.set(0, dropped);
   }
 
@@ -136,7 +142,7 @@ export class Run<Running extends Operation = Operation> implements Occupant<Runn
     this.#followOutbox();
   }
 
-  /** The end of a wait in the outbox is an event, too. */
+  /** Wakes the operation when the call's outbox has stopped waiting, since the operation may be waiting for that. */
   #followOutbox(): void {
     const { outbox, slot } = this.call;
     if (slot.change !== this || !outbox.isWaiting || this.#awaitsOutbox) return;

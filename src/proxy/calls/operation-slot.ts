@@ -11,17 +11,19 @@ export interface Operation {
   step?(): void;
   /** Takes the place of `step` while the BYE of an endpoint is under way. */
   stepWhileEnding?(): void;
-  /** The status for a request of an endpoint that would disturb it; undefined if the request may pass. */
+  /**
+   * The status with which to refuse an endpoint's request that would disturb the operation; undefined if it may pass.
+   */
   refusal?(from: LegIndex, request: SipMessage): number | undefined;
-  /** Called when it has lost its slot: ends what it has begun. */
+  /** Called when the operation has lost its slot, so that it can end what it has begun. */
   interrupt?(): void;
 }
 
 /** The offers that the pod has to send to the endpoints of a call, until each has accepted one. */
 export interface OwnOffers extends Operation {
-  /** Whether the endpoint of a leg has yet to accept one. */
+  /** Whether the endpoint of a leg has yet to accept an offer. */
   isDue(leg: LegIndex): boolean;
-  /** Whether a request to an endpoint is open, or to that of `only`. */
+  /** Whether a request is open to either endpoint, or, if `only` is given, to the endpoint of that leg. */
   isAsking(only?: LegIndex): boolean;
   /** A request of this leg's endpoint has reached the pod. */
   reached(from: LegIndex, request: SipMessage): void;
@@ -34,7 +36,7 @@ export interface Occupant<Running extends Operation = Operation> {
   readonly operation: Running;
   /** Something has happened in the call. */
   notify(): void;
-  /** It has left the slot. */
+  /** Called when the run has left the slot. */
   stop(): void;
 }
 
@@ -45,11 +47,14 @@ export interface Pause {
 }
 
 /**
- * What the pod is doing to one call. An endpoint may refuse an offer for as long as the call lasts, so offers do not keep other operations
- * out: such an operation begins between two requests, and adds its own offers to them.
+ * What the pod is doing to one call: at most one change, and one set of offers. An endpoint may refuse an offer for as
+ * long as the call lasts, so offers do not block a change. The change begins between two requests, and adds its own
+ * offers to those that are due.
  */
 export class OperationSlot {
-  /** The operation that changes the call. Whoever does something that it may wait for notifies it. */
+  /**
+   * The run of the operation that changes the call. Any code that does something it may be waiting for must notify it.
+   */
   change: Occupant | undefined;
   #offers: Occupant<OwnOffers> | undefined;
   #pauses: Map<string, Pause> | undefined;
@@ -78,7 +83,7 @@ export class OperationSlot {
     this.#offers = run;
   }
 
-  /** An operation is over; false if it has been interrupted before. */
+  /** Removes the run of a finished operation from the slot. Returns false if it has been interrupted before. */
   end(run: Occupant): boolean {
     if (run === this.change) this.change = undefined;
     else if (run === this.#offers) this.#offers = undefined;

@@ -78,21 +78,25 @@ export class Operations {
     return run;
   }
 
-  /** The same for offers, which get a step only when they ask for it. */
+  /** Gives the slot of a call to a set of offers. Unlike a change, they get a step only when they ask for one. */
   beginOffers(call: Call, offers: OwnOffers): Run {
     const run = new Run(this.#ofOffers, call, offers);
     call.slot.beginOffers(run);
     return run;
   }
 
-  /** Runs an operation that has one step, after one wait. `mayGoOn` is false if it could not begin any more; it is then up to its cause to try again. */
+  /**
+   * Runs an operation that consists of one wait and then one step. `mayGoOn` is false if the operation was interrupted,
+   * or could no longer begin; the caller of this method then has to try again.
+   */
   runBrief<Result>(
     call: Call,
     wait: (done: (result: Result) => void) => void,
     step: (result: Result, mayGoOn: boolean) => void,
     intent: Intent = 'change',
   ): void {
-    // An operation that lasts keeps its slot, and waits for the outbox like all others.
+    // A lasting operation keeps the slot. The wait then goes into the outbox, which that operation waits for like any
+    // other.
     if (call.slot.change) {
       call.outbox.after(wait, (result) => {
         step(result, this.mayBegin(call, intent));
@@ -106,7 +110,10 @@ export class Operations {
     });
   }
 
-  /** A kind that is registered later gets the slot of a call first. */
+  /**
+   * Registers a kind of operation that is resumed after a takeover. The kind that is registered last is resumed first,
+   * and so gets the slot.
+   */
   register(kind: Resumable): void {
     this.#resumables.unshift(kind);
   }
@@ -117,8 +124,8 @@ export class Operations {
   }
 
   /**
-   * Saves a call until any next owner would know it. `done` gets true under the lease, and false once the call has left, or its state is no
-   * longer `isWanted`.
+   * Saves a call again and again until any next owner would know its state. `done` then gets true, while the pod has
+   * the lease. It gets false once the call has left this pod, or `isWanted` returns false.
    */
   untilCopied(call: Call, isWanted: () => boolean, done: (isCopied: boolean) => void): void {
     const { mesh, monotonicMs, wheel, writer } = this.#parts;

@@ -65,8 +65,8 @@ export class OutgoingInvite implements ClientUser {
   }
 
   /**
-   * Sends a CANCEL with these values of Reason (RFC 3326); false if it has to wait for the first provisional response. The
-   * reasons of the first call count.
+   * Sends a CANCEL with these values of Reason (RFC 3326). Returns false if the CANCEL has to wait for the first
+   * provisional response. If `cancel` is called again, the first reasons are kept.
    */
   cancel(reasons: readonly string[] = []): boolean {
     this.#cancelReasons ??= reasons;
@@ -76,8 +76,9 @@ export class OutgoingInvite implements ClientUser {
   }
 
   /**
-   * Cancels it for good. Without a response so far, a repeat could make a callee ring whom nobody calls any more. But that one may also
-   * ring already, so a CANCEL follows as soon as it cannot overtake the INVITE.
+   * Cancels the INVITE, even if it has had no response. Over UDP, its retransmissions then stop, since one could make
+   * the callee ring for a caller who has left. The callee may be ringing already, so a CANCEL follows after T1, when it
+   * can no longer overtake the INVITE.
    */
   withdraw(): void {
     const { transactions, wheel } = this.#parts;
@@ -95,7 +96,7 @@ export class OutgoingInvite implements ClientUser {
     return invite instanceof SipMessage ? buildCancel(invite, reasons) : undefined;
   }
 
-  /** Whether it has had a provisional response, and no final one. */
+  /** Whether the INVITE has had a provisional response, and no final one. */
   get isProceeding(): boolean {
     return this.#client?.tx.kind === 'invite-client' && hasProvisional(this.#client.tx);
   }

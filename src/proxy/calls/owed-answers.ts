@@ -1,3 +1,6 @@
+// Makes sure that a 2xx to an INVITE reaches its receiver. The pod retransmits the 2xx until the ACK if the endpoint
+// that sent it may not do so, and holds back the callee's requests until the caller has acknowledged the answer.
+
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { findOpen, lacksFirstAck } from '../../dialog/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
@@ -14,11 +17,14 @@ import { noteRepeatedAnswer } from './call-signs.ts';
 import type { Call, Repeats } from './call.ts';
 import type { OwnRequests } from './own-requests.ts';
 
-/** For how long after the answer the requests of a callee wait for the caller's ACK, in ms: half of what their sender waits. */
+/**
+ * For how long after the answer the callee's requests wait for the caller's ACK, in ms: half of a transaction's
+ * timeout.
+ */
 const FIRST_ACK_MS = 16_000;
-/** The same at a pod that no longer owns the call, which the ACK may never reach. */
+/** The shorter `FIRST_ACK_MS` of a pod that no longer owns the call, and that the ACK may therefore never reach. */
 const FORMER_OWNER_ACK_MS = 2_000;
-/** By then, a 2xx has been sent four times, in ms. */
+/** After this time, the ACK to a re-INVITE counts as late, in ms. By then, the 2xx has been sent four times. */
 const LATE_ACK_MS = 4_000;
 
 export interface OwedAnswerParts {
@@ -39,25 +45,29 @@ export class OwedAnswers {
     this.#parts = parts;
   }
 
-  /** A 2xx has left along `flow` for leg `to`. Many endpoints repeat theirs only over UDP. */
+  /**
+   * A 2xx has been sent along `flow` to leg `to`. If that is UDP but the other leg is not, the pod retransmits the 2xx
+   * itself, since many endpoints retransmit only over UDP.
+   */
   sent(call: Call, to: LegIndex, flow: Flow): void {
     if (flow.transport === 'UDP' && call.record.legs[otherLeg(to)].transport !== 'UDP') this.repeat(call);
   }
 
   /**
-   * Takes a repeat of the 2xx to an INVITE of leg `from`; false if it is to be passed on like the first one. The pod acknowledges it
-   * if the endpoint is being replaced, or its ACK may reach a record that does not have the INVITE.
+   * Handles a retransmission of the 2xx to an INVITE of leg `from`. Returns false if it is to be passed on like the
+   * first 2xx. The pod acknowledges it itself if the endpoint is being replaced, or if the endpoint's ACK may reach a
+   * record that does not have the INVITE.
    */
   takeRepeat(call: Call, from: LegIndex, server: ServerHandle, success: SipMessage): boolean {
     const { mesh, requests, transactions } = this.#parts;
     const { record } = call;
-    // The next owner may have acknowledged it during the pause. If not, it comes again.
+    // After a stall, the 2xx is dropped: the next owner may have acknowledged it meanwhile, and if not, it comes again.
     if (mesh.hasLostLeaseInStall(record.shard)) return true;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
     const isKnown = open !== undefined && !isBeingReplaced(call, from) && mesh.mayAct(record.shard);
     if (isAcked) noteRepeatedAnswer(call, server.request, this.#parts.runtime.wallMs());
-    // A relay must not get its description a second time.
+    // The stored answer is sent again, since a media relay must not get the SDP of the 2xx a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);
     if (isKnown && (isAcked || !this.#mayMissAck(record, from, server))) return !isAcked;
     requests.acknowledgeInstead(call, otherLeg(from), success);
@@ -65,7 +75,10 @@ export class OwedAnswers {
     return true;
   }
 
-  /** The sender of a re-INVITE may be writing its ACK to a dead pod. The other endpoint must not hang up for that. */
+  /**
+   * Whether the sender of a re-INVITE may be sending its ACK to a dead pod. The pod then sends the ACK itself, or the
+   * other endpoint would hang up.
+   */
   #mayMissAck({ legs }: DialogRecord, from: LegIndex, { request }: ServerHandle): boolean {
     const { mesh, runtime } = this.#parts;
     const waitedMs = runtime.wallMs() - (legs[otherLeg(from)].lastInvite?.atMs ?? Infinity);
@@ -89,9 +102,12 @@ export class OwedAnswers {
     return legOfRequest(call.record, request) === 1;
   }
 
-  /** Lets such a request wait, if there is room. It must not hold up the outbox of the call, through which the ACK has to pass. */
+  /**
+   * Holds an early request of the callee until the caller's ACK; false if there is no room. It waits in a queue of its
+   * own, since the ACK has to pass through the call's outbox.
+   */
   hold(call: Call, retry: () => void): boolean {
-    // A callee that has hung up no longer repeats its 2xx.
+    // The pod retransmits the 2xx meanwhile, since a callee that has hung up no longer does.
     this.repeat(call);
     const { repeats } = call;
     if (repeats && !repeats.early) {
@@ -104,7 +120,9 @@ export class OwedAnswers {
     return repeats?.early?.admit(retry) === true;
   }
 
-  /** An ACK has been passed on, or time has passed. */
+  /**
+   * Stops retransmitting and releases the held requests if their wait is over. Called after each ACK, and by the timer.
+   */
   review(call: Call): void {
     const { record, repeats } = call;
     if (!repeats) return;
@@ -112,7 +130,9 @@ export class OwedAnswers {
     if (!this.awaitsFirstAck(call)) repeats.release?.();
   }
 
-  /** The caller's ACK is about to be applied. */
+  /**
+   * Notes the delay of the caller's first ACK, and counts the call as established. Call it before the ACK is applied.
+   */
   noteAck(call: Call): void {
     if (!lacksFirstAck(call.record)) return;
     call.ackDelayMs = Math.round(this.#parts.runtime.wallMs() - call.record.answeredMs);
@@ -145,7 +165,7 @@ export class OwedAnswers {
     // The 2xx itself may still wait in the outbox.
     if (outbox.isWaiting || mesh.hasLostLeaseInStall(record.shard)) return;
     for (const { answer, from, peer } of record.open) {
-      // A re-home repeats the 2xx of a former owner, with another Contact.
+      // During a re-home, the re-home itself retransmits the 2xx of a former owner, with another Contact.
       if (answer === '' || transactions.respondAgain(answer) || slot.offers?.kind === 'rehome') continue;
       send({ ...flowTo(record.legs[from]), ...peer }, answer);
     }

@@ -1,3 +1,6 @@
+// Makes sure that the pod's own BYEs arrive, even across a failover, a network partition or a lost connection. A BYE
+// without a response is replicated like a call, and sent again until it is answered or its endpoint is to blame.
+
 import { fnv1a } from '../../common/fnv.ts';
 import { bareLeg } from '../../dialog/either-leg.ts';
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
@@ -26,11 +29,13 @@ import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { Pacer, Turn } from './pacer.ts';
 
 const ROUND_MS = 1_000;
-/** For how long the failure of a BYE may be that of a gateway, or be due to a change of owner, in ms. */
+/** For how long after a hang-up a failed BYE is blamed on a gateway or a change of owner, and so retried, in ms. */
 const UNCONFIRMED_MS = 60_000;
 /** Number of dialogs of which the pod remembers that their BYE is over. */
 const MAX_REMEMBERED = 10_000;
-/** Pods of a lower level would take the copy for a call if they had to adopt it. */
+/**
+ * The lowest protocol level at which a pod can adopt a BYE. A pod of a lower level would take the record for a call.
+ */
 const ADOPTING_LEVEL = 3;
 
 export type ByeFailure = 'timeout' | 'transport';
@@ -39,13 +44,13 @@ export type ByeFailure = 'timeout' | 'transport';
 export interface ByeOptions {
   /** The value of Reason (RFC 3326). */
   readonly reason?: string;
-  /** No other pod knows its dialog, so it needs no lease and gets no copy. */
+  /** No other pod knows the BYE's dialog, so the BYE needs no lease and is not replicated. */
   readonly isPrivate?: boolean;
-  /** It takes the place of an endpoint's BYE, which has failed in this way. */
+  /** The BYE takes the place of an endpoint's BYE, which has failed in this way. */
   readonly after?: ByeFailure;
   /** Called when the first attempt is over, or has to wait. */
   readonly tried?: () => void;
-  /** Called when it is answered or given up. */
+  /** Called when the BYE is answered or given up. */
   readonly settled?: () => void;
 }
 
@@ -75,15 +80,16 @@ interface OwedBye {
   readonly bytes: number;
   readonly isPrivate: boolean;
   settled?: (() => void) | undefined;
-  /** It is being sent, or waits for its turn or for a connection. */
+  /** The BYE is being sent, or waits for its turn or for a connection. */
   isBusy: boolean;
-  /** The last epoch whose owner has got it. */
+  /** The last epoch of the shard in which the BYE was replicated, or sent to the shard's owner. */
   sharedIn?: number;
 }
 
 /**
- * Keeps each BYE of the pod's own until it is answered, or nothing but its endpoint explains the silence. One that is not answered within a
- * round becomes a record of its shard, so that it outlives both its call and this pod (protocol §5).
+ * Keeps each BYE of the pod's own until it is answered, or until only its endpoint can be to blame for the silence. A
+ * BYE that is not answered within a round becomes a record of its shard, so that it outlives both its call and this pod
+ * (protocol §5).
  */
 export class OwedByes implements RecordKind {
   readonly keyPrefix: string = 'bye:';
@@ -105,7 +111,7 @@ export class OwedByes implements RecordKind {
     parts.records.register(this);
   }
 
-  /** Ends the dialog of a leg, unless that has had its BYE. */
+  /** Sends a BYE to end the dialog of a leg, unless that dialog has already had one. */
   add(record: EditableRecord, to: LegIndex, options: ByeOptions): void {
     const { isPrivate = false, reason = '', settled, tried } = options;
     const { runtime } = this.#parts;
@@ -153,15 +159,22 @@ export class OwedByes implements RecordKind {
   }
 
   lost(): void {
-    // This pod goes on, too: the next owner may lack the copy, and a second BYE does no harm.
+    // This pod goes on sending the BYEs of a lost shard: the next owner may lack the copy, and a second BYE does no
+    // harm.
   }
 
-  /** A call that moves may leave a BYE in both shards, each of which has to end its own record. */
+  /**
+   * The key of a BYE's record. It includes the shard, since a call that moves may leave a BYE in both shards, each of
+   * which has to end its own record.
+   */
   #keyOf({ hangUp: { by }, id, legs, shard }: EndedDialog): KindKey {
     return `${this.keyPrefix}${shard}:${id}:${String(by)}:${String(fnv1a(legs[otherLeg(by)].callId))}`;
   }
 
-  /** Undefined if the BYE is known. Without room it is not kept, and gets one attempt at most. */
+  /**
+   * Creates the entry for a BYE, or returns undefined if the BYE is known. Without room, the entry is returned but not
+   * stored, so the BYE gets one attempt at most.
+   */
   #keep(key: KindKey, dialog: EndedDialog, isPrivate: boolean): OwedBye | undefined {
     const { mesh, runtime } = this.#parts;
     if (this.#owed.has(key) || this.#over.has(key) || mesh.hasEnded(dialog.shard, key)) return undefined;
@@ -208,7 +221,7 @@ export class OwedByes implements RecordKind {
     const owner = mesh.ownerOf(shard);
     if (!owner || bye.isPrivate || bye.sharedIn === owner.epoch || !this.#owed.has(key)) return;
     if (owner.pod === mesh.pod) {
-      // The former owner may have made further attempts.
+      // The record moves to the new epoch and its CSeqs, since the former owner may have made further attempts.
       takeOverRecord(dialog, owner.epoch, false);
       if (mesh.put(shard, key, ++dialog.version, false) !== undefined) bye.sharedIn = owner.epoch;
     } else if (mesh.isAlive(owner.pod) && !messenger.isOutdated(owner.pod, ADOPTING_LEVEL)) {
@@ -274,7 +287,7 @@ export class OwedByes implements RecordKind {
   }
 }
 
-/** What a BYE needs of a record. */
+/** A copy of a record that has only what a BYE needs. */
 function endedDialog(record: EditableRecord, hangUp: HangUp): EndedDialog {
   const legs: EditableRecord['legs'] = [bareLeg(record.legs[0]), bareLeg(record.legs[1])];
   return { ...record, state: 'ended', hangUp, legs, open: [] };

@@ -1,3 +1,6 @@
+// Gets final responses to endpoints whose request came through, or was handled by, a pod that has died since. Such a
+// response has no transaction or connection any more, so it is sent along whatever path the endpoint has now.
+
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { hasStableContact } from '../../dialog/hop.ts';
 import type { EditableRecord, Leg, LegIndex, PassedRequest, PeerAddress } from '../../dialog/record.ts';
@@ -22,7 +25,7 @@ const ROUND_MS = 1_000;
 const PATIENCE_MS = 12_000;
 /** The response to a request of this age may be lost with a pod that has just been found dead, in ms. */
 const RECENT_MS = 5_000;
-/** For the recent requests, and for the responses that wait. */
+/** The limit on the number of remembered requests, and on the number of responses that wait. */
 const MAX_RECENT = 10_000;
 
 export interface OwedResponsesParts {
@@ -47,15 +50,18 @@ interface ForwardedRequest extends Pick<ServerHandle, 'flow' | 'tx'> {
 interface OwedResponse {
   readonly record: EditableRecord;
   readonly to: LegIndex;
-  /** That of the leg, which may get another endpoint. */
+  /** The Call-ID of the receiver's leg, which shows whether the leg has got another endpoint meanwhile. */
   readonly callId: string;
   readonly text: string;
-  /** The keys of the paths that it has taken. */
+  /** The keys of the paths along which the response has been sent. */
   readonly tried: Set<string>;
   readonly untilMs: number;
 }
 
-/** Sends the final responses that a dead pod has taken along. After a timeout, their receivers would end the call (RFC 3261 §12.2.1.2). */
+/**
+ * Sends the final responses that were lost with a dead pod. Otherwise their receivers would time out and end the call
+ * (RFC 3261 §12.2.1.2).
+ */
 export class OwedResponses {
   readonly #parts: OwedResponsesParts;
   readonly #recent: BoundedMap<string, ForwardedRequest>;
@@ -71,18 +77,23 @@ export class OwedResponses {
       return this.#owed.size > 0;
     });
     parts.mesh.onDeath((pod) => {
-      // By then, the pod counts as stalled if it may come back.
+      // Deferred until the pod has been marked as stalled, which it is if it may come back.
       wheel.set(0, this.#podDied.bind(this, pod));
     });
   }
 
-  /** Notes a request that another pod has forwarded. Transactions and re-homes repeat the responses to an INVITE. */
+  /**
+   * Remembers a request that another pod has forwarded from its connection, in case that pod dies with the response.
+   * INVITEs are left out, since transactions and re-homes retransmit their responses.
+   */
   watch(call: Call, from: LegIndex, { flow, key, request, tx }: ServerHandle): void {
     if (flow.transport !== 'UDP' && request.method !== 'INVITE')
       this.#recent.set(key, { id: call.record.id, from, flow, tx });
   }
 
-  /** Answers the requests that a former owner has passed on, unless that process lives to do so. */
+  /**
+   * Answers the requests that a former owner has passed on, unless that process is still alive to answer them itself.
+   */
   inherit(call: Call, former: { readonly pod: string; readonly boot: string } | undefined): void {
     const { stalled, writer } = this.#parts;
     const { passed = [] } = call.record;
@@ -94,8 +105,9 @@ export class OwedResponses {
   }
 
   /**
-   * Sends a response without a transaction to `peer`. If the endpoint depends on its connection, the response takes the best path to its
-   * leg instead, and any better one that appears soon. The caller of this method repeats a response that `isRepeated`.
+   * Sends a response without a transaction to `peer`. If the endpoint depends on its connection, the response takes the
+   * best path to its leg instead, and again any better path that appears soon. With `isRepeated`, later paths are not
+   * tried, since the caller of this method retransmits the response itself.
    */
   deliver(
     dialog: Dialog,
@@ -118,7 +130,10 @@ export class OwedResponses {
     this.#rounds.wake();
   }
 
-  /** Over UDP with a lasting Contact, a balancer or firewall may admit only the dead pod to the source of a request. */
+  /**
+   * Also sends a response along the other UDP paths of a leg with a lasting Contact, since a balancer or firewall may
+   * let only the dead pod reach the source of the request.
+   */
   copyToOtherPaths(dialog: Dialog, to: LegIndex, text: string): void {
     const { mesh, nextHops, send } = this.#parts;
     const record = editableOf(dialog);
@@ -151,7 +166,10 @@ export class OwedResponses {
     else this.#parts.send(this.#alive(flow), response);
   }
 
-  /** A datagram may be repeated to a restarted pod, and then gets its true response. */
+  /**
+   * Sends the stored substitute response to a request that a former owner has passed on. Over UDP it waits first, since
+   * the request may be retransmitted to a restarted pod, and then gets its true response.
+   */
   #substitute(call: Call, { from, response }: PassedRequest): void {
     const waitMs = call.record.legs[from].transport === 'UDP' ? PATIENCE_MS : 0;
     this.#parts.runtime.wheel.set(waitMs, this.#answer.bind(this, call, from, response, true));
@@ -181,7 +199,7 @@ export class OwedResponses {
     });
   }
 
-  /** Without the pod of a flow, a response takes a new connection to its Via (RFC 3261 §18.2.2). */
+  /** The flow itself, or, if its pod is dead, a flow for a new connection to the response's Via (RFC 3261 §18.2.2). */
   #alive(flow: Flow): Flow {
     return this.#parts.mesh.isUp(flow.via) ? flow : this.#parts.gateways.withoutPod(flow);
   }

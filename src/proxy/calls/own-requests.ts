@@ -1,3 +1,6 @@
+// Writes and sends the requests that the pod originates within a dialog: re-INVITEs, UPDATEs, ACKs, BYEs and checks. It
+// finds the path to the endpoint, and works out the credentials for challenges.
+
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { viaOver, type Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
@@ -34,35 +37,40 @@ const MAX_CHALLENGES = 2;
 /** The requests that ask whether an endpoint knows a dialog. */
 export type PingMethod = 'OPTIONS' | 'INFO';
 
-/** Such a request, which has no body and changes no call (RFC 2976 §2.2). */
+/** A request that asks whether an endpoint knows a dialog. It has no body, and changes no call (RFC 2976 §2.2). */
 export interface Ping {
   readonly method: PingMethod;
-  /** These replace the next CSeq and the tag of the leg. */
+  /** If set, `cseq` replaces the next CSeq of the leg, and `localTag` its tag. */
   readonly cseq?: number;
   readonly localTag?: string;
   /** Another pod, from whose socket or connection the request is to leave. */
   readonly through?: string | undefined;
 }
 
-/** diago looks for the dialog of an INFO only if it has this type, which an empty body may have (RFC 3261 §20.15). */
+/**
+ * The Content-Type of a check by INFO. The SIP library diago looks for the dialog of an INFO only if it has this type,
+ * which an empty body may have (RFC 3261 §20.15).
+ */
 const INFO_TYPE: HeaderLine = [H.ContentType, 'application/dtmf-relay'];
 
-/** A finished request of the pod's own. */
+/** A request of the pod's own, written out and ready to send. */
 export interface OwnRequest {
   method: string;
   text: string;
   branch: string;
-  /** No other pod knows its dialog, so it is repeated without the lease, too. */
+  /** No other pod knows the request's dialog, so it is retransmitted even without the lease. */
   isPrivate?: boolean | undefined;
 }
 
-/** What the sender of such a request is notified of. */
+/** The callbacks by which the sender of an `OwnRequest` learns its outcome. */
 export interface OwnRequestUser {
-  /** `credentials` are all that the request needs after the challenge in the response, if its target has any. */
+  /**
+   * If the response is a challenge that the target's credentials can answer, `credentials` are the headers for a retry.
+   */
   response(message: SipMessage, flow: Flow, credentials: readonly HeaderLine[] | undefined): void;
   /** No final response came, or the request could not be sent. */
   failed(flow: Flow, cause: 'timeout' | 'transport'): void;
-  /** Whether a later request has taken its place. It is then neither retransmitted nor copied to a new path. */
+  /** Whether a later request has replaced this one, which is then neither retransmitted nor copied to a new path. */
   isSuperseded?(): boolean;
 }
 
@@ -115,7 +123,9 @@ export class OwnRequests {
     });
   }
 
-  /** Acknowledges a 2xx in place of the other endpoint, unless that still has to answer the offer in it. */
+  /**
+   * Acknowledges a 2xx in place of the other endpoint, unless that endpoint still has to answer the offer in the 2xx.
+   */
   acknowledgeInstead(dialog: Dialog, leg: LegIndex, { cseq }: Pick<SipMessage, 'cseq'>): void {
     const record = editableOf(dialog);
     const open = record.open.find(({ cseqOut, from }) => from !== leg && cseqOut === cseq);
@@ -132,11 +142,14 @@ export class OwnRequests {
   hangUp(dialog: Dialog, leg: LegIndex, options: ByeOptions = {}): void {
     const record = editableOf(dialog);
     this.#byes.add(record, leg, options);
-    // The BYE counts on in a copy of the leg.
+    // The BYE takes its CSeq from a copy of the leg, so the leg itself has to skip that number.
     takeCSeq(record.legs[leg], record.epoch);
   }
 
-  /** A challenge is answered if the leg's target has credentials. `logIns`: those for each challenge so far. */
+  /**
+   * Sends a BYE, and sends it again with credentials after a challenge, if the leg's target has any. `logIns` has the
+   * credentials for each challenge so far.
+   */
   #sendBye(
     logIns: readonly (readonly HeaderLine[])[],
     dialog: EndedDialog,
@@ -220,12 +233,15 @@ export class OwnRequests {
         user.failed(flow, cause);
       },
     };
-    // The call may end or go to another pod before the final response, which some endpoints then never send.
+    // An INVITE gets Timer C, since some endpoints never send a final response if the call ends or moves meanwhile.
     if (method === 'INVITE') new OutgoingInvite(this.#parts, sent, TIMER_C_MS).send(client);
     else transactions.openClient(sent, client);
   }
 
-  /** `unreachable` is called if this pod has no such listener. */
+  /**
+   * Finds the flow to a leg's endpoint, and calls `use` with it and a new hop. Calls `unreachable` instead if this pod
+   * lacks the flow's listener.
+   */
   #withHop(
     record: EditableRecord,
     leg: LegIndex,
@@ -268,6 +284,6 @@ class RepeatedAck implements ClientUser {
   }
 
   failed(): void {
-    // The INVITE has succeeded already.
+    // Nothing is to be done, since the INVITE has succeeded already.
   }
 }

@@ -12,7 +12,7 @@ import { BOTH_LEGS } from './call.ts';
  * measurable CPU time.
  */
 const LEGS_PER_TURN = 64;
-/** How long a turn may take for that, in ms. */
+/** How long the pacer may spend on starting legs in one turn of the event loop, in ms. */
 const TURN_MS = 10;
 /** Number of legs that start between two looks at the clock. */
 const LEGS_PER_STEP = 8;
@@ -39,10 +39,10 @@ const RANKS_PER_PRIORITY = 2 ** 48;
 /** What became of a task in its turn: its requests were sent, it needs none, or it gets another turn. */
 export type Turn = 'sent' | 'needless' | 'later';
 
-/** Requests of the pod's own: one for each peer. */
+/** A task that sends requests of the pod's own, one to each of its peers. */
 export interface PacedTask extends Pick<Paced, 'peers'>, Partial<Pick<Paced, 'isCounted'>> {
   readonly priority: (typeof PRIORITIES)[number];
-  /** Within a priority the earliest goes first, by the wall clock. By default, they keep their order. */
+  /** Within a priority, the task with the earliest wall-clock time goes first. By default, tasks keep their order. */
   readonly dueAtMs?: number;
   readonly run: () => Turn;
 }
@@ -80,7 +80,10 @@ export class Pacer {
     this.#update();
   }
 
-  /** A request of a task that `isCounted` has its response, or was given up. */
+  /**
+   * Frees a peer's place in the limit on open requests, when a request of a task that `isCounted` has its response or
+   * was given up.
+   */
   release(peer: PeerAddress): void {
     this.#pacing.release(peer);
     this.#update();
@@ -100,7 +103,10 @@ export class Pacer {
     });
   }
 
-  /** What is left when the turn is over follows after sockets and other timers. */
+  /**
+   * Runs the tasks that are due, up to the limits of one turn. The rest follows after sockets and other timers were
+   * served.
+   */
   #runDue(): void {
     const { monotonicMs } = this.#runtime;
     if (!this.#backlog.isEmpty && monotonicMs() - this.#startedAtMs < BEHIND_MS) return;
@@ -113,7 +119,7 @@ export class Pacer {
     }
   }
 
-  /** An error in one task leaves the others. */
+  /** Runs one task. An exception is reported instead of thrown, so that the other tasks still run. */
   #run(task: Paced & Pick<PacedTask, 'run'>): Turn {
     let turn: Turn = 'needless';
     try {

@@ -4,7 +4,10 @@ import { EDIT } from '../base/edit-key.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { SiteReach } from '../cluster/reach/site-reach.ts';
 
-/** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
+/**
+ * How many tombstones this pod keeps for longer than usual, at most, within `LONGEST_OUTAGE_MS`. Only a WAN that fails
+ * again and again comes near this limit.
+ */
 export const MAX_PROLONGED_ENDS = 200_000;
 
 export interface RecordEndsParts {
@@ -13,7 +16,10 @@ export interface RecordEndsParts {
   readonly siteReach: SiteReach;
 }
 
-/** Ends the records of dialogs. A pod beyond a network partition may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
+/**
+ * Ends the records of dialogs. A pod beyond a network partition may still have such a record, so the tombstone is kept
+ * for as long as that pod is waited for (protocol §11).
+ */
 export class RecordEnds {
   readonly #parts: RecordEndsParts;
   #prolonged = { count: 0, sinceMs: -Infinity };

@@ -67,7 +67,7 @@ export class ReplacedCalls {
   }
 }
 
-/** A finished request with another value of a header field. */
+/** The text of a request, with the value of one header field replaced. */
 export function withHeader(request: string, header: HeaderId, value: string): string {
   const message = parseMessage(request);
   return message instanceof SipMessage ? new MessageEdit(message).set(header, value).toString() : request;

@@ -34,13 +34,16 @@ const REPEAT_MS = 1_000;
 /** A lease that holds for this long was renewed after the claim began, so nobody has taken the shard over, in ms. */
 const LEASE_PROOF_MS = 1_000;
 const LIMIT_MS = 60_000;
-/** A pod that has gone on with a new call answers within this time as a rule, also over a WAN, in ms. */
+/**
+ * The time limit of a claim before a refusal, and on waiting for remote pods about a new call, in ms. A pod that has
+ * gone on with a new call usually answers within this time, even over a WAN.
+ */
 const SHORT_LIMIT_MS = 1_000;
 /** A refusal must stay cheap, so beyond this number of open claims, it is sent without asking. */
 const MAX_CLAIMS_TO_REFUSE = 50;
-/** So many refusals are remembered, for as long as their INVITEs may be repeated. */
+/** How many refusals are remembered at most. Each is kept for as long as its INVITE may be retransmitted. */
 const MAX_REFUSALS = 10_000;
-/** Beyond this number of open claims, a request stays without asking. */
+/** Beyond this number of open claims, the pod keeps a request without asking the other pods. */
 const MAX_CLAIMS = 2_000;
 
 /** The response with which a pod has refused an INVITE. */
@@ -50,15 +53,15 @@ interface KeptRefusal {
   readonly headers?: readonly HeaderLine[];
 }
 
-/** What a pod wants to go on with. */
+/** A pod's claim to go on with a request that another pod may have, too. */
 export interface RequestClaim {
   /** Key of the request's server transaction. */
   readonly key: string;
-  /** For an INVITE that its callee has got, the shard of the call. */
+  /** The shard of the call, if the request is an INVITE that has been sent to a callee. */
   readonly ringsIn: string | undefined;
   /** Pods that counted as dead before this time cannot have got the request; by default, any can. */
   readonly sinceMs?: number;
-  /** Whether no pod beyond a WAN can have taken the ringing call over. By default, any can. */
+  /** Whether only pods on this side of a WAN can have taken the ringing call over. By default, any pod can. */
   readonly isLocal?: () => boolean;
   /** The pod that has forwarded the request. */
   readonly via?: string | undefined;
@@ -99,7 +102,10 @@ export class RequestClaims {
   readonly #finishing = new RecentIds(MAX_CLAIMS);
   /** The claims that this pod has rejected. It must not yield to a repeat of one, whose sender has given way by then. */
   readonly #rejected = new RecentIds(MAX_CLAIMS);
-  /** Apart from the reserved requests, since anyone can cause any number of refusals. */
+  /**
+   * The INVITEs that this pod has refused. They are kept apart from the reserved requests, since anyone can cause any
+   * number of refusals.
+   */
   readonly #refusals: BoundedMap<string, KeptRefusal>;
 
   constructor(runtime: Runtime, parts: RequestClaimsParts) {
@@ -117,7 +123,7 @@ export class RequestClaims {
     });
   }
 
-  /** No copy of this INVITE may begin a call any more, here or at a pod that claims it. */
+  /** Remembers that an INVITE was refused, so that no retransmission begins a call, here or at a pod that claims it. */
   refused(invite: SipMessage, refusal: KeptRefusal): void {
     const key = serverKey(invite);
     if (key !== undefined && key.length <= MAX_KEY_LENGTH) this.#refusals.set(flat(key), refusal);
@@ -138,7 +144,10 @@ export class RequestClaims {
     else this.claim({ key, ringsIn: undefined, limitMs: SHORT_LIMIT_MS, done });
   }
 
-  /** A second claim to the same request, for a retransmission, is never answered. */
+  /**
+   * Asks the other pods whether this pod may go on with a request. If a claim to that request is already open, as for a
+   * retransmission, the new claim's `done` is never called.
+   */
   claim(claim: RequestClaim): void {
     if (this.#open.get(claim.key)) return;
     const { mesh, remote } = this.#parts;
@@ -161,7 +170,10 @@ export class RequestClaims {
     this.#ask(open);
   }
 
-  /** Leaves a request to the pod that has won it. One that has forwarded it must not start it again when this pod leaves. */
+  /**
+   * Leaves a request to the pod that has won it. The pod that has forwarded the request is told not to start it again
+   * when this pod leaves.
+   */
   giveWay(server: ServerHandle): void {
     const { via } = server.flow;
     this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
@@ -175,18 +187,24 @@ export class RequestClaims {
     this.#parts.remote.add(key, this.#parts.mesh.pod);
   }
 
-  /** Another pod carries out a request for this one. If it was reserved here, that pod must not lose a claim to it. */
+  /**
+   * Notes that `pod` carries out a request for this pod. A reservation here passes to that pod, so that it cannot lose
+   * a claim to this one.
+   */
   passOn(key: string, pod: string): void {
     const { mesh, remote } = this.#parts;
     if (remote.podOf(key) === mesh.pod) remote.add(key, pod);
   }
 
-  /** Whether the callee has had the last word on an INVITE, which another pod may have passed on. */
+  /** Whether the callee has sent its final response to an INVITE, which another pod may have passed on. */
   isFinishing(key: string): boolean {
     return this.#finishing.has(key);
   }
 
-  /** Another pod claims a request. If both do, the one whose callee rings wins, or else the first by name. */
+  /**
+   * Answers another pod's claim to a request. If this pod claims it, too, the pod whose callee rings wins, or else the
+   * first by name.
+   */
   asked(from: string, key: string, isRinging: boolean): void {
     const { mesh, messenger, remote, transactions } = this.#parts;
     const own = this.#open.get(key);
@@ -221,7 +239,8 @@ export class RequestClaims {
     }
     const { ageMs, key, ringsIn, streams } = claim;
     const { mesh, messenger } = this.#parts;
-    // Only a broken stream loses a question or its answer. A pod that is merely slow would fall further behind with each repeat.
+    // A question is resent at once only on a new stream, since only a broken stream loses a question or its answer. A
+    // pod that is merely slow would fall further behind with each repeat.
     const isRepeatDue = ageMs % REPEAT_MS < ROUND_MS;
     for (const pod of this.#awaited(claim)) {
       const stream = mesh.streamTo(pod);
@@ -231,7 +250,10 @@ export class RequestClaims {
     }
   }
 
-  /** A pod that is partitioned from most others cannot know whether one of them has taken its ringing call over. */
+  /**
+   * Whether this pod has won a claim. For a ringing call, it needs the lease, or contact with at least half of the
+   * other pods: if it is partitioned from most, it cannot know whether one of them has taken the call over.
+   */
   #isWon(claim: OpenClaim): boolean {
     const { mesh } = this.#parts;
     const { ageMs, ringsIn } = claim;
@@ -246,13 +268,16 @@ export class RequestClaims {
   #awaited(claim: OpenClaim): string[] {
     const { agreed, sinceMs = -Infinity } = claim;
     const { mesh, messenger, stalled } = this.#parts;
-    // To a pod that is far behind, the others may seem dead.
+    // Stalled pods are awaited, too, since the other pods may only seem dead to a pod that is far behind.
     return this.#concerned(claim, [...mesh.alivePods(), ...stalled.since(sinceMs)]).filter(
       (pod) => !agreed.has(pod) && !messenger.isOutdated(pod),
     );
   }
 
-  /** Setting up a call does not wait for a WAN that has failed (protocol §11). */
+  /**
+   * The pods among `pods` whose answer a claim needs. For a new or local call, remote pods are left out, or awaited
+   * only briefly, since setting up a call does not wait for a WAN that has failed (protocol §11).
+   */
   #concerned({ ageMs, isLocal, isNew, via }: OpenClaim, pods: string[]): string[] {
     const { mesh, siteReach } = this.#parts;
     if (isNew !== true && isLocal?.() !== true) return pods;

@@ -19,7 +19,7 @@ import { flowType } from '../cluster/pod-message.ts';
 import { triedServer, type TriedServer } from '../cluster/server-messages.ts';
 import type { Flow } from '../transport/flow.ts';
 
-/** How the keys of the copies of ringing calls start; no token does. */
+/** The prefix of the keys of the replicas of ringing calls. No token of a call begins with it. */
 export const RINGING_KEY_PREFIX = 'ringing:';
 
 /** The key of the copy that the owner of this epoch makes of a call. */
@@ -27,16 +27,16 @@ export function ringingKey(id: string, epoch: number): KindKey {
   return `${RINGING_KEY_PREFIX}${id}:${String(epoch)}`;
 }
 
-/** The key whose end says that the next owner has answered a call. */
+/** The key whose tombstone says that the next owner has answered a call. */
 export function resumedKey(id: string): KindKey {
   return `${RINGING_KEY_PREFIX}${id}`;
 }
 
-/** A final response that is no answer, until its ACK. */
+/** A final response of 300 or more, which is replicated until its ACK comes. */
 export interface CopiedRefusal {
   readonly status: number;
   readonly text: string;
-  /** What the CDR says; undefined if that has been written. */
+  /** What the CDR is to say; undefined if the CDR has been written. */
   readonly end?: Pick<CallEnd, 'calleeStatusLine' | 'cause' | 'reason' | 'rule'> | undefined;
 }
 
@@ -55,11 +55,11 @@ export interface RingingCall<Record extends DialogRecord = DialogRecord> {
 
 interface EncodedCall extends Omit<RingingCall, 'record'> {
   record: Uint8Array;
-  /** Has the INVITE of a refused call, which pods before 0.5 would begin again. */
+  /** The INVITE of a refused call. It is not in `invite`, because pods before 0.5 would then start the call again. */
   refusedInvite?: string | undefined;
 }
 
-/** An end as text, so that a cause or rule of a later release passes. */
+/** The end of a call with plain text in its fields, so that a cause or rule of a later release can be decoded. */
 type EndText = Record<keyof NonNullable<CopiedRefusal['end']>, string | undefined>;
 
 const end = struct<EndText>({
@@ -86,7 +86,7 @@ const ringingCall: MessageType<EncodedCall> = record<EncodedCall>({
 export function encodeRingingCall(call: RingingCall): Uint8Array {
   const { invite, record: dialog, refusal } = call;
   const [first] = dialog.open;
-  // The offer is in the INVITE, unless a relay has changed it.
+  // The offer is left out of the record, since the INVITE has it, unless a relay has changed it or it came later.
   const open = first ? [dialog.media || first.lateOffer ? first : { ...first, offer: '' }] : [];
   return encode(ringingCall, {
     ...call,

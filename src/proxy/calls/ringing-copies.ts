@@ -1,3 +1,6 @@
+// Replicates calls that are not answered yet, so that the next owner can continue or cancel them if this pod dies. Each
+// pending INVITE has one `RingingCopy`, which tracks what the standbys have of it.
+
 import { TransientMap } from '../../common/transient-map.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
@@ -18,7 +21,10 @@ import {
   type RingingCall,
 } from './ringing-call.ts';
 
-/** Time between two rounds over the ringing calls, in ms. They copy early dialogs, and drop refusals that have their ACK. */
+/**
+ * The time between two rounds over the ringing calls, in ms. A round replicates new early dialogs, and drops refusals
+ * that have their ACK.
+ */
 const ROUND_MS = 100;
 
 export interface RingingCopyParts {
@@ -34,9 +40,9 @@ export interface RingingCopyParts {
 export interface RingingCopy {
   readonly shard: string;
   readonly server: ServerHandle;
-  /** Undefined while the call waits for the choice of its target, and after the end. */
+  /** The INVITE's call; undefined while its target is being chosen, and after its end. */
   call: Call | undefined;
-  /** '' while the mesh has no copy from this pod. */
+  /** The key of the replica in the mesh; '' while the mesh has no copy from this pod. */
   key: KindKey | '';
   version: number;
   /** The version of the call's set-up that was copied last. */
@@ -46,7 +52,10 @@ export interface RingingCopy {
   calleeSequence: number;
   /** What was copied last. */
   ringing: RingingCall | undefined;
-  /** `shared`: a next owner may find it. `taken`: the shard was taken from this pod, with the copy. */
+  /**
+   * Whether another pod can have the copy. `shared`: a next owner may find it. `taken`: the shard was taken from this
+   * pod, with the copy.
+   */
   reach: 'none' | 'shared' | 'taken';
 }
 
@@ -70,7 +79,10 @@ export class RingingCopies {
     });
   }
 
-  /** The copy of an INVITE, which is empty at first. `call` is left out while its target is chosen. */
+  /**
+   * Returns the `RingingCopy` of an INVITE, and creates an empty one if needed. `call` is left out while the target is
+   * chosen.
+   */
   watch(server: ServerHandle, shard: string, call?: Call): RingingCopy {
     let copy = this.#byServer.get(server.key);
     if (copy?.server !== server || copy.shard !== shard) {
@@ -111,7 +123,10 @@ export class RingingCopies {
     else copies.wait(shard, { sequence, timeoutMs: protectTimeoutMs(this.#parts, shard) }, then);
   }
 
-  /** Sends the final response to an INVITE, once a standby can repeat it: a caller that has had a 100 does not ask again. */
+  /**
+   * Sends a refusal to an INVITE once a standby has it and can retransmit it, since a caller that has had a 100 does
+   * not retransmit its INVITE.
+   */
   refuse(server: ServerHandle, refusal: CopiedRefusal, then?: () => void): void {
     const copy = this.#copyOf(server);
     const send = (): void => {
@@ -134,7 +149,7 @@ export class RingingCopies {
     return ringing && encodeRingingCall(ringing);
   }
 
-  /** No other pod has anything left to do for the INVITE. */
+  /** Ends the replica of an INVITE, because no other pod has anything left to do for it. */
   end(copy: RingingCopy): void {
     if (this.#copyOf(copy.server) === copy) this.#byServer.delete(copy.server.key);
     if (copy.key !== '' && this.#byKey.delete(copy.key)) this.#parts.mesh.end(copy.shard, copy.key);
@@ -164,7 +179,7 @@ export class RingingCopies {
     this.#letGo(shard, 'taken');
   }
 
-  /** The calls get new copies if the shard comes back. */
+  /** Gives up the replicas of a shard's ringing calls. The calls get new replicas if the shard comes back. */
   #letGo(shard: string, reach: 'none' | 'taken'): void {
     for (const copy of this.#byKey.values()) {
       const { key } = copy;
@@ -177,7 +192,10 @@ export class RingingCopies {
     }
   }
 
-  /** The repeat of an INVITE whose transaction was abandoned has a new one with the same key. */
+  /**
+   * The copy of exactly this transaction. The key alone is not enough, since an INVITE whose transaction was abandoned
+   * gets a new one with the same key when it is retransmitted.
+   */
   #copyOf(server: ServerHandle): RingingCopy | undefined {
     const copy = this.#byServer.get(server.key);
     return copy?.server === server ? copy : undefined;
@@ -195,7 +213,8 @@ export class RingingCopies {
     if (call?.phase.name !== 'ringing') return;
     const { setup } = call.phase;
     const { id } = call.record;
-    // The callee's 487 says the same, but may never come.
+    // The next owner has ended or answered the call, so this pod withdraws. The callee's 487 would show that, too, but
+    // may never come.
     if (copy.reach === 'taken' && (mesh.hasEnded(shard, id) || mesh.hasEnded(shard, resumedKey(id)))) {
       setup.withdraw();
     } else if (setup.version !== copy.setupVersion && mesh.isReady(shard)) {
@@ -204,7 +223,7 @@ export class RingingCopies {
     }
   }
 
-  /** Returns the sequence of the change; undefined if the shard takes none. */
+  /** Replicates a ringing call. Returns the sequence of the change, or undefined if the shard takes no changes now. */
   #put(copy: RingingCopy, ringing: RingingCall, isPrompt: boolean): number | undefined {
     const { mesh } = this.#parts;
     const { call, key, shard } = copy;
@@ -218,7 +237,10 @@ export class RingingCopies {
     return mesh.put(shard, sharedKey, ++copy.version, isPrompt);
   }
 
-  /** A pod that has forwarded the INVITE learns of the copy. Without one, it would start the call again if this pod died. */
+  /**
+   * Gives a copy its key in the mesh, and tells the pod that has forwarded the INVITE, which would otherwise start the
+   * call again if this pod died.
+   */
   #share(copy: RingingCopy, { record }: RingingCall): KindKey {
     const { mesh, messenger } = this.#parts;
     const { flow, request } = copy.server;

@@ -2,21 +2,30 @@ import { lacksFirstAck } from '../../dialog/open-request.ts';
 import type { Call } from './call.ts';
 import type { ServiceGaps } from './service-gaps.ts';
 
-/** By then, a BYE that follows the answer at once has been sent four times, in ms. */
+/**
+ * A caller's BYE within this time after its ACK may mean that it did not want the answer, in ms. By then, a BYE that
+ * follows at once has been sent four times.
+ */
 const AT_ONCE_MS = 4_000;
 /** A BYE that leaves together with the ACK comes within this time, in ms, even if it or the answer is lost once. */
 const WITH_ACK_MS = 800;
-/** An answer that takes less leaves no time for a repeat of the INVITE, in ms. */
+/** If the answer comes sooner than this after the INVITE, the INVITE cannot have been retransmitted, in ms. */
 const REPEATED_MS = 400;
 /** An ACK that takes longer is late, in ms. */
 const LATE_ACK_MS = 1_000;
 /** The INVITE may have waited this long at another pod, in ms. */
 const HELD_MS = 4_000;
 
-/** A dialog that its caller does not want lasts no longer, in ms (RFC 3261 §13.3.1.4). So a caller gains no more by holding its ACK back. */
+/**
+ * The longest that a dialog lasts which its caller does not want, in ms (RFC 3261 §13.3.1.4). A caller that holds back
+ * its ACK therefore gains no more than this in the CDR.
+ */
 export const UNWANTED_MS = 32_000;
 
-/** To be called as a call begins to end: after that, its record no longer shows which ACK is missing. */
+/**
+ * Notes on a call that the caller's first ACK never came, if so. Call it as the call begins to end: after that, its
+ * record no longer shows which ACK is missing.
+ */
 export function noteMissingAck(call: Call): void {
   if (lacksFirstAck(call.record)) call.ackDelayMs = Infinity;
 }

@@ -10,7 +10,7 @@ import type { Server, ServerPath } from '../routing/targets/server.ts';
 import type { Servers } from '../routing/targets/servers.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
 
-/** The place in `Call.servers` after those of the legs. */
+/** The index in `Call.servers`, after those of the two legs, of the other server in a replacement. */
 const REPLACED = 2;
 
 /** The calls of this pod by server. A call counts once at a server that has both its legs. */
@@ -64,7 +64,8 @@ export class ServerCalls {
     const leg = record.legs[index];
     // Pods of release 0.2 write the target of the callee only into the record itself.
     if (index === 1 && !record.replacement?.dialled) leg.target ||= record.target;
-    // An account is no server: its address must not become a source that needs no password.
+    // A leg that has logged in with an account has no server, or its address would become a source that needs no
+    // password.
     if (leg.target === '' || leg.login !== '') return undefined;
     const address = (leg.server ??= this.#find(record, index));
     if (!address) return undefined;
@@ -121,8 +122,9 @@ export class ServerCalls {
 }
 
 /**
- * Whether all that comes from the IP address of a server is its own, whatever the port. Other programs share a loopback address, and at a
- * listener that does not lead to the server, the address may be that of a node which forwards the calls of others.
+ * Whether all requests from a server's IP address are that server's, whatever their port. That does not hold for a
+ * loopback address, which other programs share. Nor does it at a listener that does not lead to the server, where the
+ * address may be that of a node which forwards the calls of others.
  */
 function isAloneAt({ address, paths }: Server, { listener }: Leg): boolean {
   return scopeOf(address) !== 'local' && (paths.length === 0 || paths.some(({ via }) => via === listener));

@@ -11,22 +11,25 @@ import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { ServiceStates } from '../cluster/service-states.ts';
 import type { Flow } from '../transport/flow.ts';
 
-/** The next copy of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
+/** The next retransmission of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
 const NEXT_COPY_MS = 4_500;
 
 /** A Service or load balancer may lead to a dead pod for this long, in ms. */
 const DEAD_ENDPOINT_MS = 4_000;
 
-/** A pod stops taking calls some seconds after it has lost its quorum, and an INVITE is repeated for 32 s more, in ms. */
+/**
+ * A pod that has been silent for this long can no longer have answered an INVITE, in ms. It stops taking calls some
+ * seconds after it has lost its quorum, and an INVITE is retransmitted for 32 s more.
+ */
 const LONG_GONE_MS = 45_000;
 
-/** Pods get new names, so most that have died never return. */
+/** The limit on the remembered deaths. Pods get new names, so most that have died never return. */
 const MAX_DEATHS = 256;
 
 /** A time in which a pod could not be reached, by the monotonic clock. */
 interface Gap {
   readonly fromMs: number;
-  /** Until then, a BYE that arrives may have been sent in it. */
+  /** A BYE that arrives before this time may first have been sent during the gap. */
   readonly untilMs: number;
 }
 
@@ -41,7 +44,10 @@ export interface ServiceGapsParts {
   readonly serviceStates: ServiceStates;
 }
 
-/** Knows when a BYE may be older than it seems, although its call has not changed its owner. */
+/**
+ * Remembers when pods were stalled, dead or isolated. A BYE may then be older than it seems, although its call has not
+ * changed its owner.
+ */
 export class ServiceGaps {
   readonly #parts: ServiceGapsParts;
   readonly #startedMs: number;
@@ -60,7 +66,10 @@ export class ServiceGaps {
     parts.mesh.onAlive(this.#heard.bind(this));
   }
 
-  /** The endpoint of a leg hangs up. Notes on the leg if the first copy of its BYE may have reached no pod, or has waited at one. */
+  /**
+   * The endpoint of a leg hangs up. If the first transmission of its BYE may have reached no pod, or waited at one,
+   * notes on the leg since when the call may have been over.
+   */
   noteBye(leg: EditableLeg, { via }: Flow): void {
     const { lag, monotonicMs, wallMs } = this.#parts.runtime;
     const nowMs = monotonicMs();
@@ -76,8 +85,10 @@ export class ServiceGaps {
     if (fromMs < Infinity) noteUnattended(leg, Math.floor(wallMs() - (nowMs - fromMs)));
   }
 
-  /** Whether another pod has been out of reach since this time of the wall clock. One that has just started was, too.
-   * With `invitedMs`, only a pod counts that could have answered an INVITE of that time. */
+  /**
+   * Whether another pod has been out of reach since this time of the wall clock, which includes a pod that has just
+   * started. With `invitedMs`, a silent pod only counts if it could have answered an INVITE of that time.
+   */
   wasPodSilent(sinceMs: number, invitedMs = -Infinity): boolean {
     const { mesh, siteReach, serviceStates } = this.#parts;
     // The responses of a pod with a broken path may not have arrived.
@@ -91,13 +102,16 @@ export class ServiceGaps {
     return this.#parts.mesh.report().members.some(({ role }) => role === 'proxy');
   }
 
-  /** Whether a pod had long been without a quorum at this time of the wall clock, and so took no call. Only a pod of a site goes on alone. */
+  /**
+   * Whether a pod had long been without a quorum at this time of the wall clock, and so took no call. With sites, this
+   * is never assumed, since a pod of a site can go on alone.
+   */
   #wasLongGone(pod: string, atMs: number): boolean {
     const { mesh, monotonicMs, runtime, sites } = this.#parts;
     const silentFromMs = this.#deathsMs.get(pod) ?? (mesh.wasAlive(pod) ? Infinity : this.#startedMs);
     const silentForMs = monotonicMs() - silentFromMs - (runtime.wallMs() - atMs);
     if (sites.exist || mesh.isAlive(pod) || silentForMs < LONG_GONE_MS) return false;
-    // A pod that the others still hear keeps its shards.
+    // The pod must also have lost its shards, since it keeps them if the other pods still hear it.
     const { majorityAlive, shards } = mesh.report();
     return majorityAlive && shards.every(({ owner }) => owner?.pod !== pod);
   }

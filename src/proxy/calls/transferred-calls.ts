@@ -11,8 +11,8 @@ import { TIMER_C_MS } from './outgoing-invite.ts';
 const MAX_BYTES = 8 * 1024 * 1024;
 
 /**
- * Calls that an endpoint has ended after a REFER. The other one still reports how the transfer goes: its NOTIFYs belong to the same
- * dialog, which outlives the BYE (RFC 3261 §15, RFC 5589 §6.1). No other pod has them.
+ * Calls that an endpoint has ended after a REFER. The other endpoint still reports how the transfer goes: its NOTIFYs
+ * belong to the same dialog, which outlives the BYE (RFC 3261 §15, RFC 5589 §6.1). These calls are not replicated.
  */
 export class TransferredCalls {
   readonly #runtime: Runtime;
@@ -24,7 +24,10 @@ export class TransferredCalls {
     this.#runtime = runtime;
   }
 
-  /** Keeps a call that has ended before its transfer, as long as that may ring. The oldest ones make room for it. */
+  /**
+   * Keeps a call that has ended before its transfer, for as long as the transfer may ring. The oldest calls make room
+   * for it.
+   */
   add(call: Call): void {
     const { id, refers } = call.record;
     if (refers.every(({ isOver }) => isOver)) return;
@@ -34,28 +37,34 @@ export class TransferredCalls {
     });
   }
 
-  /** The call that a request with this token reports to. */
+  /** The ended call with this id, if the request is a NOTIFY, which may report on its transfer. */
   find({ method }: SipMessage, id: string): Call | undefined {
     return method === 'NOTIFY' ? this.#calls.get(id)?.call : undefined;
   }
 }
 
-/** A dialog that is no call any more has no servers. */
+/** A call's record and servers. `servers` is missing for a dialog that is no longer a call. */
 type CallEnds = Pick<Call, 'record'> & Partial<Pick<Call, 'servers'>>;
 
-/** Whether the pod carries out the REFERs of a leg's endpoint. That need not be a server which this pod knows. */
+/**
+ * Whether the pod carries out the REFERs of a leg's endpoint. The endpoint need not be a server that this pod knows.
+ */
 export function handlesTransfers(
   targets: KnownTargets,
   { record, servers }: CallEnds,
   leg: LegIndex,
 ): boolean {
   const { firstPeer, peer, site, target } = record.legs[leg];
-  // A pod takes no address that it does not reach for one of a target.
+  // A leg without a target is looked up by its address, since a pod assigns no target to an address that it does not
+  // reach.
   if (target === '') return targets.handlesTransfersAt(site, (firstPeer ?? peer).address);
   return (targets.named(target) ?? servers?.[leg]?.settings)?.transfers === 'Handle';
 }
 
-/** A message for the endpoint of a leg, which allows transfers if the pod would carry them out. */
+/**
+ * Returns a message for the endpoint of a leg, with REFER in Allow and `replaces` in Supported if the pod would carry
+ * out that endpoint's transfers.
+ */
 export function allowingTransfers(targets: KnownTargets, call: CallEnds, to: LegIndex, text: string): string {
   return handlesTransfers(targets, call, to) ? withTransfersAllowed(text) : text;
 }

@@ -4,7 +4,9 @@ import type { PacedTask, Pacer, Turn } from '../pacer.ts';
 
 /** Time between two rounds over all calls, in ms. */
 const ROUND_MS = 1_000;
-/** A round has steps, so that many calls do not block the pod: 200,000 calls take 10 s. */
+/**
+ * A round is split into steps with this pause in ms, so that many calls do not block the pod: 200,000 calls take 10 s.
+ */
 const STEP_MS = 50;
 const CALLS_PER_STEP = 1_000;
 
@@ -36,7 +38,7 @@ export class CallRounds {
   start(): void {
     this.#isIdle = this.#round === undefined && this.#parts.calls.size === 0;
     if (this.#isIdle) return;
-    // Set first, so that an error does not end the cycle.
+    // The timer is set before the step, so that an exception in the step does not end the cycle.
     this.#continueAfter(this.#round === undefined ? ROUND_MS : STEP_MS);
     this.#step();
   }

@@ -1,3 +1,6 @@
+// Enforces the deadlines of this pod's calls: session timers (RFC 4028), the maximum duration, the media timeout, and
+// the expiry of subscriptions. It also refreshes legs that need a new connection or gateway, and starts the keep-alive.
+
 import { maxDurationOf } from '../../../dialog/billing.ts';
 import type { DialogRecord, LegIndex } from '../../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../../dialog/session-timer.ts';
@@ -124,7 +127,7 @@ export class CallTimers {
     this.#keepAlive.rounds.start();
   }
 
-  /** The checks pause while there is no call. */
+  /** Resumes the rounds, which pause while there is no call. */
   #wake(): void {
     this.#deadlines.wake();
     this.#keepAlive.rounds.wake();
@@ -167,7 +170,7 @@ export class CallTimers {
     const { mesh } = this.#parts;
     const { record } = call;
     const owned = this.#owned.get(record.shard);
-    // A call that was taken over after the round began waits for the next one.
+    // A call that was taken over after the round began waits for the next round.
     if (owned === undefined || owned.epoch < record.epoch) return;
     if (call.phase.name !== 'up') return;
     if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
@@ -178,12 +181,14 @@ export class CallTimers {
     const { record } = call;
     const { closer, siteReach } = this.#parts;
     this.#follow(call);
-    // The endpoints may send their refreshes to a pod that is partitioned, or cannot reach this one.
+    // Sessions do not expire while the endpoints may be sending their refreshes to a partitioned pod, or cannot reach
+    // this one.
     if (!siteReach.silenceCounts(record)) call.unconfirmedMs = nowMs;
     const { unconfirmedMs } = call;
     if (record.subscription) {
       if (unconfirmedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');
-      // The NOTIFY that follows reaches the subscriber.
+      // A subscription gets a new gateway by a refresh of the notifier only, since the NOTIFY that follows reaches the
+      // subscriber.
       else if (this.#needsGateway(record) && !call.slot.current) this.#refresh(call, 1);
       return;
     }
@@ -193,7 +198,10 @@ export class CallTimers {
     else this.#refreshDue(call, nowMs);
   }
 
-  /** The refreshes may have been lost on a path that is broken only at this pod. The session then gets another interval. */
+  /**
+   * Ends a call whose session has expired. If the refreshes may have been lost on a path that is broken only at this
+   * pod, the session gets another interval instead.
+   */
   #expire(call: Call, nowMs: number): void {
     const { record } = call;
     const expired = BOTH_LEGS.filter((leg) => sessionEndsAtMs(record.legs[leg], 0) <= nowMs);
@@ -202,7 +210,10 @@ export class CallTimers {
     else if (!silences.includes('open')) this.#end(call, SESSION_EXPIRED);
   }
 
-  /** The next owner may have started after the phone had connected again, or the system clock was set, so it learns that from the record. */
+  /**
+   * Writes the new connection of a phone, or a change of the system clock, into a call's record and replicates it. The
+   * next owner may have started after that event, and can then only learn of it from the record.
+   */
   #follow(call: Call): void {
     const { reconnections, writer } = this.#parts;
     const { clock } = this.#runtime;
@@ -215,15 +226,17 @@ export class CallTimers {
     }
   }
 
-  /** Ends the call of a dead site without a BYE: it may be alive after all (protocol §11). */
+  /**
+   * Ends a call whose endpoint is in a dead site. No BYE is sent, since the site may be alive after all (protocol §11).
+   */
   #endAfterOutage(call: Call): void {
     const { closer, mesh } = this.#parts;
     if (call.phase.name === 'up' && mesh.mayAct(call.record.shard)) closer.close(call, 'site_lost');
   }
 
   /**
-   * Why a call is over now. A takeover restarts the session timers in full: the endpoints may have sent their refreshes to the
-   * dead pod, and the clocks of two pods may differ.
+   * Why a call has to end now, or undefined if it goes on. A takeover restarts the session timers in full: the
+   * endpoints may have sent their refreshes to the dead pod, and the clocks of two pods may differ.
    */
   #endingOf(record: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
     const { answeredMs, legs } = record;
@@ -232,7 +245,7 @@ export class CallTimers {
     return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
   }
 
-  /** Ends a call in its turn. */
+  /** Ends a call with BYEs when the pacer gives it a turn. */
   #end(call: Call, ending: Ending): void {
     const { closer } = this.#parts;
     this.#deadlines.pace({ priority: 'hangUp', peers: peersOf(call.record, ending.legs) }, () => {
@@ -261,7 +274,10 @@ export class CallTimers {
     if (due !== undefined) this.#refresh(call, due);
   }
 
-  /** False if it has to wait, or is part of re-homing the call, which ends the call if the endpoint does not respond. */
+  /**
+   * Starts to refresh a leg. Returns false if the refresh has to wait, or becomes part of the call's re-home, which
+   * itself ends the call if the endpoint does not respond.
+   */
   #refresh(call: Call, leg: LegIndex, observer = this.#observer): boolean {
     const { gateways, rehoming, requests } = this.#parts;
     const { monotonicMs } = this.#runtime;
@@ -271,12 +287,15 @@ export class CallTimers {
     if (!call.isFreeFor(hasLostGateway ? 'newGateway' : 'refresh') || slot.isPaused(pause, monotonicMs()))
       return false;
     slot.pause(pause, monotonicMs(), REFRESH_RETRY_MS);
-    // An ACK that belongs to no INVITE is ignored.
+    // The last ACK may have been lost with the gateway, so it is sent again. If it belongs to no INVITE, it is ignored.
     if (hasLostGateway) requests.acknowledge(call, leg, { cseq: record.legs[leg].localCSeq });
     return rehoming.refresh(call, leg, observer);
   }
 
-  /** A registration may move again within seconds, and each leg has to follow it without waiting for an earlier refresh. */
+  /**
+   * The name of the pause between a leg's refreshes. Towards a target at which the pods register, the name changes with
+   * each move of the registration: it may move again within seconds, and each leg has to follow without waiting.
+   */
   #pauseOf({ legs }: DialogRecord, leg: LegIndex): string {
     const { registered } = this.#parts.gateways;
     const { gateway, target } = legs[leg];

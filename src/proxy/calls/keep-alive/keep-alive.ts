@@ -18,7 +18,7 @@ import { CallRounds } from './call-rounds.ts';
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
 const ACK_LIMIT_MS = 32_000;
 
-/** How often a call looks whether the other pods have tried its silent endpoint, in ms. */
+/** How often to check whether the other pods have tried to reach a call's silent endpoint, in ms. */
 const OPINION_POLL_MS = 1_000;
 
 const KEEP_ALIVE: Ending = {
@@ -37,7 +37,10 @@ export interface KeepAliveParts {
   readonly lostCalls: LostCalls;
   readonly mesh: MeshView;
   readonly pacer: Pacer;
-  /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
+  /**
+   * Sends a re-INVITE or UPDATE to a leg, and tells `done` whether its endpoint has responded. Returns false if the
+   * request has to wait.
+   */
   readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
   readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
@@ -47,7 +50,7 @@ export interface KeepAliveParts {
 export class KeepAlive {
   readonly #runtime: Runtime;
   readonly #parts: KeepAliveParts;
-  /** With many calls they take minutes, so session timers have other ones. */
+  /** The keep-alive's rounds. With many calls a round takes minutes, so session timers have separate rounds. */
   readonly rounds: CallRounds;
 
   constructor(runtime: Runtime, parts: KeepAliveParts) {
@@ -58,7 +61,10 @@ export class KeepAlive {
     this.rounds = new CallRounds(runtime, { begin, calls, pacer, visit: this.#check.bind(this) });
   }
 
-  /** Sends a request to each endpoint that is due. An endpoint that is being re-homed gets other requests. */
+  /**
+   * Sends a request to each endpoint that is due. An endpoint that is being re-homed is skipped, since it gets requests
+   * anyway.
+   */
   #check(call: Call): void {
     const { config, dialogChecks } = this.#parts;
     const settings = config.calls.keepAlive;
@@ -78,7 +84,10 @@ export class KeepAlive {
     return [state, { ...state }];
   }
 
-  /** An endpoint that ignores OPTIONS is due when another one would count as gone. */
+  /**
+   * Whether an endpoint is due for a request. If it ignores OPTIONS, it is only due after `misses` intervals, which is
+   * when any other endpoint would count as gone.
+   */
   #isDue(state: KeepAliveState, nowMs: number, { everyMs, misses }: Settings): boolean {
     if (state.isAsked) return false;
     if (state.isHeard) noteAlive(state, nowMs);
@@ -107,7 +116,7 @@ export class KeepAlive {
   #answered(call: Call, leg: LegIndex, state: KeepAliveState, answer: Answer): void {
     const { config, dialogChecks, mesh } = this.#parts;
     const { misses = Infinity } = config.calls.keepAlive ?? {};
-    // A call with another server has other states.
+    // The result is outdated if the call has got another server meanwhile, which replaces its keep-alive states.
     if (call.keepAlive?.[leg] !== state) return;
     if (answer !== 'silent') {
       state.answers = !dialogChecks.deniesAll(call.record.legs[leg]);
@@ -123,10 +132,12 @@ export class KeepAlive {
   }
 
   /**
-   * Some endpoints ignore OPTIONS within calls, such as Asterisk without res_pjsip_dlg_options, but none a re-INVITE. False if that has to wait.
+   * Tests an endpoint with a session refresh. Some endpoints ignore OPTIONS within calls, such as Asterisk without
+   * res_pjsip_dlg_options, but none ignores a re-INVITE. Returns false if the refresh has to wait.
    */
   #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
-    // An endpoint that has vanished before its ACK would seem to be in an exchange for good.
+    // Overdue ACKs are given up, or an endpoint that has vanished before its ACK would seem to be in an exchange
+    // forever.
     if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS)
       this.#parts.writer.edit(call, (record) => {
         giveUpAcks(record, leg);
@@ -137,7 +148,9 @@ export class KeepAlive {
     });
   }
 
-  /** Ends the call unless another pod reaches the endpoint, or it is heard while that pod tries. */
+  /**
+   * Ends the call of a silent endpoint, unless another pod reaches the endpoint, or it is heard while that pod tries.
+   */
   #silent(call: Call, leg: LegIndex, state: KeepAliveState): void {
     const { lost, lostCalls, mesh, silentEndpoints } = this.#parts;
     if (call.phase.name !== 'up' || call.keepAlive?.[leg] !== state || !mesh.mayAct(call.record.shard))

@@ -19,11 +19,13 @@ import type { Rehoming } from '../rehoming/rehoming.ts';
 import { SENDER_TIMEOUT_MS } from '../../transactions/handles.ts';
 
 const ROUND_MS = 100;
-/** So many re-homes begin in one round. */
+/** How many re-homes may begin in one round. */
 const MAX_PER_ROUND = 1_000;
 /** An ACK that takes longer counts as missing, in ms. */
 const LATE_ACK_MS = 1_000;
-/** By then, a balancer has ended the connections of a lost node, and their endpoints have new ones, in ms. */
+/**
+ * The time after which a balancer has ended the connections of a lost node, and their endpoints have new ones, in ms.
+ */
 const BALANCER_MS = 12_000;
 
 const NO_ACK: Ending = {
@@ -49,13 +51,13 @@ export interface LostConnectionsParts {
 interface LostLeg {
   readonly call: Call;
   readonly leg: LegIndex;
-  /** By the wall clock. A re-home since then makes another one needless. */
+  /** When the connection was lost, by the wall clock. A re-home since then makes another one needless. */
   readonly lostMs: number;
 }
 
 /**
- * Re-homes the legs whose connection has died with a pod that did not own their call (protocol §5). That repeats a lost 2xx or ACK, and
- * a 481 shows a lost BYE, or a caller that has given up.
+ * Re-homes the legs whose connection has died with a pod that did not own their call (protocol §5). The re-home resends
+ * a lost 2xx or ACK. If it gets a 481, a BYE was lost, or the caller has given up.
  */
 export class LostConnections {
   readonly #parts: LostConnectionsParts;
@@ -67,21 +69,24 @@ export class LostConnections {
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, this.#round.bind(this));
     mesh.onDeath((pod) => {
-      // A pod that has drained has passed on all that it has read.
+      // After a drain, nothing is lost, since the pod has passed on all that it has read.
       if (leaving.has(pod) && mesh.bootOf(pod) === '') return;
       if (mesh.bootOf(pod) !== '') runtime.wheel.set(BALANCER_MS, this.#askBalanced.bind(this, pod));
       const lostMs = runtime.wallMs();
       const done = (isBack: boolean): void => {
         if (!isBack) this.#podDied(pod, lostMs);
       };
-      // By then, the pod counts as stalled if it may come back.
+      // Deferred until the pod has been marked as stalled, which it is if it may come back.
       runtime.wheel.set(0, () => {
         stalled.wait(pod, done);
       });
     });
   }
 
-  /** To be called at intervals for a call that has come from another pod. If it rang there, its caller may have left with the connection. */
+  /**
+   * Resends the answer, or re-homes the caller, if the first ACK is late. To be called at intervals for a call that has
+   * come from another pod: if it rang there, its caller may have been lost with the connection.
+   */
   checkAnswer(call: Call, nowMs: number): void {
     const { record } = call;
     const ageMs = nowMs - record.answeredMs;
@@ -91,8 +96,8 @@ export class LostConnections {
   }
 
   /**
-   * A phone has replaced its connection, perhaps because a balancer has closed it. Some stacks retransmit no 2xx after that, and still
-   * hang up without the ACK.
+   * Sends the ACK of a recent INVITE again after a phone has replaced its connection, perhaps because a balancer has
+   * closed it. Some stacks retransmit no 2xx after that, and still hang up if the ACK is missing.
    */
   repeatAck(call: Call, leg: LegIndex): void {
     const { requests, runtime } = this.#parts;
@@ -109,7 +114,10 @@ export class LostConnections {
       owedResponses.copyToOtherPaths(call, 0, first.answer);
   }
 
-  /** Until it had found the node lost, a balancer may have led the BYE of any call there, even after a re-home. */
+  /**
+   * Checks the legs that are connected through a balancer, after a pod's node was lost. Until the balancer noticed that
+   * loss, it may have led the BYE of any call there, even after a re-home.
+   */
   #askBalanced(pod: string): void {
     const { calls, config, dialogChecks, mesh } = this.#parts;
     if (mesh.isAlive(pod) || config.rehoming.checkCalls === false) return;
@@ -143,13 +151,16 @@ export class LostConnections {
     return this.#lost.size > 0;
   }
 
-  /** The next owner of a call re-homes both legs anyway. */
+  /**
+   * Whether a leg still needs this re-home. It does not if its call has left this pod, since the next owner re-homes
+   * both legs anyway.
+   */
   #isNeeded({ call: { phase, record, slot }, leg, lostMs }: LostLeg): boolean {
     if (record.subscription || (phase.name !== 'up' && phase.name !== 'ringing')) return false;
     return slot.offers?.isDue(leg) !== true && record.legs[leg].rehomeResult.sinceMs < lostMs;
   }
 
-  /** False if that has to wait. */
+  /** Begins to re-home a leg that has lost its connection. Returns false if that has to wait. */
   #rehome(call: Call, leg: LegIndex): boolean {
     const { mesh, rehoming, runtime } = this.#parts;
     const { outbox, record } = call;
@@ -166,7 +177,10 @@ export class LostConnections {
     return true;
   }
 
-  /** The re-home has acknowledged the callee's answer, so the pod has to give up in its place (RFC 3261 §13.3.1.4). */
+  /**
+   * Ends a call whose caller has never acknowledged the answer, and is still unreached. The re-home has acknowledged
+   * the callee's 2xx, so the pod has to give up in the callee's place (RFC 3261 §13.3.1.4).
+   */
   #endIfUnreached(id: string): void {
     const { calls, closer, siteReach } = this.#parts;
     const call = calls.get(id);

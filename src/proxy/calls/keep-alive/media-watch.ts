@@ -4,20 +4,26 @@ import type { Call } from '../call.ts';
 import { QuestionQueue } from '../../media/question-queue.ts';
 import type { SessionCommands } from '../../media/session-commands.ts';
 
-/** The relay is asked so often within `calls.mediaTimeout`. */
+/** How many times the relay is asked within `calls.mediaTimeout`. */
 const QUESTIONS = 4;
 
 /** What the relay has said about a call. */
 interface Watch {
-  /** When it was last asked; Infinity until it has answered. */
+  /** When the relay last answered; Infinity while a question is open. */
   askedMs: number;
-  /** The packets of both endpoints; undefined if it has not said. */
+  /** The sum of the packets from both endpoints; undefined if the relay has not reported it. */
   packets: number | undefined;
-  /** Only the time between two equal counts is silence, so that a relay's failure ends no call. */
+  /**
+   * How long the call has been silent. Only the time between two equal counts is added, so a relay's failure ends no
+   * call.
+   */
   silentMs: number;
 }
 
-/** Finds the calls whose relay gets no RTP from either endpoint (`calls.mediaTimeout`). A next owner begins anew. */
+/**
+ * Finds the calls whose relay gets no RTP from either endpoint (`calls.mediaTimeout`). The time restarts after a
+ * takeover.
+ */
 export class MediaWatch {
   readonly #config: Pick<ProxyConfig, 'calls'>;
   readonly #commands: Pick<SessionCommands, 'measure'>;
@@ -35,7 +41,7 @@ export class MediaWatch {
     this.#nowMs = nowMs;
   }
 
-  /** To be called at intervals for each call with a relay. */
+  /** Whether a call has had no media for `calls.mediaTimeout`. To be called at intervals for each call with a relay. */
   isSilent(call: Call): boolean {
     const { mediaTimeoutMs } = this.#config.calls;
     if (mediaTimeoutMs === undefined) return false;
@@ -56,7 +62,7 @@ export class MediaWatch {
       this.#commands.measure(record, (quality) => {
         const packets = quality && quality.callerPackets + quality.calleePackets;
         watch.askedMs = this.#nowMs();
-        // A new session counts from 0.
+        // A count that has dropped to 0 is no sign of media, since a new session at the relay counts from 0.
         if (packets !== undefined && packets === watch.packets) watch.silentMs += watch.askedMs - lastMs;
         else if (packets) watch.silentMs = 0;
         watch.packets = packets;

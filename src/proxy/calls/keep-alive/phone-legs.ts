@@ -23,7 +23,7 @@ export class PhoneLegs {
     parts.calls.onAdded(this.check.bind(this));
   }
 
-  /** To be called at intervals for each call. */
+  /** Asks for the flow of each phone in a call that lacks one. To be called at intervals for each call. */
   check({ legs }: DialogRecord): void {
     for (const leg of legs) if (this.#lacksFlow(leg)) this.#parts.flowSearch.askFor(leg);
   }

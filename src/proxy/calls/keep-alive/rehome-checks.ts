@@ -30,7 +30,7 @@ export interface RehomeChecksParts {
   readonly writer: CallWriter;
 }
 
-/** Finds re-homed calls whose BYE has gone to a former pod. Silence ends no call here. */
+/** Finds re-homed calls whose BYE has gone to a former pod. A check without a response does not end the call. */
 export class RehomeChecks {
   readonly #parts: RehomeChecksParts;
   readonly #checks = new WeakMap<RehomedCall, readonly Check[]>();
@@ -60,7 +60,8 @@ export class RehomeChecks {
     }
     check.dueMs = Infinity;
     this.#parts.dialogChecks.ask(call, leg, {
-      // A check that overtook a lost request, such as a digit, would make the endpoint refuse its repeat.
+      // A check must not overtake a lost request, such as a digit, or the endpoint would refuse that request's
+      // retransmission.
       isWanted: () => call.transactions.bytes === 0 && call.isFreeFor('change'),
       done: (answer) => {
         check.dueMs = answer ? this.#nextMs(call) : 0;
@@ -73,12 +74,15 @@ export class RehomeChecks {
     const { addresses, dialogChecks, nextHops } = this.#parts;
     const leg = call.record.legs[index];
     if (!rehomedOf(call)?.mayStray(index) || !dialogChecks.mayAsk(call, index)) return false;
-    // An endpoint without Allow may ignore the check. That closes its connection, which it may need.
+    // An endpoint without Allow may ignore the check. The timeout would then close its connection, which it may need.
     if (leg.allow === '' && nextHops.isAwaited(leg)) return false;
     return !addresses.isOtherCall(leg.remoteTarget, call.record.id);
   }
 
-  /** If the other endpoint needs no checks, its BYE would have arrived. The call was then up until the last good check. */
+  /**
+   * Notes that a leg's BYE has reached no pod. If the other endpoint has a lasting Contact, its own BYE would have
+   * arrived, so the call counts as up until this leg's last good check.
+   */
   #missedBye(call: Call, leg: LegIndex): void {
     rehomedOf(call)?.missedBye(leg);
     this.#parts.writer.edit(call, ({ legs }) => {

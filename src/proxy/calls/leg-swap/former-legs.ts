@@ -18,7 +18,10 @@ export interface FormerLegsParts {
   readonly writer: CallWriter;
 }
 
-/** The dialogs with servers that calls no longer use. Each stays in its record until its BYE is over, so that a new owner repeats that. */
+/**
+ * Ends the dialogs with servers that calls no longer use. Each dialog stays in its call's record until its BYE is over,
+ * so that a new owner sends the BYE again.
+ */
 export class FormerLegs {
   readonly #parts: FormerLegsParts;
 
@@ -46,7 +49,10 @@ export class FormerLegs {
       for (const leg of formerLegsOf(record, index)) this.#hangUp(record, index, leg, {});
   }
 
-  /** Another pod has ended a call. If it has missed a replacement, its BYE has gone to the old server. */
+  /**
+   * Another pod has ended a call. That pod may have missed a replacement and sent its BYE to the old server, so this
+   * pod sends BYEs to the replaced legs.
+   */
   endedElsewhere(call: Call): void {
     const { phase, record } = call;
     if (phase.name !== 'up') return;

@@ -1,3 +1,8 @@
+// The last part of a server replacement or a transfer, after the new endpoint has answered. It writes that endpoint
+// into the record, waits for a standby, acknowledges the answer, and offers the new SDP to the other endpoint. If that
+// endpoint accepts, the old server gets a BYE. If it refuses, the call returns to the old server, if there still is
+// one.
+
 import { noteInCall } from '../../../dialog/last-alive.ts';
 import { replacementAt } from '../../../dialog/either-leg.ts';
 import {
@@ -49,14 +54,19 @@ export interface SwitchStart {
   readonly leg: LegIndex;
   readonly run: Run;
   readonly cause: ReplacementCause;
-  /** How long the other endpoint may refuse for a reason that passes, if the call cannot return. */
+  /**
+   * How long the other endpoint may go on refusing the offer with a temporary error, if the call cannot return to the
+   * old server.
+   */
   readonly patienceMs: number;
   /** Further edits of the record: with the commit, and with the step that ends the switch. */
   readonly edits?: {
     commit: (record: EditableRecord) => void;
     finish: (record: EditableRecord, isAccepted: boolean) => void;
   };
-  /** `isStranded`: the other endpoint has refused, and the old server is gone. */
+  /**
+   * Gets the result of the switch. `isStranded` means that the other endpoint has refused, and the old server is gone.
+   */
   readonly done: (failure?: Failure, isStranded?: boolean) => void;
 }
 
@@ -69,7 +79,7 @@ export class ServerSwitch {
   #state: 'uncopied' | 'copying' | 'copied' | 'offered' | 'accepted' | 'over' = 'uncopied';
   /** Sends the ACK to the new server. */
   #acknowledge: () => void = () => undefined;
-  /** Undefined unless the other endpoint has refused. */
+  /** Until when refusals of the other endpoint are tolerated; undefined unless it has refused. */
   #patientUntilMs: number | undefined;
   /** The media relays of the two servers, if they differ. The call keeps one of them. */
   #relays: readonly (MediaSession | undefined)[] = [];
@@ -81,7 +91,10 @@ export class ServerSwitch {
     this.#beganMs = parts.runtime.monotonicMs();
   }
 
-  /** The ACK waits for a standby: a server that gets none ends its dialog by itself, if the next owner does not know it. */
+  /**
+   * Writes the new server into the record, and replicates that. The ACK waits for a standby, because a server that gets
+   * no ACK ends its dialog by itself, as it should if the next owner does not know of it.
+   */
   commit(server: NewServer, accept: (acknowledge: () => void) => void): void {
     const { requests, writer } = this.#parts;
     const [call, leg] = [this.#call, this.#start.leg];
@@ -110,7 +123,10 @@ export class ServerSwitch {
     this.#copy();
   }
 
-  /** Goes on with a commit of the former owner, which may have acknowledged neither 2xx. An ACK that belongs to no INVITE is ignored. */
+  /**
+   * Continues a switch that the former owner has committed. That pod may have acknowledged neither 2xx, so the ACKs are
+   * sent again. An ACK that belongs to no INVITE is ignored.
+   */
   resume({ ack, callerCSeq, former }: Switched): void {
     const { requests } = this.#parts;
     const [call, leg] = [this.#call, this.#start.leg];
@@ -138,7 +154,7 @@ export class ServerSwitch {
 
   #copy(): void {
     this.#state = 'copying';
-    // Another site that missed the commit of a transfer would call its party again.
+    // A transfer needs a remote standby, since another site that missed its commit would call its party again.
     const durability = this.#call.record.beforeTransfer ? 'remote' : 'confirmed';
     this.#parts.writer.save(this.#call, durability, (isConfirmed) => {
       const isSafe = isConfirmed && !mayBePartitioned(this.#parts, this.#call, this.#beganMs);
@@ -163,7 +179,10 @@ export class ServerSwitch {
       this.#parts.rehoming.reoffer(call, [otherLeg(leg)], { leg: this.#responded.bind(this) });
   }
 
-  /** An endpoint that does not respond is left to re-homing, which waits for it or ends the call. */
+  /**
+   * Notes how the other endpoint has responded to the offer. Silence is left to re-homing, which waits for the endpoint
+   * or ends the call.
+   */
   #responded(_call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void {
     if (this.#state !== 'offered' || effect.leg === this.#start.leg) return;
     if (effect.type === 'home') {
@@ -172,7 +191,7 @@ export class ServerSwitch {
       const waitMs = isTemporary(effect.rehomeResult.status, 0) ? this.#start.patienceMs : 0;
       this.#patientUntilMs ??= this.#parts.runtime.monotonicMs() + waitMs;
     }
-    // The job of re-homing is in the middle of an event.
+    // The step is deferred, since the re-homing job is in the middle of handling an event.
     this.#start.run.wake();
   }
 
@@ -186,7 +205,8 @@ export class ServerSwitch {
     const { done, leg } = this.#start;
 
     const { former } = replacementAt(call.record, leg)?.switched ?? {};
-    // The return to a server that is partitioned is no better than having none.
+    // Refusals are also tolerated if the old server is partitioned, since returning to it is no better than having
+    // none.
     const leftMs =
       !former || this.#start.cause === 'lost' ? patientUntilMs - this.#parts.runtime.monotonicMs() : 0;
     if (leftMs > 0) {
@@ -199,7 +219,7 @@ export class ServerSwitch {
     }
   }
 
-  /** The old server has missed a failover that came after the commit. */
+  /** Returns the call to the old server. That server is re-homed if it has missed a failover since the commit. */
   #return(): void {
     const { media, mesh, rehoming } = this.#parts;
     const [call, leg] = [this.#call, this.#start.leg];

@@ -13,8 +13,8 @@ export interface StandInParts {
 }
 
 /**
- * Finishes the exchanges that the lost server of a call has left open, so that the other endpoint can take another offer. It is part of each step
- * while the call has no server.
+ * Finishes the exchanges that the lost server of a call has left open, so that the other endpoint can take another
+ * offer. An operation calls it in each step while the call has no server.
  */
 export function standIn({ owedAnswers, requests, writer }: StandInParts, call: Call, leg: LegIndex): void {
   if (call.outbox.isWaiting) return;

@@ -10,7 +10,10 @@ export interface AfterRegisterParts {
   readonly wheel: TimingWheel;
 }
 
-/** Repeats the failed re-homes of a target as soon as a pod has registered there. The target may have refused them for want of that. */
+/**
+ * Retries the failed re-homes of a target as soon as a pod has registered there, since the target may have refused them
+ * because no pod was registered.
+ */
 export function repeatRehomesAfterRegister({ calls, registered, wheel }: AfterRegisterParts): void {
   // After a failover, many registrations arrive together, and share one pass over the calls.
   const targets = new Set<string>();

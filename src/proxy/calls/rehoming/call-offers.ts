@@ -1,3 +1,6 @@
+// The I/O side of re-homes and session refreshes. The pure `RehomeJob` decides which requests a call's endpoints get.
+// `CallOffers` feeds it responses, timeouts and other events, and performs the effects that it returns.
+
 import { isReplaced } from '../../../dialog/in-dialog-check.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record.ts';
 import {
@@ -72,16 +75,18 @@ export function offersOf({ slot: { offers } }: Call): CallOffers | undefined {
   return offers instanceof CallOffers ? offers : undefined;
 }
 
-/** The re-home or refresh of one call: gives its job each event, and performs what that decides. */
+/**
+ * The re-home or refresh of one call. It gives each event to the call's `RehomeJob`, and performs what the job decides.
+ */
 export class CallOffers implements OwnOffers {
   readonly kind: 'rehome' | 'refresh';
   readonly #parts: CallOfferParts;
   readonly #call: Call;
   readonly #job: RehomeJob;
-  /** That of whoever has begun, and that of the last reoffer. */
+  /** The observer that was given when the offers began, and the observer of the last reoffer. */
   #observers: readonly [RehomeObserver, RehomeObserver];
   readonly #run: Run;
-  /** Undefined for a refresh, and for a subscription. */
+  /** Collects the outcomes of the re-home; undefined for a refresh, and for a subscription. */
   readonly #rehomed: RehomedCall | undefined;
 
   constructor(parts: CallOfferParts, call: Call, job: RehomeJob, observer: RehomeObserver) {
@@ -124,7 +129,8 @@ export class CallOffers implements OwnOffers {
   }
 
   /**
-   * If the endpoint was sent this pod's address or a stable one, and uses it, its leg is home. Before that, the request may be a late one
+   * An endpoint's request has reached this pod. Its leg is home if the endpoint has been sent this pod's address or a
+   * lasting one, and uses it. Before the pod has sent its Contact, the request proves nothing: it may be a late one
    * from an earlier time when this pod owned the call.
    */
   reached(from: LegIndex, { requestUri }: SipMessage): void {
@@ -137,7 +143,10 @@ export class CallOffers implements OwnOffers {
     this.notify({ type: 'proved', leg });
   }
 
-  /** The phone of this leg has another flow. A request whose response may be lost with the former flow is followed by the next at once. */
+  /**
+   * The phone of this leg has a new flow. If the response to the open request may be lost with the old flow, the next
+   * request is sent at once.
+   */
   moved(leg: LegIndex): void {
     const progress = this.#job.legs[leg];
     // The requests that wait for an absent endpoint have to leave first.
@@ -179,7 +188,10 @@ export class CallOffers implements OwnOffers {
     this.#settle('stopped');
   }
 
-  /** Gives the job an event. One that is over still acknowledges a late 2xx. */
+  /**
+   * Gives the job an event, and performs its effects. A job that is over still gets events, so that it acknowledges a
+   * late 2xx.
+   */
   notify(event: RehomeEvent): void {
     const { calls, runtime } = this.#parts;
     const [call, job] = [this.#call, this.#job];
@@ -203,7 +215,8 @@ export class CallOffers implements OwnOffers {
     let hasChanged = false;
     for (const progress of legs) {
       const { isLeftAlone, leg, reoffer } = progress;
-      // The other endpoint gets one re-INVITE, for both its new server and this pod.
+      // While a server is being replaced, the other endpoint stays left alone, so that it gets a single re-INVITE for
+      // both its new server and this pod.
       const awaitsServer = isLeftAlone && otherLeg(leg) === replaced && !reoffer;
       progress.isLeftAlone = awaitsServer || siteReach.isLeftAlone(record, leg);
       hasChanged ||= isLeftAlone !== progress.isLeftAlone;
@@ -253,7 +266,7 @@ export class CallOffers implements OwnOffers {
     for (const observer of this.#observers) observer.leg?.(this.#call, effect);
   }
 
-  /** The job repeats a 2xx until its ACK. */
+  /** Sends a response that the job has written. The job itself retransmits a 2xx until its ACK. */
   #reply({ leg, peer, text }: RehomeEffect & { type: 'reply' }): void {
     this.#parts.owedResponses.deliver(this.#call, leg, text, {
       peer,
@@ -324,12 +337,13 @@ export class CallOffers implements OwnOffers {
     const { absent, siteReach } = this.#parts;
     if (!this.#run.isCurrent) return false;
     return absent.add(this.#call, leg, (isBack) => {
-      // The endpoint may still have its connection to a pod that is partitioned.
+      // Its absence is ignored during a partition, since the endpoint may still be connected to a pod on the other
+      // side.
       if (isBack || siteReach.silenceCounts(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
     });
   }
 
-  /** Passes on a response. After a 481 it waits first for the BYE that may explain it. */
+  /** Gives a response to the job. After a 481, it first waits for a BYE that may explain the 481. */
   #judge(event: RehomeEvent & { type: 'response' }): void {
     const { lateByes, lostCalls } = this.#parts;
     const { leg, message } = event;

@@ -33,7 +33,8 @@ export function counterCheck(
   const through = formerPod !== undefined && mesh.isUp(formerPod) ? formerPod : undefined;
   const answered = (answer: Answer): void => {
     if (formerPod === undefined) done(answer === 'known');
-    // An endpoint that has answered the re-home has not vanished. It only ignores checks.
+    // After a handover, an endpoint that ignores the check counts as alive if it has answered the re-home, even with
+    // 481.
     else done(answer === 'silent' ? isDenied : answer !== 'gone');
   };
   const run = (): Turn => {

@@ -12,7 +12,10 @@ const MAX_OF_PEER = 50;
 const MAX_IN_MESSAGE = 500;
 /** Changes within this time go into one message, in ms. */
 const SEND_MS = 100;
-/** By this time, a pod that has appeared has a stream and has announced its level, in ms. */
+/**
+ * How long after its appearance a pod is sent all outcomes, in ms. By then, it has a stream and has announced its
+ * level.
+ */
 const GREET_MS = 2_000;
 /** The messages for moves between pods and between relays. A peer may follow only one kind of move, so each kind has its own outcomes. */
 const LEVELS = { outcomes: OUTCOME_LEVEL, relayOutcomes: RELAY_OUTCOME_LEVEL };
@@ -31,14 +34,15 @@ export interface PeerOutcomesParts {
 }
 
 /**
- * The latest outcomes of re-homing for each peer, on any pod. Every pod has all of them, so they outlast a rollout. They are ordered by the
- * start of their re-homes: a failure takes longer than a success, and would otherwise displace it.
+ * The latest outcomes of re-homing for each peer, from all pods. Every pod has all of them, so they outlast a rollout.
+ * They are ordered by the start of their re-homes, since a failure takes longer than a success, and would otherwise
+ * displace it.
  */
 export class PeerOutcomes {
   readonly #parts: PeerOutcomesParts;
   readonly #kind: keyof typeof LEVELS;
   readonly #byPeer = new BoundedMap<string, DatedOutcome[]>({ count: MAX_PEERS });
-  /** For each change that the other pods lack, whether one of them waits for it. */
+  /** The outcomes that the other pods have yet to get, each with whether one of those pods is waiting for it. */
   readonly #unsent = new Map<DatedOutcome, boolean>();
   readonly #listeners: ((outcome: RehomeOutcome) => void)[] = [];
   readonly #sending: RepeatedTask;
@@ -61,7 +65,7 @@ export class PeerOutcomes {
     });
   }
 
-  /** The oldest first. */
+  /** The outcomes of a peer, oldest first. */
   of(peer: string): readonly DatedOutcome[] {
     return this.#byPeer.get(peer) ?? [];
   }
@@ -84,7 +88,7 @@ export class PeerOutcomes {
     this.#sending.wake();
   }
 
-  /** Lets the unproven failures of one endpoint in planned moves count. */
+  /** Marks the unproven failures of one endpoint in planned moves as proven, so that they count. */
   removeDoubts(peer: string, address: string): void {
     for (const { beganMs, outcome } of [...this.of(peer)]) {
       const { doubt, ...proven } = outcome;
@@ -116,7 +120,7 @@ export class PeerOutcomes {
     return false;
   }
 
-  /** Returns whether a pod has yet to get the outcomes. */
+  /** Sends all outcomes to each pod process that has not had them. Returns whether a pod has yet to get them. */
   #greet(): boolean {
     const { mesh } = this.#parts;
     const isNew = (pod: string): boolean => this.#greeted.get(pod) !== mesh.bootOf(pod);
@@ -125,7 +129,7 @@ export class PeerOutcomes {
     return mesh.alivePods().some(isNew);
   }
 
-  /** False if the pod cannot be reached now. */
+  /** Sends outcomes to a pod. Returns false if the pod cannot be reached now. */
   #send(pod: string, all: readonly DatedOutcome[]): boolean {
     const { messenger, runtime } = this.#parts;
     if (messenger.isOutdated(pod, LEVELS[this.#kind])) return true;

@@ -1,3 +1,6 @@
+// Judges from the outcomes of re-homing whether a peer follows moved calls. The status, the brake and drills use these
+// verdicts.
+
 import { groupBy } from '../../../common/group-by.ts';
 import { DAY_MS, SECOND_MS } from '../../../common/time-units.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
@@ -11,21 +14,24 @@ import type { DatedOutcome, PeerOutcomes } from './peer-outcomes.ts';
 
 /** Re-homes with a longer pause between them belong to different rounds, in ms. Only the last round counts, so a drill shows a repair. */
 const PAUSE_MS = 10_000;
-/** For so long, a bad round is a problem, in ms. */
+/** For how long a failed round is reported as a problem, in ms. */
 export const REMEMBERED_MS: number = DAY_MS;
-/** A failure this recent stops a move without a new trial, in ms. */
+/** A failure this recent stops a planned move without new canary calls, in ms. */
 export const RECENT_MS = 600_000;
-/** So many calls of each peer move first. Two of them decide, so one odd call neither stops nor delays the others. */
+/**
+ * The number of calls of each peer that move first, as canary calls. Two of them decide, so one odd call neither stops
+ * nor delays the others.
+ */
 export const CANARY_CALLS = 3;
 export const DECIDING_CALLS = 2;
-/** A re-INVITE without a response has timed out by then, in ms. */
+/** The time within which a re-home has a result, in ms. A re-INVITE without a response has timed out by then. */
 export const RESULT_WITHIN_MS = 40_000;
 
 /** Why a peer counts as one that does not follow. */
 export interface Fault {
   /** The last bad outcome. */
   readonly example: RehomeOutcome;
-  /** The numbers of calls with a bad outcome, and with any. */
+  /** `failed` is the number of calls with a bad outcome, and `tried` the number of calls with any outcome. */
   readonly failed: number;
   readonly tried: number;
 }
@@ -58,7 +64,7 @@ export function failureIn(all: readonly DatedOutcome[], sinceMs: number): Fault 
   return suspicionIn(all.filter(isCertain), sinceMs);
 }
 
-/** The same, if the failures of calls that may have been dead are counted, too. */
+/** Like `failureIn`, but the failures of calls that may already have been dead count, too. */
 export function suspicionIn(all: readonly DatedOutcome[], sinceMs: number): Fault | undefined {
   const round = lastRound(all, sinceMs);
   return [round, ...groupBy(round, ({ pod, relay }) => relay ?? pod).values()]
@@ -67,8 +73,8 @@ export function suspicionIn(all: readonly DatedOutcome[], sinceMs: number): Faul
 }
 
 /**
- * When a peer that has failed may be tried again, by the monotonic clock. The wait is twice as long as the peer has been failing, and at
- * least `leastMs`, because each trial may cost calls.
+ * When a peer that has failed may get canary calls again, by the monotonic clock. The wait is twice as long as the peer
+ * has been failing, and at least `leastMs`, because each canary may cost calls.
  */
 export function nextCanaryMs(all: readonly DatedOutcome[], leastMs: number): number {
   const failures = all.filter((each) => isCertain(each) && hasFailed(each.outcome));
@@ -98,7 +104,10 @@ export function callsIn(outcomes: readonly RehomeOutcome[]): number {
   return new Set(outcomes.map(({ call }) => call)).size;
 }
 
-/** One call may just have ended, and during an outage more than one. An odd phone among good ones may have two calls. */
+/**
+ * How many calls must fail before a peer is blamed. One failed call may simply have ended, and during an outage more
+ * than one. One odd phone among good ones may have two calls.
+ */
 function fewestFailures(
   { address, isPlanned, peer }: RehomeOutcome,
   round: readonly RehomeOutcome[],

@@ -6,7 +6,7 @@ import type { Ending } from '../call-closer.ts';
 export interface RehomeObserver {
   /** Replaces the cause and the Reason with which a 481 ends the call. */
   readonly ending?: Ending | undefined;
-  /** A request leaves. */
+  /** A request that re-homes a leg is being sent. */
   requestSent?(): void;
   /** A leg has a new home, or keeps the old one. */
   leg?(call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void;

@@ -1,3 +1,6 @@
+// Watches a call after its re-home has begun, and derives an outcome for each leg: whether the endpoint followed,
+// refused, was unreachable, dropped the call, or still sends to a former pod. The outcomes go to `PeerOutcomes`.
+
 import { formatHostPort } from '../../../common/host-port.ts';
 import { hasStableContact } from '../../../dialog/hop.ts';
 import { peerOf } from '../../../dialog/peer-of.ts';
@@ -16,7 +19,10 @@ import type { Listeners } from '../../transport/listeners.ts';
 import { counterCheck, type CounterCheckParts } from './counter-check.ts';
 import type { DatedOutcome, PeerOutcomes } from './peer-outcomes.ts';
 
-/** For so long, a request may be older than the re-home, in ms. A request to a dead pod is repeated for 64*T1. */
+/**
+ * For how long after an endpoint has followed its requests may still be older than the re-home, in ms. A request to a
+ * dead pod is retransmitted for 64*T1.
+ */
 const CROSSING_MS = { planned: 2_000, failover: 32_000 };
 /**
  * For so long after the start of a re-home, these refusals are retried and do not count, in ms. The endpoint may wait for the response to a
@@ -36,9 +42,9 @@ export interface RehomedCallParts extends CounterCheckParts {
 }
 
 interface WatchedLeg extends DatedOutcome {
-  /** Tells the endpoint from another one that has got its leg since. */
+  /** The endpoint's tag, which tells it from another endpoint that has got its leg since. */
   readonly remoteTag: string;
-  /** When it has accepted the re-home; Infinity before that. */
+  /** When the endpoint has accepted the re-home; Infinity before that. */
   followedMs: number;
   /** The pod that has handed the call over; undefined after a failover. */
   readonly formerPod: string | undefined;
@@ -46,7 +52,7 @@ interface WatchedLeg extends DatedOutcome {
   life: 'unknown' | 'checking' | 'unproven' | 'proven';
 }
 
-/** Undefined unless this pod has re-homed the call, or is doing so. */
+/** The watcher of a call's re-home; undefined unless this pod has re-homed the call, or is doing so. */
 export function rehomedOf({ rehomed }: Call): RehomedCall | undefined {
   return rehomed instanceof RehomedCall ? rehomed : undefined;
 }
@@ -106,7 +112,10 @@ export class RehomedCall implements RequestWatcher {
     else this.#note(leg, 'refused');
   }
 
-  /** A drop is reported at once. Silence is reported after its counter-check, because the former pod then takes the call back. */
+  /**
+   * Reports a failed re-home, and starts its counter-check. A dropped call is reported at once. Silence is only
+   * reported after the counter-check, because the report makes the former pod take the call back.
+   */
   #failed(leg: LegIndex, result: 'dropped' | 'unreachable'): void {
     const watched = this.#legs[leg];
     const { formerPod, outcome } = watched;
@@ -142,7 +151,7 @@ export class RehomedCall implements RequestWatcher {
     const isOwnUri = listeners.isOwnUri(request.requestUri);
     const pod = this.#addresseeOf(leg, flow, isOwnUri);
     const crossingMs = CROSSING_MS[outcome.isPlanned ? 'planned' : 'failover'];
-    // With the new Request-URI, a load balancer may have chosen the other pod.
+    // A request with the new Request-URI is not stale at another pod, since a load balancer may have chosen that pod.
     const isStale = pod !== outcome.pod && !isOwnUri && runtime.monotonicMs() - followedMs >= crossingMs;
     this.#noteRequest(leg, request, pod, isStale ? 'stale' : outcome.result);
   }
@@ -155,13 +164,19 @@ export class RehomedCall implements RequestWatcher {
     this.#note(leg, result);
   }
 
-  /** An endpoint may use its connection to a former pod for as long as that lasts. Its Request-URI says where it would connect to. */
+  /**
+   * The pod to which an endpoint has addressed a request. An endpoint may use its connection to a former pod for as
+   * long as that lasts, so over a connection the Request-URI decides, which says where it would connect to.
+   */
   #addresseeOf(leg: LegIndex, { transport, via = '' }: Flow, isOwnUri: boolean): string {
     const isAstray = this.mayStray(leg) && this.#isOtherPod(via, leg) && (transport === 'UDP' || !isOwnUri);
     return isAstray ? via : this.#parts.mesh.pod;
   }
 
-  /** A gateway is no former pod: if it dies, another one takes its place. */
+  /**
+   * Whether `pod` is another pod that a leg depends on. A gateway does not count: if it dies, another one takes its
+   * place.
+   */
   #isOtherPod(pod: string, leg: LegIndex): boolean {
     const { mesh } = this.#parts;
     const { gateway } = this.#call.record.legs[leg];

@@ -44,7 +44,7 @@ export class Rehoming {
     this.#parts = parts;
   }
 
-  /** Which requests are sent. Jobs that have begun keep theirs. */
+  /** The current settings for which requests a re-home sends. A job that has begun keeps the settings of its start. */
   get policy(): RehomePolicy {
     const { rehoming, sip } = this.#parts.config;
     return {
@@ -75,7 +75,10 @@ export class Rehoming {
     return true;
   }
 
-  /** Refreshes the session of a leg. False if that becomes part of offers that are under way, so that `observer` is told nothing. */
+  /**
+   * Refreshes the session of a leg. Returns false if the refresh becomes part of offers that are under way; `observer`
+   * is then told nothing.
+   */
   refresh(call: Call, leg: LegIndex, observer: RehomeObserver): boolean {
     const offers = offersOf(call);
     offers?.notify({ type: 'refresh', leg });
@@ -117,7 +120,7 @@ export class Rehoming {
     return { pod: this.#parts.mesh.pod, epoch, homeSince: 0, inSync: true, isStale: false };
   }
 
-  /** Undefined if this pod lacks a listener of the call. */
+  /** Creates the re-homing job of a call; undefined if this pod lacks one of the call's listeners. */
   #newJob({ [EDIT]: record }: Call, owner: Omit<NewOwner, 'hops'>): RehomeJob | undefined {
     const { listeners, runtime } = this.#parts;
     const [caller, callee] = record.legs.map(({ listener, transport }) => listeners.hop(listener, transport));
@@ -129,7 +132,10 @@ export class Rehoming {
   }
 }
 
-/** A single call may move into a shard that once came from a dead pod. No BYE of such a call has been missed. */
+/**
+ * Whether a call has come by a planned move. `hasFailed` alone does not tell, since a single call may move into a shard
+ * that once came from a dead pod. Such a call has no unconfirmed leg, because no BYE of it has been missed.
+ */
 function isPlanned({ legs }: DialogRecord, { hasFailed }: Omit<NewOwner, 'hops'>): boolean {
   return hasFailed !== true || !legs.some(({ isUnconfirmed }) => isUnconfirmed);
 }
