@@ -22,7 +22,8 @@ import type { Permitted } from './permits.ts';
 //
 //   the routes and their blocks -> Permitted -> the limits -> Counted -> the services of the route -> Admitted
 //
-// Each step takes the result of the one before, and the dialler takes only `Admitted`. No other file can write the key below.
+// Each step takes the result of the one before, and the dialler takes only `Admitted`. The results carry the private
+// symbol `STEP`, so no other file can create one and skip a step.
 const STEP: unique symbol = Symbol('step');
 
 /** A request outside dialogs that the routes permit. */
@@ -69,7 +70,10 @@ export class Admission {
     this.#parts = parts;
   }
 
-  /** Counts a request, with the first target of its route that has room. Otherwise it returns the limit that leaves none. */
+  /**
+   * Counts a request against its limits, at the first target of its route that has room. If there is no room, returns
+   * the limit that is exceeded.
+   */
   count(applicant: Applicant): Counted | RefusalRule {
     const { callLimits, limitReports, subscriptionLimits } = this.#parts;
     const { addressee, flow, request, wasCounted = false } = applicant;
@@ -88,7 +92,9 @@ export class Admission {
     return left;
   }
 
-  /** Asks the services of the route. Calls `use` once, at once or later. */
+  /**
+   * Asks the services of the route, such as hooks and redirect servers. Calls `use` exactly once, immediately or later.
+   */
   ask(counted: Counted, use: (verdict: Verdict) => void): StopChoice | undefined {
     const { addressee, flow, request } = counted;
     if (!addressee.route) {
@@ -105,8 +111,9 @@ export class Admission {
   }
 
   /**
-   * A call that replaces another one may use its place, so that a full trunk can still transfer. An account does not get that for its
-   * own INVITE: a callee that ignores Replaces would keep both calls.
+   * The room that a request needs. A call that replaces another one may use that call's place, so that a full trunk can
+   * still transfer. An account's own INVITE does not get this for the account's limit, since a callee that ignores
+   * Replaces would keep both calls.
    */
   #demandOf({ addressee, flow }: Applicant): Demand {
     if (addressee.kind === 'route') return addressee.route;
@@ -119,7 +126,10 @@ export class Admission {
     };
   }
 
-  /** The call of a transfer takes no channel of its referrer. */
+  /**
+   * Whether the target that sends an INVITE has reached its `maxCalls`. The call of a transfer is exempt, since it
+   * takes no channel of its referrer.
+   */
   #isSenderFull(applicant: Applicant): boolean {
     const { callLimits, knownTargets, limitReports } = this.#parts;
     const { flow, request, wasCounted } = applicant;
@@ -148,7 +158,10 @@ export class Admission {
       : { status: 403, rule: 'forbidden_callee', chosenBy };
   }
 
-  /** The first chosen target that has room and may get the number. The route's `own` target has counted the request already. */
+  /**
+   * Admits a request to the first chosen target that has room and may get the number. The route's `own` target has
+   * counted the request already.
+   */
   #toOpenTarget(counted: Counted, own: Route, chosen: Route): Admitted | RouteAnswer {
     const { decisions } = this.#parts.runtime;
     let firstBlock: RouteAnswer | undefined;

@@ -27,7 +27,10 @@ export function targetOf(callee: NamedCallee): string {
   return callee.kind === 'endpoint' ? callee.record.legs[callee.leg].target : '';
 }
 
-/** `chosen` is the sender's route after its services. Undefined if they have sent the call away from the callee's target. */
+/**
+ * The booking of a call to a named callee. `chosen` is the sender's route after its services were asked. Returns
+ * undefined if the services have sent the call away from the callee's target.
+ */
 export function bookingOf(
   parts: BookingParts,
   callee: NamedCallee & Permit,
@@ -46,7 +49,10 @@ function byRoute(route: Route): Booking {
   return { chosenBy, route: key, numbers: origin.request?.numbers, terms: termsOfRoute(route) };
 }
 
-/** A call that replaces another one keeps its rate, and has no more than the rest of its time. */
+/**
+ * The booking of a call that replaces another one. It keeps that call's rate, and may last only for the rest of its
+ * time.
+ */
 function replacing(parts: BookingParts, endpoint: CalledEndpoint, own: Booking): Booking {
   const former = diallingOf(endpoint);
   const [ofFormer, ofOwn] = [former?.terms ?? NO_TERMS, own.terms ?? NO_TERMS];
@@ -65,7 +71,7 @@ function replacing(parts: BookingParts, endpoint: CalledEndpoint, own: Booking):
   };
 }
 
-/** In ms; 0 for no limit. The record may count by the clock of another pod. */
+/** How long a call may still last, in ms; 0 for no limit. The record's times may be by the clock of another pod. */
 function timeLeftOf({ config, runtime }: BookingParts, record: DialogRecord): number {
   const limitMs = maxDurationOf(record, config.calls.maxDurationMs);
   if (limitMs === 0 || record.answeredMs === 0) return limitMs;

@@ -17,7 +17,7 @@ type LimitReason = MeterReason | 'account_call_limit';
 
 /** The room that a request needs. */
 export interface Demand {
-  /** Those of its route and target. */
+  /** The meters of the request's route and target. */
   readonly meters: readonly CallMeter[];
   /** The routes, targets and accounts at which it takes the place of another call. */
   readonly freed?: readonly string[];
@@ -81,7 +81,10 @@ export class CallLimits {
     );
   }
 
-  /** Whether a target with `sources` may begin another call. Its rates are only for calls to it. */
+  /**
+   * Whether a target with `sources` may begin another call. Only `maxCalls` applies, since its rates are for calls to
+   * it.
+   */
   senderHasRoom({ maxCalls = Infinity, name, sources }: TargetConfig, demand: Demand): boolean {
     return sources === undefined || this.#countOf(name, demand) < maxCalls;
   }
@@ -103,14 +106,14 @@ export class CallLimits {
     return this.#parts.limitedCalls.countOf(key) - Number(demand?.freed?.includes(key) === true);
   }
 
-  /** The calls of routes and targets count on all pods. */
+  /** Whether a meter has room for a request. For routes and targets, the calls on all pods count. */
   #hasRoom(meter: CallMeter, method: string, nowMs: number, demand?: Demand): boolean {
     if (!LASTING.has(method)) return meter.hasRoom(nowMs, 0);
     const calls = meter.key === undefined ? undefined : this.#countOf(meter.key, demand);
     return meter.hasRoom(nowMs, calls);
   }
 
-  /** Sources that the config names have no limit. */
+  /** The meter of a request's source address, or no meter for a source that the config names, which has no limit. */
   #ofSource(flow: Flow, nowMs: number): CallMeter[] {
     if (this.#parts.sources.isNamed(flow)) return [];
     const { callsPerSecondPerSource: callsPerSecond, callsPerSource: maxCalls } = this.#parts.config.limits;

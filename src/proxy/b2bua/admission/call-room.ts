@@ -32,7 +32,10 @@ export class CallRoom {
     return this.#memory.hasRoom(share) && this.#calls.copyBytes < share * this.#maxCopyBytes;
   }
 
-  /** A standby cannot refuse a copy, so each owner keeps its copies within the share that every pod has for those of others. */
+  /**
+   * The limit on the memory of one copy of this pod's calls. A standby cannot refuse a copy, so each owner keeps its
+   * copies within the share that every pod reserves for the copies of other pods.
+   */
   get #maxCopyBytes(): number {
     const { limits, replication } = this.#config;
     return limits.callBytes === undefined ? this.#copyShare / replication.factor : Infinity;

@@ -9,7 +9,10 @@ export class CallSources {
     this.#named = named;
   }
 
-  /** Whether a request outside any call is accepted. Without a list, targets may send some. */
+  /**
+   * Whether a request outside any call is accepted from this source. A listener without a list of sources accepts only
+   * those of targets.
+   */
   admits({ address, listener }: Flow): boolean {
     const unnamed = this.#named.unnamedAt(listener);
     if (unnamed === undefined) return this.#named.has({ address, listener });

@@ -21,7 +21,8 @@ export function urisOfEndpoint(
     ? dialling.requestUri || uriOf(dialling.legs[0].local)
     : calling(parseUri(uriOf(record.legs[1].local))?.user);
   const sent = uriSentTo(endpoint, requestUri);
-  // The routes have judged what the rules of a dialled call have made of its number.
+  // If the endpoint was dialled with this number, the routes have already judged it, including what their rules made of
+  // it.
   const isJudged = dialling && [known, dialling.sentRequestUri].some((each) => endAlike(each, sent));
   if (isJudged === true || !hasPublicNumber(sent)) return [known];
   const { listener, target } = record.legs[leg];
@@ -41,7 +42,7 @@ function endAlike(oneUri: string, otherUri: string): boolean {
   return one !== '' && other !== '' && (one.endsWith(other) || other.endsWith(one));
 }
 
-/** Without the plus and leading zeros; '' for a name or an extension. */
+/** The digits of the public number in a URI, without the plus and leading zeros; '' for a name or an extension. */
 function publicDigitsIn(text: string): string {
   const uri = parseUri(text);
   const number = uri && parsePhoneNumber(formOf(uri).user);

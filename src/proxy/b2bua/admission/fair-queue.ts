@@ -1,4 +1,7 @@
-/** A queue in which sources take turns, and from which the source with the most items loses one first. No step searches. */
+/**
+ * A queue in which sources take turns, and from which the source with the most items loses one first. No operation has
+ * to search through the sources.
+ */
 export class FairQueue<Item> {
   /** In the order of their next turns. */
   readonly #bySource = new Map<string, Item[]>();

@@ -31,7 +31,7 @@ export class FloodGuard {
   constructor(parts: FloodGuardParts, sources: CallSources) {
     this.#parts = parts;
     this.#sources = sources;
-    // Sources that are banned stay so.
+    // A change of the settings does not lift existing bans.
     parts.live.follow(['bans'], ({ bans }) => {
       this.#scanners = bans.userAgents.map((name) => name.toLowerCase());
     });
@@ -44,14 +44,17 @@ export class FloodGuard {
     return true;
   }
 
-  /** Counts a request that belongs to no call. False if its source is banned, now or before: it gets no response. */
+  /**
+   * Counts a request that belongs to no call. Returns false if its source is banned, by this request or earlier. The
+   * request then gets no response.
+   */
   admits(flow: Flow, userAgent = ''): boolean {
     if (this.#isBanned(flow)) return false;
     const cause = this.#causeOf(flow, userAgent.toLowerCase());
     return cause === undefined || !this.#ban(cause, flow);
   }
 
-  /** False if the source is exempt. */
+  /** Bans a source. Returns false if the source is exempt. */
   #ban(cause: BanCause, flow: Flow): boolean {
     if (this.#isExempt(flow)) return false;
     this.#bans.set(flow.address, this.#parts.monotonicMs() + this.#parts.config.bans.durationMs);
@@ -70,7 +73,7 @@ export class FloodGuard {
     return undefined;
   }
 
-  /** A source that the config has named since its ban is exempt from it. */
+  /** Whether a source is banned now. A source that the config has named since its ban is exempt from it. */
   #isBanned(flow: Flow): boolean {
     const { address } = flow;
     const untilMs = this.#bans.find(address);

@@ -13,7 +13,7 @@ import { routeKey } from '../../routing/routes/route-key.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
 const ANNOUNCE_MS = 100;
-/** A pod with such calls sends unchanged counts again after this many times `ANNOUNCE_MS`. */
+/** A pod with limited calls sends unchanged counts again after this many times `ANNOUNCE_MS`. */
 const REPEAT = 10;
 /** How long the counts of a pod are valid after it last sent them, in ms. */
 const TTL_MS = 3_000;
@@ -75,7 +75,7 @@ export class LimitedCalls {
     if (leg?.login) this.#accounts.set(limitKeyOf(leg.login), { listener: leg.listener, login: leg.login });
   }
 
-  /** There may be other calls on this pod. */
+  /** Schedules an announcement, because the counts of this pod may have changed. */
   #changed(): void {
     if (this.#limited.length + this.#accounts.size > 0) this.#announcements.wake();
   }
@@ -85,7 +85,7 @@ export class LimitedCalls {
     let count = this.#parts.calls.countOf(key);
     const nowMs = this.#parts.monotonicMs();
     for (const [pod, { counts, untilMs }] of this.#others) {
-      // The calls of a dead pod count with their next owners.
+      // A dead pod's counts are left out, since its calls count at their next owners.
       if (untilMs <= nowMs) this.#others.delete(pod);
       else if (this.#parts.mesh.isAlive(pod)) count += counts.get(key) ?? 0;
     }

@@ -13,30 +13,41 @@
 import type { Stall } from '../../../runtime/lag.ts';
 import { FairQueue } from './fair-queue.ts';
 
-/** A burst, a cold start or a busy neighbour delays requests for less, in ms. */
+/**
+ * The wait from which the pod may count as overloaded, in ms. A burst, a cold start or a busy process on the same
+ * machine delays requests for less.
+ */
 export const ONSET_MS = 2_000;
 /** The wait at an overloaded pod, in ms: more than a period of a CPU limit, and well below T1, when senders begin to retransmit. */
 export const TARGET_MS = 150;
 /** A request that has waited for less has not been retransmitted, so it is as cheap to refuse as a new request, in ms. */
 const UNREPEATED_MS = 400;
 const CALM_MS = 2_000;
-/** A pod that was overloaded so recently is no longer given the benefit of the doubt, and has a shorter onset. */
+/** If the pod was overloaded within `withinMs`, the shorter `onsetMs` takes the place of `ONSET_MS`. */
 const RELAPSE = { withinMs: 60_000, onsetMs: 750 };
-/** The memory of all requests that wait. */
+/** The limit on the memory of all requests that wait. */
 export const MAX_QUEUED_BYTES: number = 8 * 1024 * 1024;
 const REVIEW_MS = 250;
 /** The queue is shrinking if it was longer this many reviews ago. */
 const TREND_REVIEWS = 3;
-/** Fewer requests are not what delays the pod, so refusing them would not help. */
+/**
+ * The shortest queue with which an overload begins. Fewer requests are not what delays the pod, so refusing them would
+ * not help.
+ */
 const MIN_ONSET_LENGTH = 16;
 const MIN_ROOM = 4;
-/** Applied to the room when the pod could carry all that arrives. */
+/** The factor by which the allowed length of the queue grows when the pod could carry all that arrives. */
 const GROWTH = 1.5;
-/** The weight of one review in the average rate. The BYEs of calls come in waves, in which the pod takes next to nothing. */
+/**
+ * The weight of one review in the average rate. It is small because BYEs come in waves, in which the pod takes next to
+ * nothing.
+ */
 const AVERAGE_WEIGHT = 1 / 16;
 /** After a pause, requests may wait longer by twice its length, but at most by this, in ms. */
 const MAX_GRACE_MS = 3_000;
-/** A pod that exhausts its CPU limit has shorter pauses all the time, in ms. */
+/**
+ * The shortest pause that earns a grace time, in ms. A pod that exhausts its CPU limit has shorter pauses all the time.
+ */
 const MIN_PAUSE_MS = 750;
 
 /**
@@ -108,7 +119,10 @@ export class LoadControl<Item extends Queued> {
     return other.size >= call.size && call.size + other.size + 1 > this.#room;
   }
 
-  /** Removes a request that the pod has to refuse, if there is one. Those of the first two lanes may wait for about `ONSET_MS`. */
+  /**
+   * Removes a request that the pod has to refuse, if there is one. Requests in the lanes `first` and `awaited` may wait
+   * for about `ONSET_MS`.
+   */
   shed(nowMs: number): Item | undefined {
     const { awaited, call, first, other } = this.#lanes;
     const ordinary = call.size > other.size ? call : other;
@@ -121,7 +135,10 @@ export class LoadControl<Item extends Queued> {
     return this.#remove(item);
   }
 
-  /** To be called often while requests wait. `pause`: the last time in which the process did not run. */
+  /**
+   * Decides whether the pod is overloaded, and adjusts how many requests may wait. To be called often while requests
+   * wait. `pause` is the last period in which the process did not run.
+   */
   review(nowMs: number, pause?: Stall): void {
     const { arrived, fromMs, ranEmpty, taken } = this.#period;
     if (nowMs - fromMs < REVIEW_MS) return;

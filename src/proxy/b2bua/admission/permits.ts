@@ -13,7 +13,7 @@ import { hasPublicNumber, urisOfEndpoint } from './callee-numbers.ts';
 // A Contact of a pod or a Replaces header says where a callee is, but not that the sender may call it: everyone who was ever called has
 // both. So the routes judge such a request as if its sender had dialled the number of that callee.
 
-/** Only this file can write the key, and so permit a named callee. */
+/** The key that marks a permit. Only this file has it, so no other code can permit a named callee. */
 const PERMITTED: unique symbol = Symbol('permitted');
 
 /** What the routes say about a request to a named callee. */
@@ -45,12 +45,15 @@ interface Finding {
   readonly refusal?: RouteAnswer;
 }
 
-/** These make a carrier dial and bill a number. */
+/** The methods that make a carrier dial and bill a number. */
 const BILLED: ReadonlySet<string> = new Set(['INVITE', 'MESSAGE']);
 
 const NO_WAY: RouteAnswer = { status: 403, rule: 'forbidden_callee', chosenBy: 'no route' };
 
-/** A registrar needs no route to its phones. An account needs one that leads to their listener. */
+/**
+ * Permits a request to a registered phone. A registrar needs no route to its phones, but an account needs a route that
+ * leads to their listener.
+ */
 export function permitPhone(
   routes: RouteTable,
   binding: Binding,
@@ -110,14 +113,15 @@ function findingFor(routes: RouteTable, uri: string, { flow, request }: Sending)
   return found && 'status' in found ? { judged, refusal: found } : { judged, route: found };
 }
 
-/** Other answers only say that the sender has no route. */
+/** Whether a route's answer forbids this callee in particular. Other answers only say that the sender has no route. */
 function isBlock({ isForAll, rule }: RouteAnswer): boolean {
   return isForAll !== true && rule !== 'route_redirect';
 }
 
 /**
- * The answer to a call back could show a withheld number. A caller from `sources` may be another customer of the carrier, and must not get
- * the headers that the rules of its target set.
+ * Whether a route lets the sender call an endpoint of an existing call: the route has to lead to that endpoint's
+ * target. Two cases are never allowed. The answer to a call back could show a withheld number. And a caller from
+ * `sources` may be another customer of the carrier, who must not get the headers that the rules of its target set.
  */
 function mayCallAgain(route: Route, { leg, record: { legs } }: CalledEndpoint): boolean {
   if (legs[leg].sharedSource !== '') return false;
@@ -127,8 +131,10 @@ function mayCallAgain(route: Route, { leg, record: { legs } }: CalledEndpoint): 
 }
 
 /**
- * Where a carrier could dial the number, the route has to lead to that side. It may name another target, since calls come in through
- * other carriers than they go out. For any other endpoint, a route for what the sender has written will do, such as a pickup code.
+ * The finding whose route permits a request that replaces a call. If a carrier could dial the endpoint's number, the
+ * route has to lead to the endpoint's listener or target. It may name another target, since calls come in through other
+ * carriers than they go out. For any other endpoint, a route for what the sender has written will do, such as a pickup
+ * code.
  */
 function routedForReplacing(
   routes: RouteTable,
@@ -144,7 +150,10 @@ function routedForReplacing(
   return [...findings, findingFor(routes, sending.request.requestUri, sending)].find(({ route }) => route);
 }
 
-/** In a transfer or pickup, a third party replaces a call that it could never have dialled. A MESSAGE is a reply to the other party. */
+/**
+ * Whether a request to an endpoint is permitted without a route. In a transfer or pickup, a third party replaces a call
+ * that it could never have dialled. A MESSAGE is a reply to the other party.
+ */
 function needsNoRoute(sending: Sending, endpoint: CalledEndpoint): boolean {
   const replaces = replacementBy(sending, endpoint);
   const isThirdParty = sending.flow.address !== endpoint.record.legs[otherLeg(endpoint.leg)].peer.address;

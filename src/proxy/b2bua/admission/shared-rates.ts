@@ -19,8 +19,8 @@ export interface SharedRatesParts {
 }
 
 /**
- * Keeps `clusterCallsPerSecond`. Each pod has the whole rate, and deducts the calls of all pods from it. Calls that cross their
- * announcements leave a debt, so that the average holds.
+ * Enforces `clusterCallsPerSecond`. Each pod has the whole rate, and deducts the calls of all pods from it. If pods
+ * take calls before they hear of each other's, the excess becomes a debt, so that the average holds.
  */
 export class SharedRates {
   readonly #messenger: PodMessenger;
@@ -47,7 +47,7 @@ export class SharedRates {
     this.#announcements.wake();
   }
 
-  /** Returns whether there was anything to tell. */
+  /** Tells the other pods about the calls that they do not know yet. Returns whether there were any. */
   #announce(): boolean {
     const counts = [...this.#unsent].map(([key, calls]) => ({ key, calls }));
     this.#unsent.clear();

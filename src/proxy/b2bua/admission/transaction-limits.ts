@@ -4,9 +4,15 @@ import type { Transactions } from '../../transactions/transactions.ts';
 
 /** Requests of existing calls are still accepted when a limit is exceeded by this factor. */
 const RESERVE = 1.25;
-/** Share of the memory for transactions that one call may take: its endpoints may work together against all others. */
+/**
+ * The share of the memory for transactions that one call may take, since its endpoints could together exhaust it for
+ * all other calls.
+ */
 const CALL_SHARE = 1 / 50;
-/** A call whose transactions take less gets its requests through even if other things have filled the pod, as after a takeover. */
+/**
+ * A call whose transactions take fewer bytes than this gets its requests through even if other things have filled the
+ * pod's memory, as after a takeover.
+ */
 const QUIET_CALL_BYTES = 16_000;
 
 /** Decides whether the pod has room for another transaction. */
@@ -27,7 +33,10 @@ export class TransactionLimits {
     this.#share = memory.shares.transactions;
   }
 
-  /** `bytesOfCall`: what the transactions take of the call that the request belongs to; undefined if it belongs to none. */
+  /**
+   * Whether another transaction fits. `bytesOfCall` is the memory of the transactions of the request's call; undefined
+   * for a request outside calls.
+   */
   hasRoom(bytesOfCall?: number): boolean {
     const { transactionBytes = this.#share, transactions } = this.#config.limits;
     if (bytesOfCall !== undefined && bytesOfCall > CALL_SHARE * transactionBytes) return false;

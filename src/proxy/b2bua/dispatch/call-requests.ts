@@ -32,7 +32,7 @@ export interface CallRequestParts {
 /** How a request gets another turn. */
 export interface LaterTurns {
   readonly queues: SenderQueues;
-  /** Locates it again now. */
+  /** Locates the request again at once. */
   readonly retry: (request: SipMessage, flow: Flow) => void;
 }
 
@@ -50,7 +50,7 @@ export class CallRequests {
     this.#later = later;
   }
 
-  /** A request that has to wait is located again in its turn. */
+  /** Passes a request to its call, or lets it wait. A request that waits is located again in its turn. */
   receive(call: Call, request: SipMessage, flow: Flow): void {
     const { limits, owedAnswers, writer } = this.#parts;
     if (!limits.admits(request, flow, call)) return;
@@ -101,7 +101,10 @@ export class CallRequests {
     return leg && cseqOrder(leg, request) !== 'new' && !isSkipped(leg, request.cseq) ? from : undefined;
   }
 
-  /** A former owner may have the transaction of a retransmission that a Service has led elsewhere. */
+  /**
+   * Claims a request whose CSeq was used before. It may be a retransmission that a Kubernetes Service has led here,
+   * while a former owner has its transaction.
+   */
   #claim(request: SipMessage, flow: Flow): void {
     const done = (winner: string | undefined): void => {
       if (winner === undefined) this.#claimed.add(request);

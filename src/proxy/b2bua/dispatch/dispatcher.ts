@@ -79,7 +79,7 @@ export interface DispatcherParts {
   readonly transactions: Transactions;
 }
 
-/** Without a Retry-After, which would keep the sender's other requests away, too. */
+/** A 503 without Retry-After, which would keep the sender's other requests away, too. */
 const UNAVAILABLE_FOR_NOW: Answer = { status: 503, rule: 'unavailable' };
 
 /** Takes every SIP message that reaches the pod, has each request located, and gives it to the part that handles it. */
@@ -221,7 +221,7 @@ export class Dispatcher {
 
   #dispatch(message: SipMessage, flow: Flow): void {
     if (!message.isRequest) this.#receiveResponse(message, flow);
-    // Nothing waits for the ACK of a response without a transaction.
+    // The ACK of a stateless response is dropped, since no transaction waits for it.
     else if (!acknowledgesStateless(message)) this.#receiveRequest(message, flow);
   }
 
@@ -240,7 +240,8 @@ export class Dispatcher {
   /** The one rule for order: whether an earlier request of the sender waits here, or at another pod than this request would go to. */
   #wouldOvertake(location: RequestLocation, request: SipMessage): boolean {
     if (request.method === 'ACK' || (location.kind !== 'call' && location.kind !== 'pod')) return false;
-    // The request first takes its place among the responses of its call, and is judged in that turn.
+    // A request behind a waiting outbox first queues up among the responses of its call. Its order is checked in that
+    // turn.
     if (location.kind === 'call' && location.call.outbox.isWaiting) return false;
     const { forwarder, mesh } = this.#parts;
     const pod = location.kind === 'pod' ? location.pod : mesh.pod;
@@ -277,8 +278,9 @@ export class Dispatcher {
   }
 
   /**
-   * A pod that has forwarded only a retransmission sees no response, and must not take the request for unanswered. Nor does one that was
-   * passed over as stalled when the 2xx left.
+   * Gives a retransmitted request to its transaction, and confirms it to the pod that has forwarded it, if that pod
+   * will see no response. That is so if it has forwarded only a retransmission, or was passed over as stalled when the
+   * 2xx left. The pod would otherwise take the request for unanswered.
    */
   #receiveAgain(server: ServerEntry, request: SipMessage, flow: Flow): void {
     const { forwarder, transactions } = this.#parts;
@@ -288,7 +290,10 @@ export class Dispatcher {
       forwarder.confirm(via, request);
   }
 
-  /** The sender of a new request can try elsewhere, so it is not left to time out. */
+  /**
+   * Holds a request. A new request that has waited too long gets 503 instead of timing out, since its sender can try
+   * elsewhere.
+   */
   #wait(location: Hold, request: SipMessage, flow: Flow): void {
     const { flowProbes, held, notes } = this.#parts;
     if (canGoElsewhere(request) && held.waitedMs(request, this.#runtime.monotonicMs()) > PHONE_WAIT_MS) {
@@ -340,7 +345,8 @@ export class Dispatcher {
     const routed = { ...location, addressee };
     this.#parts.notes.routed(routed, request, flow);
     const server = transactions.openServer(request, flow);
-    // A call counts until it ends, any other request only towards the rate.
+    // A call counts towards its limits until it ends. Any other request counts only towards the rates, so it leaves at
+    // once.
     if (!server || location.kind === 'standalone') left();
     if (server) newRequests.begin(routed, server, counted);
   }

@@ -18,7 +18,10 @@ export const OTHER_ACCOUNT: RequestLocation = {
 
 const NO_TABLE: RequestLocation = { kind: 'respond', answer: overloaded('no_account_table') };
 
-/** A wrong password gets no further challenge, which many devices would answer at once with the same password. */
+/**
+ * The outcome of each failed login. A wrong password gets no further challenge, which many devices would answer at once
+ * with the same password.
+ */
 const LOGIN_REFUSALS: Readonly<Record<LoginRefusal, RequestLocation>> = {
   login_limit: { kind: 'refuse', reason: 'login_limit', answer: { status: 403, rule: 'login_limit' } },
   other_account: OTHER_ACCOUNT,
@@ -49,8 +52,9 @@ export class EntryRules {
   }
 
   /**
-   * Undefined if the request may go on. The pod that received a forwarded one has checked it already. A token proves nothing: everyone who
-   * was ever called has one.
+   * The refusal or challenge for a request outside dialogs, or undefined if it may go on. A forwarded request was
+   * checked by the pod that received it. A token in the request does not admit it, since everyone who was ever called
+   * has one.
    */
   refusalOf(request: SipMessage, flow: Flow): RequestLocation | undefined {
     const { method, toTag } = request;
@@ -68,7 +72,10 @@ export class EntryRules {
     return this.challenge(request, flow, isForPod ? 'registrar' : 'proxy');
   }
 
-  /** For a REGISTER without a route and without an account. A source needs one, too, for the pod to be its registrar. */
+  /**
+   * The answer to a REGISTER without a route and without a login. Even an allowed source has to log in for the pod to
+   * be its registrar.
+   */
   unrouted(register: SipMessage, flow: Flow): RequestLocation {
     return this.#parts.logins.isOfferedAt(flow.listener)
       ? this.challenge(register, flow, 'registrar')

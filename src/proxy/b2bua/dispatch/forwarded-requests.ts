@@ -1,3 +1,7 @@
+// Remembers the requests that this pod has forwarded to other pods, until their final responses. With this table,
+// retransmissions go to the same pod, later requests of a sender do not overtake earlier ones, and a request is handled
+// again if its pod dies.
+
 import type { FrameRange } from '../../../mesh/protocol/index.ts';
 import { MemoryBudget } from '../../../runtime/memory-budget.ts';
 import { clientKey, type SipMessage, clientKeyOf, serverKey } from '../../../sip/index.ts';
@@ -9,9 +13,12 @@ import { SENDER_TIMEOUT_MS } from '../../transactions/handles.ts';
 import { pendingLimit } from './pending-limit.ts';
 import { IN_CALL_WAIT_MS, POD_WAIT_MS, senderOf, type PendingRequest } from './pending-request.ts';
 
-/** So many open requests of one sender are kept in order. */
+/** How many open requests of one sender are tracked to keep their order. */
 const MAX_IN_ORDER = 32;
-/** A sender over UDP that has not repeated its request for this long has got a response from the other pod's own socket, in ms. */
+/**
+ * If a sender over UDP has not retransmitted its request for this long, the other pod must have answered it from its
+ * own socket, in ms.
+ */
 const QUIET_MS = 10_000;
 
 /** Where a message is on the way to another pod. */
@@ -23,19 +30,22 @@ interface StreamPosition {
 interface ForwardedRequest extends PendingRequest {
   pod: string;
   untilMs: number;
-  /** The stream to that pod on which it was last sent. */
+  /** The stream to `pod` on which the request was last sent. */
   stream: number;
-  /** No copy of it is before `first`, or after the frame `lastFrame`. */
+  /** Where the first copy of the request was sent. All copies are between `first` and the frame `lastFrame`. */
   readonly first: StreamPosition;
   lastFrame: number;
-  /** When its sender has last sent it. */
+  /** When the endpoint last sent or retransmitted the request. */
   heardMs: number;
-  /** If that pod dies, the next owner of the shard goes on with the copy of the ringing call. */
+  /**
+   * The request need not be handled again if `pod` dies, since the shard's next owner goes on with the copy of the
+   * ringing call.
+   */
   isCopied: boolean;
   hasProvisional: boolean;
-  /** The pod that last sent it back. */
+  /** The pod that last sent the request back. */
   returnedBy: string | undefined;
-  /** Whether that pod has said that it has handled all its input; undefined until it is asked. */
+  /** Whether `pod` has said that it has handled all its input; undefined until it is asked. */
   hasCaughtUp?: boolean;
 }
 
@@ -45,8 +55,8 @@ export function keyOf(request: SipMessage): string | undefined {
 }
 
 /**
- * Requests that were forwarded to other pods and are not answered yet. A repeat goes to the same pod. If that pod dies,
- * this one handles the request again, because nobody repeats what came over a stream.
+ * Requests that were forwarded to other pods and are not answered yet. A retransmission goes to the same pod. If that
+ * pod dies, this one handles the request again, because an endpoint does not retransmit over a connection.
  */
 export class ForwardedRequests {
   limit: number;
@@ -59,7 +69,7 @@ export class ForwardedRequests {
   /** Until this time, a request that is not in the table may have been forgotten for lack of room, rather than answered. */
   #incompleteUntilMs = -Infinity;
 
-  /** If there are more than `limit`, or they are too long, the oldest are forgotten. */
+  /** If there are more than `limit` requests, or they take too much memory, the oldest are forgotten. */
   constructor(limit: number, remote: RemoteTransactions, memory: MemoryBudget = new MemoryBudget()) {
     this.limit = limit;
     this.#maxBytes = pendingLimit(memory, () => this.#bytes);
@@ -70,7 +80,7 @@ export class ForwardedRequests {
     return this.#byKey.size;
   }
 
-  /** Whether a response to any of them may still come. */
+  /** Whether a response to any forwarded request may still come. */
   isAwaited(nowMs: number): boolean {
     this.#dropOld(nowMs);
     return this.#byKey.size > 0;
@@ -135,7 +145,10 @@ export class ForwardedRequests {
     return forwarded?.pod === pod && !forwarded.hasProvisional && !forwarded.isCopied;
   }
 
-  /** Whether an earlier request of the same sender may still wait at another pod than `pod`: it is recent, or that pod is far behind. */
+  /**
+   * Whether an earlier request of the same sender may still wait at another pod than `pod`, because it was forwarded
+   * recently, or that pod is far behind.
+   */
   hasEarlierElsewhere(
     request: SipMessage,
     pod: string,
@@ -144,7 +157,7 @@ export class ForwardedRequests {
   ): boolean {
     return this.#earlier(request).some((each) => {
       if (each.pod === pod || nowMs >= each.untilMs) return false;
-      // What a stuck pod has not read has expired by the time that another pod has its calls.
+      // A stuck pod is not waited for: what it has not read has expired by the time that another pod has its calls.
       if (mesh.isStuck(each.pod)) return false;
       if (nowMs < each.untilMs - SENDER_TIMEOUT_MS + POD_WAIT_MS) return true;
       if (each.hasCaughtUp === undefined) {
@@ -168,7 +181,10 @@ export class ForwardedRequests {
     );
   }
 
-  /** Notes a response of a pod. A final one removes its request; if it is lost, only that pod can repeat it. */
+  /**
+   * Notes a response that `pod` has sent. A final response removes its request. Over UDP, the pod is still remembered,
+   * since only it can resend that response if it is lost.
+   */
   answered(response: SipMessage, pod: string): void {
     const key = clientKey(response) ?? '';
     const forwarded = this.#byKey.get(key);
@@ -179,8 +195,9 @@ export class ForwardedRequests {
   }
 
   /**
-   * Removes a request that the pod `from` has sent back, so that it does not go to the same pod again. False for a late copy of a request outside
-   * dialogs, which would start a second call. `isResumed`: the pod where it rang has died.
+   * Removes a request that the pod `from` has sent back, so that it does not go to the same pod again. Returns false
+   * for a late copy of a request outside dialogs, which would start a second call. `isResumed` means that the pod where
+   * the call rang has died.
    */
   takeBack(request: SipMessage, from: string, isResumed: boolean, nowMs: number): boolean {
     this.#returnedBy.set(request, from);
@@ -202,7 +219,7 @@ export class ForwardedRequests {
     return this.#returnedBy.has(request);
   }
 
-  /** This pod answers the request itself. */
+  /** Forgets a request, because this pod answers it itself. */
   giveUp(request: SipMessage): void {
     this.#forget(clientKey(request) ?? '');
   }
@@ -213,7 +230,10 @@ export class ForwardedRequests {
     if (forwarded) forwarded.isCopied = true;
   }
 
-  /** What was forwarded to a pod and has had no response. Over a connection, only a copy of an INVITE brings back a lost refusal. */
+  /**
+   * The requests that were forwarded to a pod and have had no response. Initial INVITEs over a connection are included
+   * even after a provisional response, since only another copy brings back a lost refusal.
+   */
   unansweredAt(pod: string): PendingRequest[] {
     return [...this.#byKey.values()]
       .filter((each) => each.pod === pod)
@@ -251,7 +271,7 @@ export class ForwardedRequests {
     return taken.map(([, request]) => request).filter(({ isCopied }) => !isCopied);
   }
 
-  /** The oldest come first. */
+  /** Forgets the requests that have timed out, and the oldest ones while the table is over its limits. */
   #dropOld(nowMs: number): void {
     for (const [key, { untilMs }] of this.#byKey) {
       if (untilMs > nowMs && this.#byKey.size <= this.limit && this.#bytes <= this.#maxBytes()) return;

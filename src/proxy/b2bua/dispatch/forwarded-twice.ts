@@ -14,7 +14,7 @@ const MAX_SENDERS = 10_000;
 
 interface Detour {
   readonly pod: string;
-  /** The lowest CSeq that has taken it. */
+  /** The lowest CSeq that has taken the detour. */
   readonly cseq: number;
   isAsked: boolean;
 }
@@ -33,7 +33,7 @@ export class ForwardedTwice {
     const sender = senderOf(request);
     if (sender === undefined || sender.length > MAX_KEY_LENGTH || request.method === 'ACK') return;
     const known = this.#bySender.get(sender);
-    // Later requests may still be at the known pod.
+    // The known detour is kept, since requests with higher CSeqs may still be at its pod.
     if (known && known.pod !== pod) return;
     const cseq = Math.min(request.cseq, known?.cseq ?? Infinity);
     this.#bySender.set(flat(sender), { pod, cseq, isAsked: false });
@@ -49,7 +49,10 @@ export class ForwardedTwice {
     return this.#bySender.has(sender);
   }
 
-  /** That pod holds a request for a moment before it forwards it again, so it is asked twice. */
+  /**
+   * Forgets a detour once its pod has caught up. The pod is asked twice, since it holds a request for a moment before
+   * it forwards it again.
+   */
   #ask(sender: string, detour: Detour): void {
     const forget = (): void => {
       if (this.#bySender.get(sender) === detour) this.#bySender.delete(sender);

@@ -1,3 +1,7 @@
+// Sends requests over the mesh to the pod that has to handle them, and accepts the requests that other pods send here.
+// For a new request, it also takes over the caller's retransmissions, and answers 503 if the other pod does not
+// respond.
+
 import type { FrameRange } from '../../../mesh/protocol/index.ts';
 import { buildResponse, clientKey, serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
@@ -22,7 +26,10 @@ import { keyOf, type ForwardedRequests } from './forwarded-requests.ts';
 import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import { type RequestLocation, overloaded } from './request-location.ts';
 
-/** When an INVITE is first forwarded again in place of its caller, in ms. The interval doubles, as that of timer A (RFC 3261 §17.1.1.2). */
+/**
+ * How soon an INVITE is first forwarded again in place of its caller's retransmission, in ms. The interval doubles,
+ * like that of timer A (RFC 3261 §17.1.1.2).
+ */
 const FIRST_REPEAT_MS = 500;
 /** After this time the caller gets 503 in any case, in ms. No pod holds a new request for so long. */
 const LONGEST_WAIT_MS = 12_000;
@@ -52,7 +59,7 @@ export class Forwarder {
   readonly #runtime: Runtime;
   readonly #parts: ForwarderParts;
   readonly #forwardedTwice: ForwardedTwice;
-  /** The process that has last got each request. */
+  /** For each request, the boot id of the process to which it was last forwarded. */
   readonly #boots = new WeakMap<SipMessage, string>();
 
   constructor(runtime: Runtime, parts: ForwarderParts) {
@@ -61,7 +68,7 @@ export class Forwarder {
     this.#forwardedTwice = new ForwardedTwice(parts.stalled, runtime.monotonicMs);
   }
 
-  /** False if the pod cannot be reached now. */
+  /** Forwards a request to a pod. Returns false if the pod cannot be reached now. */
   forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
     const { addresses, claims, forwarded, mesh, remote } = this.#parts;
     const { pod } = to;
@@ -69,7 +76,8 @@ export class Forwarder {
       forwarded.noteRepeat(request, this.#runtime.monotonicMs());
       if (mesh.isStuckTowards(pod)) return false;
     }
-    // The Request-URI of a new call may have this pod's address, and the target must not see it.
+    // The other pod must know this pod's addresses first: the Request-URI of a new call may have one, which the target
+    // must not see.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
     const message = this.#write(to, request, flow);
     const at = { stream: mesh.streamTo(pod), frame: mesh.framesTo(pod) + 1 };
@@ -84,7 +92,10 @@ export class Forwarder {
     return true;
   }
 
-  /** Notes what the pod `from` knows of a message that it has forwarded. False if that has come back too late. */
+  /**
+   * Notes what the pod `from` knows of a message that it has forwarded. Returns false if the message is a request of
+   * this pod that has come back too late, and is to be dropped.
+   */
   accept(from: string, { flow, request: message }: PendingRequest, sent: ForwardedWith): boolean {
     const { forwarded, marks, phones } = this.#parts;
     const { binding, isResumed = false } = sent;
@@ -100,8 +111,9 @@ export class Forwarder {
   }
 
   /**
-   * A pod that forwards a request has no transaction for it, and neither has the former pod of a resumed request. If the request were sent
-   * back there as a retransmission, it would circle between the two. This pod's own claim to a new call still holds.
+   * Forgets which pod had a request's transaction, if that is outdated. A pod that forwards a request has no
+   * transaction for it, and neither has the former pod of a resumed request. If the request were sent back there as a
+   * retransmission, it would circle between the two. This pod's own claim to a new call is kept.
    */
   #forgetFormerPod(request: SipMessage, from: string, isResumed: boolean): void {
     const { mesh, remote } = this.#parts;
@@ -127,8 +139,9 @@ export class Forwarder {
   }
 
   /**
-   * The requests to locate again, because a pod that counted as dead `isBack` or is given up. If this one is partitioned instead, the other one
-   * most likely goes on with what it has begun, and answers from its own socket where it can.
+   * The requests to locate again, because a pod that counted as dead `isBack` or is given up. If this pod is the
+   * partitioned one, some are left out: the other pod most likely goes on with what it has begun, and answers from its
+   * own socket where it can.
    */
   leftOpenBy(pod: string, isBack: boolean): PendingRequest[] {
     const { forwarded, mesh, siteReach } = this.#parts;
@@ -142,7 +155,7 @@ export class Forwarder {
         hasProvisional && flow.transport === 'UDP' && siteReach.isSameHost(flow.address, mesh.pod, pod);
       if (isPartitioned && isAnsweredThere) return false;
       if (!mayBeAlive || !beginsCall(request)) return true;
-      // Its callee may be ringing, and must not be called twice.
+      // The call is refused instead of started again, since its callee may be ringing, and must not be called twice.
       this.#parts.responder.answer(request, flow, overloaded('unavailable'), true);
       return false;
     });
@@ -165,7 +178,8 @@ export class Forwarder {
   #write({ binding, call, pod }: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): Handle {
     const { forwarded, marks, mesh } = this.#parts;
     const former = forwarded.podOf(request);
-    // A process that has had the request knows best whether it has carried it out. Only over UDP does its transaction absorb a copy.
+    // A request is not marked as resumed for a process that has had it, which knows best whether it has carried it out.
+    // Only over UDP does its transaction last long enough to absorb a copy.
     const hasHadIt =
       this.#boots.get(request) === mesh.bootOf(pod) || (former === pod && flow.transport !== 'UDP');
     return {
@@ -192,7 +206,10 @@ export class Forwarder {
     return true;
   }
 
-  /** Stops the caller's retransmissions with a 100: one would start a second call, if a Service led it to another pod. */
+  /**
+   * Sends the caller a 100, and then forwards its INVITE. The 100 stops the caller's retransmissions, which would start
+   * a second call if a Kubernetes Service led one to another pod.
+   */
   #sendForCaller(pod: string, invite: SipMessage, message: Handle): void {
     const { marks, wire } = this.#parts;
     const readMs = this.#runtime.monotonicMs();
@@ -209,8 +226,8 @@ export class Forwarder {
   }
 
   /**
-   * Repeats an INVITE in place of its caller, since a stream of the mesh may break, and answers a request that gets nowhere. A pod that
-   * hears this one may be holding it, and gets more time.
+   * Retransmits a forwarded INVITE in place of its caller, since a stream of the mesh may break, and answers 503 to a
+   * request that gets no response. If the other pod is responsive, it may be holding the request, and gets more time.
    */
   #watch(pod: string, request: SipMessage, message: Handle): void {
     const { forwarded, responder, stalled } = this.#parts;

@@ -8,7 +8,10 @@ import type { Hold } from './request-location.ts';
 const PRIORITY = { beyondCallQuota: 0, outsideDialog: 1, unknown: 2, inCall: 3 } as const;
 type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
 
-/** How much of each call has the highest priority, in bytes: everyone who was ever called has a valid token. */
+/**
+ * How many bytes of each call's requests get the highest priority. It is limited since everyone who was ever called has
+ * a valid token.
+ */
 const CALL_QUOTA_BYTES = 16_384;
 /** A request takes at least this much of that quota. */
 const MIN_REQUEST_BYTES = 2_048;
@@ -19,7 +22,7 @@ const UNKNOWN_SHARE = 0.5;
 interface Place {
   readonly request: SipMessage;
   readonly priority: Priority;
-  /** Names the quota of its call. */
+  /** The key of the quota of the request's call. */
   readonly quota: string;
 }
 
@@ -27,16 +30,16 @@ type DropReason = 'held_limit';
 
 /** Bounds the number and size of the requests that `SenderQueues` holds, and remembers since when each has been held (design §4). */
 export class HeldRequests {
-  /** Requests that are held beyond a lowered limit stay. */
+  /** The most requests that may be held. If it is lowered, requests that are already held stay. */
   limit: number;
-  /** By text, so that a request is held once however often its sender repeats it. */
+  /** The held requests by their text, so that a request is held once however often its sender retransmits it. */
   readonly #places = new Map<string, Place>();
   readonly #byPriority = [new Set<Place>(), new Set<Place>(), new Set<Place>(), new Set<Place>()] as const;
   /** How much of its quota each call has used. */
   readonly #quotaBytes = new Map<string, number>();
   /** The Call-IDs of the INVITEs that wait for a number table. */
   readonly #withoutTable = new Set<string>();
-  /** A request that comes back from another pod or an endpoint keeps its first time. */
+  /** When each request was first held. A request that comes back from another pod or an endpoint keeps that time. */
   readonly #sinceMs = new WeakMap<SipMessage, number>();
   readonly #maxBytes: () => number;
   readonly #dropped: (reason: DropReason) => void;
@@ -143,7 +146,10 @@ function quotaBytesOf({ text }: SipMessage): number {
   return Math.max(text.length, MIN_REQUEST_BYTES);
 }
 
-/** The BYEs of a call have a quota of their own, so that an endpoint can hang up after any number of other requests. */
+/**
+ * The key of the quota that a request counts towards. The BYEs of a call have a quota of their own, so that an endpoint
+ * can hang up after any number of other requests.
+ */
 function quotaKeyOf({ callId, method, requestUri }: SipMessage): string {
   const call = tokenOfUri(requestUri)?.id ?? callId;
   return method === 'BYE' ? `BYE ${call}` : call;

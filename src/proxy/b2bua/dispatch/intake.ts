@@ -41,21 +41,30 @@ const SLICE = { ms: 5, requests: 8 };
 /** After this many turns with more urgent work, the pod takes one request anyway. */
 const MAX_SKIPPED_TURNS = 4;
 const REFUSALS_PER_TURN = 16;
-/** After this wait a request is refused in any case, in ms: before a pod that has forwarded it gives up. */
+/**
+ * After this wait a request is refused in any case, in ms. It is shorter than the time for which a forwarding pod
+ * waits.
+ */
 const MAX_WAIT_MS = POD_WAIT_MS - 1_500;
 /** Estimated memory of a parsed request besides its text, in bytes. */
 const OVERHEAD_BYTES = 1_000;
-/** These end an exchange, or ask whether the pod is alive. */
+/** The methods that bypass the queue, because they end an exchange, or ask whether the pod is alive. */
 const NEVER_QUEUED: ReadonlySet<string> = new Set(['ACK', 'CANCEL', 'OPTIONS']);
-/** Before a late INVITE is refused, the other pods are asked whether its retransmission rings there. That is dear, so it has a rate. */
+/**
+ * The rate limit on claims. Before a late INVITE is refused, a claim asks the other pods whether its retransmission
+ * rings there, which is expensive.
+ */
 const CLAIMS = { perSecond: 1, burstMs: 30_000 };
 
 interface Arrival extends PendingRequest, Queued {
-  /** Of its server transaction. */
+  /** The key of the request's server transaction. */
   readonly key: string;
-  /** How long it may have waited in its socket. */
+  /** How long the request may have waited in its socket. */
   readonly unreadMs: number;
-  /** The other ways along which it was repeated, by the pod that has forwarded it. That pod needs a response, too. */
+  /**
+   * The other flows on which the request was retransmitted, by the pod that has forwarded it. Those pods need a
+   * response, too.
+   */
   otherWays?: Map<string, Flow>;
 }
 
@@ -191,14 +200,14 @@ export class Intake {
     };
     this.#waiting.set(key, arrival);
     this.#control.add(arrival);
-    // It is not known how much this turn has read already.
+    // -Infinity stands for the unknown number of messages that this turn has read already.
     if (!this.#asked) this.#askForTurn(-Infinity);
     do this.#settle(this.#control.shed(arrival.readMs), this.#refuse);
     while (this.#control.isFull);
   }
 
   #laneOf(request: SipMessage, flow: Flow): Lane {
-    // The request has not been validated yet.
+    // The length is checked before routing, since the request has not been validated yet.
     const mayRoute = request.requestUri.length <= MAX_URI_BYTES;
     if (mayRoute && this.#parts.routes.isAdmittedFirst(request, flow)) return 'first';
     if (this.#parts.awaitedPhones.takePass(request, flow)) return 'awaited';
@@ -267,7 +276,8 @@ export class Intake {
 
   readonly #refuse = ({ flow, readMs, request }: Pick<Arrival, 'flow' | 'readMs' | 'request'>): void => {
     const { marks, overloadRefusals, reception, responder, runtime } = this.#parts;
-    // Another pod may have answered the request, and forgotten it since.
+    // After a long stall, the request is dropped instead of refused: another pod may have answered it, and forgotten it
+    // since.
     if (marks.mayHaveTimedOut(readMs) && marks.mayHaveRival(request, flow)) {
       runtime.metrics.drops.inc({ reason: 'timed_out' });
       return;
@@ -289,7 +299,10 @@ export class Intake {
     return true;
   }
 
-  /** A late INVITE may ring at another pod, which then needs the CANCEL. Its call finds that out before it rings anybody. */
+  /**
+   * Answers a queued INVITE that was cancelled with 487. A late INVITE is dispatched instead, since it may ring at
+   * another pod, which then needs the CANCEL. Its call finds that out before it rings anybody.
+   */
   readonly #cancel = ({ flow, request }: Arrival): void => {
     const { marks, reception, responder, transactionLimits } = this.#parts;
     if (marks.checkLate(request) && marks.mayHaveRival(request, flow)) this.#dispatch(request, flow);

@@ -1,3 +1,7 @@
+// Locates REGISTERs, and requests to registered phones. A REGISTER belongs to the owner of its account's shard, and a
+// request to a phone to the pod that has the phone's flow. If that flow is lost, the request waits for the phone to
+// register again.
+
 import { beginsSubscription } from '../../../dialog/subscription.ts';
 import type { ParsedToken } from '../../../dialog/token.ts';
 import { uriOf, type SipMessage } from '../../../sip/index.ts';
@@ -69,7 +73,7 @@ const MAX_NAMES = 1_000;
 const MAX_CONTACTS = 50;
 /** How long a request for one flow of a phone over UDP waits for another pod to reach it, in ms. */
 const PROBE_WAIT_MS = 1_000;
-/** How long a REGISTER waits for a takeover that is due, in ms. None comes while a majority hears the owner. */
+/** How long a REGISTER waits for a takeover that is due, in ms. No takeover comes while a majority hears the owner. */
 const TAKEOVER_WAIT_MS = 3_000;
 
 /** Decides where registrations, and requests for registered phones, are handled. Changes nothing. */
@@ -85,7 +89,8 @@ export class PhoneLocator {
   }
 
   /**
-   * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
+   * Locates a REGISTER. All phones of an address of record belong to one shard, so that its owner recognises them,
+   * wherever they register.
    */
   register(request: SipMessage, flow: Flow): RequestLocation {
     const { registrations } = this.#parts;
@@ -106,7 +111,10 @@ export class PhoneLocator {
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
   }
 
-  /** To must be the name or a number of the account, or one customer could take the calls of another. */
+  /**
+   * Locates a REGISTER for which the pod is the registrar. Its To must be the name or a number of the account, or one
+   * customer could take the calls of another.
+   */
   #registerAccount(request: SipMessage, flow: Flow): RequestLocation {
     const { login: account } = flow;
     if (account === undefined) return this.#parts.entry.unrouted(request, flow);
@@ -125,7 +133,10 @@ export class PhoneLocator {
     return this.#parts.mesh.isReady(shard) ? shard : this.#pods.atOwner(request, flow, shard);
   }
 
-  /** If no pod takes over a shard beyond a lasting network partition, a local one stands in (protocol §11). */
+  /**
+   * The shard for the bindings of an account. If that shard is beyond a lasting network partition and no pod takes it
+   * over, a local shard stands in (protocol §11).
+   */
   #shardOf(request: SipMessage, account: string, group: string): string | undefined {
     const { held, mesh, shards, siteReach } = this.#parts;
     const all = shards.inGroup(group);
@@ -136,13 +147,19 @@ export class PhoneLocator {
     return shardOfAccount(account, local) ?? usual;
   }
 
-  /** A phone whose token has lost its key needs another one, which the registrar has to know. */
+  /**
+   * Whether the pod may treat a REGISTER as a mere refresh of a binding. It may not if the key of the binding's token
+   * is gone: the phone then needs a new token, which the registrar has to learn.
+   */
   #isRefresh(known: Binding, request: SipMessage, flow: Flow): boolean {
     const { refreshes, tokens } = this.#parts;
     return refreshes.covers(known, request, flow) && tokens.keyOf(known.id) !== undefined;
   }
 
-  /** A phone with a new Contact may take the place of its old one. */
+  /**
+   * The limit that a new binding would exceed, if any. A phone with a new Contact is exempt, since it may replace its
+   * old binding.
+   */
   #limitFor(request: SipMessage, account: string): RefusalRule | undefined {
     const { registrationRoom, registrations } = this.#parts;
     const isBack = registrations.ofAccount(account).some(({ callId }) => callId === request.callId);
@@ -205,13 +222,16 @@ export class PhoneLocator {
     return this.#pods.newCallHere(flow, addressee);
   }
 
-  /** The request waits for the phone to register again, unless the registrar may have another flow to try. */
+  /**
+   * Locates a request to a phone whose flow is lost. It waits for the phone to register again, unless the registrar may
+   * have another flow to try.
+   */
   #afterLoss(request: SipMessage, shard: string, lost: Binding): RequestLocation {
     const probeMs = lost.flow.transport === 'UDP' ? PROBE_WAIT_MS : 0;
     const waitMs = isForFlow(request) ? probeMs : PHONE_WAIT_MS;
     const hasWaited = this.#parts.held.waitedMs(request, this.#monotonicMs()) >= waitMs;
     if (!hasWaited) return { kind: 'hold', shard, lost };
-    // Beyond a failed WAN, the phone most likely still has its flow.
+    // A phone beyond a failed WAN most likely still has its flow, so the request gets 503 instead of 480.
     return this.#parts.siteReach.isNear(lost.pod) || isForFlow(request)
       ? unreachable(request, lost)
       : UNKNOWN_FOR_NOW;
@@ -232,19 +252,25 @@ function firstAccountOf(addressee: Permitted, request: SipMessage, accounts: Acc
   return isPlaced ? calledAccount(addressee.route, request, accounts) : undefined;
 }
 
-/** Any pod can send to an endpoint over UDP that is behind no NAT. */
+/** Whether a phone can only be reached along its flow. Any pod can send to a phone over UDP that is behind no NAT. */
 function needsItsFlow({ flow, isBehindNat }: Binding): boolean {
   return flow.transport !== 'UDP' || isBehindNat;
 }
 
-/** RFC 5626 §5.3.1: only after a 430 does a registrar try the other flows of a phone. */
+/**
+ * The response for a phone without a flow: 430 if the request is for one flow, since only then does a registrar try the
+ * phone's other flows (RFC 5626 §5.3.1), and otherwise 480.
+ */
 function unreachable(request: SipMessage, failed?: Binding): RequestLocation {
   return isForFlow(request)
     ? { kind: 'respond', answer: { status: 430, rule: 'unregistered' }, failed }
     : UNREGISTERED;
 }
 
-/** `room`: the longest Contact that is kept. RFC 3261 §10.3, step 6: `*` stands alone. */
+/**
+ * Whether the Contacts of a REGISTER are within the limits. `room` is the length of the longest Contact that is kept. A
+ * `*` must stand alone (RFC 3261 §10.3, step 6).
+ */
 function areAcceptable(contacts: readonly RegisteredContact[], room: number): boolean {
   if (room < 0 || contacts.length > MAX_CONTACTS) return false;
   return contacts.every(

@@ -1,3 +1,6 @@
+// The part of locating a request that picks a pod: the owner of a shard, the pod that had an earlier copy of the
+// request, or the pod that placement chooses for a new call. If no pod can take the request yet, it is held.
+
 import { type SipMessage, cancelKey, serverKey } from '../../../sip/index.ts';
 import type { CallRoom } from '../admission/call-room.ts';
 import type { Permitted } from '../admission/permits.ts';
@@ -47,22 +50,25 @@ const NEW_CALL_WAIT_MS = 2_000;
 /** How long a request waits for a call that a former owner may still give to this pod, in ms. */
 const LATE_CALL_WAIT_MS = 8_000;
 
-/** A pod that is heard again has brought its copies after this time, in ms. */
+/** How long a pod that is heard again takes to bring its copies, in ms. */
 const COMPARISON_MS = 4_000;
 
 /** How long a request waits for the number table of its route, in ms. */
 const TABLE_WAIT_MS = 8_000;
 
-/** Without a Retry-After, which would keep the sender's other requests away, too. */
+/** A 503 without Retry-After, which would keep the sender's other requests away, too. */
 export const UNKNOWN_FOR_NOW: RequestLocation = {
   kind: 'respond',
   answer: { status: 503, rule: 'unavailable' },
 };
 
-/** Over UDP, the sender repeats the request, or the pod that forwarded it does. */
+/** Drops a request whose pod is stalled. Over UDP, its sender retransmits it, or the pod that forwarded it does. */
 const POD_STALLED: RequestLocation = { kind: 'drop', reason: 'pod_stalled' };
 
-/** A caller that still waits repeats its request. Another pod may have answered it, so a response could be a second one. */
+/**
+ * Drops a request that may have timed out. Another pod may have answered it, so a response could be a second one. A
+ * caller that still waits retransmits it.
+ */
 const TIMED_OUT: RequestLocation = { kind: 'drop', reason: 'timed_out' };
 
 /** Decides which pod handles a request of any kind: the owner of its shard, the pod that takes a new call, or none yet. */
@@ -78,7 +84,7 @@ export class PodLocator {
     parts.mesh.onAlive(() => (this.#returnedMs = monotonicMs()));
   }
 
-  /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
+  /** A hold for a request, while there is a shard whose calls no pod knows yet; undefined if there is no such shard. */
   untilSettled(among: 'all' | 'heard' = 'all'): RequestLocation | undefined {
     const { shards, siteReach } = this.#parts;
     const isAwaited = (shard: string): boolean =>
@@ -130,21 +136,26 @@ export class PodLocator {
     return isComparing || mesh.silentPods().length > 0 || !mesh.mayAct(shard) || siteReach.hasOutage;
   }
 
-  /** A forwarded request is held before it is forwarded again. So pods that disagree on the owner do not exchange it without a pause. */
+  /**
+   * Whether a request may be forwarded now. A request from another pod has to be held first, so that pods which
+   * disagree on the owner do not pass it back and forth without a pause.
+   */
   #mayForward(request: SipMessage, flow: Flow): boolean {
     return flow.via === undefined || this.#parts.held.wasHeld(request);
   }
 
   /**
-   * The location of a request, unless another pod has had it before: only the transaction there keeps it from being carried out twice.
-   * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further. A request that has timed out
-   * goes nowhere, because that pod has long forgotten it.
+   * Returns `location`, unless another pod has had the request before. It then goes to that pod, since only the
+   * transaction there keeps it from being carried out twice. A CANCEL waits for such a pod, too, but is offered to all
+   * pods, since the INVITE may have gone further. A request that has timed out goes nowhere, because that pod has long
+   * forgotten it.
    */
   unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
     const pod = this.#podThatHad(request);
     if (pod === undefined || pod === flow.via || location === TIMED_OUT) return location;
     const { mesh, stalled, siteReach } = this.#parts;
-    // A silent site may only be partitioned, and have called the callee.
+    // A new call is refused if its first copy went to a silent site, which may only be partitioned, and have called the
+    // callee.
     const mayBePartitioned = !siteReach.isNear(pod) && mesh.silentPods().includes(pod) && !stalled.has(pod);
     return location.kind === 'newCall' && mayBePartitioned
       ? UNAVAILABLE
@@ -156,7 +167,8 @@ export class PodLocator {
     const later: RequestLocation = flow.transport === 'UDP' ? POD_STALLED : UNTIL_PODS;
     if (stalled.has(pod)) return later;
     const isThere = location.kind === 'pod' && location.pod === pod;
-    // A held repeat would outlast the memory of its first copy, and could then be carried out again by the next owner.
+    // A retransmission is not held for its shard: it would outlast the memory of its first copy, and could then be
+    // carried out again by the next owner.
     if (isThere)
       return request.toTag === '' || mesh.isStuck(pod) ? { ...location, otherwise: later } : location;
     if (request.method === 'CANCEL' || !mesh.isAlive(pod)) return location;
@@ -205,7 +217,7 @@ export class PodLocator {
     return { kind: 'pod', pod: placement.pod, call: undefined, otherwise };
   }
 
-  /** A pod that does not reach what a call needs gives it to one that does. */
+  /** Chooses the pod for a new call. A pod that does not reach what the call needs gives it to a pod that does. */
   #place({ callId }: SipMessage, flow: Flow, addressee: Permitted): Placement {
     const { newCallNeeds, placement } = this.#parts;
     const group = this.#groupOf(addressee);

@@ -1,3 +1,6 @@
+// Decides for each request whom it belongs to: a transaction, a call on this pod, another pod, nobody yet, or a new
+// call. It also validates the request, and finds the route of a new one. The result is a `RequestLocation`.
+
 import { EXTENSIONS } from '../../../dialog/allow.ts';
 import { canonicalHost } from '../../../common/ip-address.ts';
 import { SIP_PORT } from '../../../common/transport.ts';
@@ -150,7 +153,10 @@ export class RequestLocator {
     return this.#pods.untilSettled() === undefined;
   }
 
-  /** Two answers of the routes are not the last word. */
+  /**
+   * Handles the two answers of the routes that are not final: `account_needed` becomes a challenge, and
+   * `no_number_table` a wait or a forward to another pod.
+   */
   #afterAnswer(answered: RouteAnswered, request: SipMessage, flow: Flow): RequestLocation {
     const { rule } = answered.answer;
     if (rule === 'account_needed') return this.#parts.entry.challenge(request, flow, 'proxy');
@@ -203,7 +209,10 @@ export class RequestLocator {
     return token ? this.#inDialog(request, flow, token, call) : this.#byTags(request, flow);
   }
 
-  /** A pod's own request comes back if the address of its endpoint is really that of the cluster's load balancer. */
+  /**
+   * Locates an in-dialog request without a token. It first refuses a pod's own request, which comes back if the address
+   * of its endpoint is really that of the cluster's load balancer.
+   */
   #byTags(request: SipMessage, flow: Flow): RequestLocation {
     const { addresses, calls } = this.#parts;
     const { method, via } = request;
@@ -254,7 +263,10 @@ export class RequestLocator {
     return this.#mayRingElsewhere(request, flow, shard) ? { kind: 'offer', otherwise: hold } : hold;
   }
 
-  /** A call that rings stays at the former owner of its shard, which a request to a stable Contact may have passed by. */
+  /**
+   * Whether a request's call may still ring at the former owner of its shard. A ringing call stays at that pod, which a
+   * request to a lasting Contact may have bypassed.
+   */
   #mayRingElsewhere(request: SipMessage, { via }: Flow, shard: string): boolean {
     const { held, mesh, stalled } = this.#parts;
     if (request.method === 'ACK' || request.toTag === '' || held.wasHeld(request)) return false;
@@ -262,7 +274,10 @@ export class RequestLocator {
     return former !== via && mesh.isAlive(former) && stalled.mayStillFinish(shard, TIMER_C_MS);
   }
 
-  /** A call must not outgrow the memory by long session descriptions after it was accepted. */
+  /**
+   * Locates a request at its call. A long request is refused if memory is short, so that a call cannot outgrow the
+   * memory by long SDPs after it was accepted.
+   */
   #handledHere(call: Call, { text }: SipMessage): RequestLocation {
     const fits = text.length <= this.#parts.config.limits.messageBytes || this.#parts.room.hasMemory();
     return fits ? { kind: 'call', call } : beyond('dialog_limit');
@@ -286,8 +301,9 @@ export class RequestLocator {
   }
 
   /**
-   * A request that matches nothing here. The other pods are asked for it once, by the pod that it reached first, and not
-   * before every shard has an owner: until then nobody knows its calls. That may take hours during a cut, so the pods on this side are asked at once.
+   * Locates a request that matches nothing here. The pod that it reached first offers it to the other pods, once every
+   * shard has an owner, since until then nobody knows that shard's calls. During a partition that may take hours, so
+   * the pods on this side are asked at once.
    */
   #unknownHere(request: SipMessage, { via }: Flow): RequestLocation {
     const isFirst = via === undefined && !this.#parts.held.wasHeld(request);
@@ -296,7 +312,10 @@ export class RequestLocator {
     );
   }
 
-  /** `endpoint`: the one that the Request-URI names by a token of a call here. */
+  /**
+   * Locates a request outside dialogs. `endpoint` is set if the Request-URI names an endpoint of a call here by its
+   * token.
+   */
   #outsideDialog(request: SipMessage, flow: Flow, endpoint: CalledEndpoint | undefined): RequestLocation {
     switch (request.method) {
       case 'INVITE':
@@ -335,13 +354,16 @@ export class RequestLocator {
     );
   }
 
-  /** A REFER can make a phone call any number, and a NOTIFY can restart it, so the token of an earlier call is not enough. */
+  /**
+   * Like `#routed`, but a request to an endpoint of a call needs a route, too. A REFER can make a phone call any
+   * number, and a NOTIFY can restart it, so the token of an earlier call is not enough.
+   */
   #ifRouted(request: SipMessage, flow: Flow, endpoint: CalledEndpoint | undefined): Routed {
     const routed = this.#routed(request, flow);
     return routed?.kind === 'route' && endpoint ? this.#routed(request, flow, endpoint) : routed;
   }
 
-  /** Subscriptions leave room for calls. */
+  /** Locates a request that begins a subscription. It is refused before the pod is full, to leave room for calls. */
   #subscribe(request: SipMessage, flow: Flow, addressee: Routed): RequestLocation {
     if (!addressee) return NOT_ALLOWED;
     if (addressee.kind === 'routeAnswer') return addressee;
@@ -377,12 +399,15 @@ export class RequestLocator {
   }
 }
 
-/** Whether the next owner acts for a call without waiting for this pod. It has no copy of a subscription that is still early. */
+/**
+ * Whether the next owner acts for a call without waiting for this pod. It cannot for a subscription that is still
+ * early, since it has no copy of that.
+ */
 function isSuperseded({ isTakenOver, needsLease, record }: Call): boolean {
   return needsLease || (isTakenOver && record.state !== 'early');
 }
 
-/** A request of a dialog that does not exist. */
+/** The location of a request whose dialog does not exist: it gets 481, or is dropped if it is an ACK. */
 export function unknownDialog({ method }: SipMessage): RequestLocation {
   return method === 'ACK' ? STRAY_ACK : { kind: 'respond', answer: { status: 481, rule: 'unknown_call' } };
 }
@@ -405,7 +430,10 @@ function isFromEndpoint(
   return address === peer.address || address === canonicalHost(parseUri(remoteTarget)?.host ?? '');
 }
 
-/** Undefined for a request to another number, which the routes have to judge. */
+/**
+ * The endpoint of a call that a token stands for; undefined if the request dials another number, which the routes have
+ * to judge.
+ */
 function endpointOf(
   { record }: Call,
   token: ParsedToken,

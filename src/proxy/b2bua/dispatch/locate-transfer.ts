@@ -28,7 +28,10 @@ export class TransferLocator {
     this.#pods = pods;
   }
 
-  /** The INVITE is for the endpoint of the replaced call, wherever its route leads. Undefined if it is located like any other new call. */
+  /**
+   * Locates an INVITE with Replaces, which is for the endpoint of the replaced call, wherever its route leads. Returns
+   * undefined if the INVITE is to be located like any other new call.
+   */
   locate(invite: SipMessage, flow: Flow): RequestLocation | undefined {
     const { calls, forwarded } = this.#parts;
     const replaces = invite.get(H.Replaces);
@@ -38,7 +41,10 @@ export class TransferLocator {
     return found ? this.#known(invite, flow, found) : this.#unknown(invite, flow);
   }
 
-  /** Only this pod and the owner of the replaced call know its endpoint, and only this pod while it rings. */
+  /**
+   * Locates an INVITE whose replaced call this pod knows. Only this pod and that call's owner know the endpoint, and
+   * only this pod while the call rings.
+   */
   #known(invite: SipMessage, flow: Flow, endpoint: CalledEndpoint): RequestLocation {
     const { calls, mesh, routes } = this.#parts;
     const { id, shard } = endpoint.record;
@@ -51,7 +57,10 @@ export class TransferLocator {
       : this.#pods.newCallHere(flow, addressee);
   }
 
-  /** The pod that the INVITE reached first asks the others. If none has the call, it may be in a shard that is being taken over. */
+  /**
+   * Locates an INVITE whose replaced call is unknown here. The pod that the INVITE reached first asks the others. If
+   * none has the call, the INVITE waits, since the call may be in a shard that is being taken over.
+   */
   #unknown(invite: SipMessage, flow: Flow): RequestLocation | undefined {
     const { forwarded, replaced } = this.#parts;
     const pod = flow.via !== undefined || forwarded.hasReturned(invite) ? '' : replaced.podOf(invite);

@@ -6,7 +6,7 @@ import { readingSteps } from '../../routing/routes/number-steps.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Awaited, Hold, RequestLocation } from './request-location.ts';
 
-/** What requests wait for that are not held for a shard. */
+/** The trace's words for what a held request waits for, if that is not a shard. */
 const AWAITED: Readonly<Record<Awaited, string>> = {
   answer: 'the callee has answered',
   earlier: 'an earlier request of its sender has gone on',

@@ -14,8 +14,9 @@ import type { Flow } from '../../transport/flow.ts';
 import type { NamedSources } from '../../transport/named-sources.ts';
 
 /**
- * Responses that are forwarded per second, of all strangers and of one: anyone can send a response that names another pod.
- * The sources that the config names share a higher limit, since behind one address all responses of a trunk may reach one pod.
+ * How many responses are forwarded per second: from all strangers together, and from one, since anyone can send a
+ * response that names another pod. The sources that the config names share a higher limit, since behind one address all
+ * responses of a trunk may reach one pod.
  */
 export const MAX_PER_SECOND = { total: 500, source: 100, named: 5_000 } as const;
 /** Longer responses are not forwarded. */
@@ -60,14 +61,17 @@ export class MisroutedResponses {
     const isAmbiguous = addresses.isAmbiguous(via.host, port);
     if (!(isAmbiguous || addresses.has(via.host, port)) || !this.#admits(flow)) return false;
     if (flow.via !== undefined)
-      // The Via of a request that has left through a gateway names that pod.
+      // The response was forwarded here because this pod was the gateway of its request, and so is named in the Via.
       return sharedConnections.passBack(response, flow) || this.#acknowledge(response);
     if (!isAmbiguous) return this.#sendTo(addresses.podAt(via.host, port), response, flow);
     this.#acknowledge(response);
     return this.#sendToAll(response, flow);
   }
 
-  /** If the process that has written the Via is gone, the next owner owes an ACK, or has sent that CANCEL. A response names no shard. */
+  /**
+   * Sends a response to the pod that its Via names. If that process is gone, the response may be for the next owner,
+   * which owes the ACK of a 2xx, or has sent the CANCEL. It then goes to all pods, since a response names no shard.
+   */
   #sendTo(pod: string | undefined, response: SipMessage, flow: Flow): boolean {
     const { mesh, messenger } = this.#parts;
     const isSent = pod !== undefined && messenger.send(pod, { kind: 'handle', flow, text: response.text });

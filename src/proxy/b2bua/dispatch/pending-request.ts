@@ -14,15 +14,24 @@ export const MAX_PENDING_BYTES: number = 16 * 1024 * 1024;
 /** How long a request waits for another pod, in ms: longer than a stall and the takeover after it. */
 export const POD_WAIT_MS = 7_500;
 
-/** A request within a call gets 503 after this time, in ms. That ends no call, but its timeout would (RFC 3261 §12.2.1.2). */
+/**
+ * A waiting request within a call gets 503 after this time, in ms. A 503 ends no call, but a timeout would
+ * (RFC 3261 §12.2.1.2).
+ */
 export const IN_CALL_WAIT_MS = 20_000;
 
-/** Whether a held request within a call has to be refused now. A BYE loses nothing by waiting. */
+/**
+ * Whether a held request within a call has to be refused now. An ACK cannot be refused, and a BYE loses nothing by
+ * waiting.
+ */
 export function isOverdue({ method }: SipMessage, waitedMs: number): boolean {
   return waitedMs >= IN_CALL_WAIT_MS && method !== 'ACK' && method !== 'BYE';
 }
 
-/** Names the endpoint and dialog of a request; undefined outside dialogs. The token has a secret that the other endpoint lacks, and outlasts a re-home. */
+/**
+ * A key for the endpoint and dialog that a request comes from; undefined outside dialogs. It includes the token's
+ * secret, which the other endpoint lacks, and which outlasts a re-home.
+ */
 export function senderOf({ callId, fromTag, requestUri, toTag }: SipMessage): string | undefined {
   return toTag === '' ? undefined : `${tokenOfUri(requestUri)?.secret ?? ''} ${callId} ${fromTag} ${toTag}`;
 }

@@ -27,7 +27,7 @@ export interface ReceptionParts {
   readonly trustBoundary: TrustBoundary;
 }
 
-/** Makes messages of what reaches the pod, and keeps out what is malformed or comes from a banned source. */
+/** Parses what reaches the pod into messages, and keeps out what is malformed or comes from a banned source. */
 export class Reception {
   readonly #parts: ReceptionParts;
 
@@ -50,8 +50,8 @@ export class Reception {
   }
 
   /**
-   * Of a string with unreadable lines, only what identifies it, so that its sender gets 400. `source` is left out for what
-   * another pod has received and marked with its source.
+   * Parses a message. If it has unreadable lines, only its identifying part is returned, so that its sender gets 400.
+   * `source` is left out for a message that another pod has received and marked with its source.
    */
   parse(text: string, source?: Flow): SipMessage | undefined {
     const { floodGuard, notes, runtime, trustBoundary } = this.#parts;
@@ -65,7 +65,7 @@ export class Reception {
     return part instanceof SipMessage ? part : undefined;
   }
 
-  /** A request that has come along `flow` as the pod handles it, with the flow for its responses. */
+  /** Prepares a request from a socket: checks its credentials, and returns it with the flow for its responses. */
   accept(request: SipMessage, flow: Flow): PendingRequest {
     const { listeners, logins, trunkFlows } = this.#parts;
     const replyFlow = responseFlow(request, flow, listeners.reachOf(flow.listener));

@@ -28,7 +28,7 @@ export class RequestLimits {
   /** Whether there is room for the transaction of a request. If not, the request gets 503. */
   admits(request: SipMessage, flow: Flow, call?: Call): boolean {
     const { limitReports, responder, transactionLimits } = this.#parts;
-    // An endpoint can hang up, whatever the other one does.
+    // A BYE is exempt from its call's limit, so that an endpoint can hang up whatever the other one does.
     const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactions.bytes;
     if (request.method === 'ACK' || transactionLimits.hasRoom(bytesOfCall)) return true;
     limitReports.add('transaction_limit', flow.address);

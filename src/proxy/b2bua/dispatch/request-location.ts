@@ -21,9 +21,9 @@ export type Awaited = 'answer' | 'earlier' | 'pods' | 'table';
 /** A request cannot go on now, and is located again later. With a `shard`, it waits until a pod can act for that shard. */
 export type Hold = {
   kind: 'hold';
-  /** It also waits for this phone to become reachable. */
+  /** The request also waits for this phone to become reachable. */
   lost?: Binding;
-  /** It matches no known call. Anybody can send such requests. */
+  /** The request matches no known call. Anybody can send such requests. */
   isUnknown?: true;
 } & ({ shard: string; until?: undefined } | { shard?: undefined; until: Awaited });
 
@@ -35,7 +35,10 @@ export type RequestLocation =
   | { kind: 'cancel'; invite: ServerEntry }
   /** A request inside a call that this pod acts for. */
   | { kind: 'call'; call: Call }
-  /** A request for another pod, which also gets this pod's record of the call; `otherwise` if that pod cannot be reached. */
+  /**
+   * A request for another pod, which also gets this pod's record of the call. `otherwise` applies if that pod cannot be
+   * reached.
+   */
   | {
       kind: 'pod';
       pod: string;
@@ -50,7 +53,10 @@ export type RequestLocation =
   | { kind: 'offer'; isTransfer?: false; otherwise?: RequestLocation }
   /** An INVITE that replaces a call which is not here. When the other pods have been asked for it, it is located again. */
   | { kind: 'offer'; isTransfer: true; otherwise?: undefined }
-  /** `limit`: the reason under which a refusal for lack of room is counted and logged. `failed`: the binding that a 430 is about. */
+  /**
+   * The pod answers the request itself. `limit` is the reason under which a refusal for lack of room is counted and
+   * logged. `failed` is the binding that a 430 is about.
+   */
   | { kind: 'respond'; answer: Answer; limit?: string; failed?: Binding | undefined }
   | RouteAnswered
   /** The sender has to prove the password of an account. Nothing is kept of the request. */
@@ -88,7 +94,7 @@ export function beyond(limit: RefusalRule): RequestLocation {
   return { kind: 'respond', answer: overloaded(limit), limit };
 }
 
-/** No route takes the method. */
+/** The response to a request whose method no route takes. */
 export const NOT_ALLOWED: RequestLocation = { kind: 'respond', answer: { status: 405, rule: 'no_route' } };
 
 /** Locations that mean that an offered request belongs to this pod. */
@@ -100,7 +106,10 @@ export const TAKEN: ReadonlySet<RequestLocation['kind']> = new Set<RequestLocati
   'refuse',
 ]);
 
-/** Locations of an INVITE whose call can go on after its pod died. A registered phone may be another pod's. */
+/**
+ * The locations with which an INVITE's call can go on after its pod died. They include `pod`, since a registered phone
+ * may have its flow at another pod.
+ */
 export const RESUMABLE: ReadonlySet<RequestLocation['kind']> = new Set<RequestLocation['kind']>([
   'hold',
   'newCall',

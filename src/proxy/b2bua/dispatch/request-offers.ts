@@ -22,12 +22,12 @@ export interface RequestOfferParts {
 
 /** What becomes of a request that no other pod takes. */
 export interface OfferOutcomes {
-  /** Has it handled here. */
+  /** Handles the request here, at the given location. */
   readonly act: (location: RequestLocation) => void;
-  /** Keeps it until every pod can say whether it knows the request. */
+  /** Holds the request until every pod can say whether it knows the request. */
   readonly hold: () => void;
   readonly retry: () => void;
-  /** No pod knows it. */
+  /** Called if no pod knows the request. */
   readonly unknown: () => void;
 }
 
@@ -51,7 +51,10 @@ export class RequestOffers {
     else if (!messenger.offer(request, flow, { declined: goOn, unanswered: goOn })) goOn();
   }
 
-  /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
+  /**
+   * Offers a request to the other pods. Beyond the limit on offers, the request gets no response: a 481 might end a
+   * live call, and the sender retransmits it.
+   */
   #offer(request: SipMessage, flow: Flow, { hold, unknown }: OfferOutcomes): void {
     const { forwarded, limitReports, locator, messenger, stalled, siteReach } = this.#parts;
     const declined = (): void => {

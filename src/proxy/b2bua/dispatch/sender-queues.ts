@@ -25,7 +25,10 @@ import type { HeldRequests } from './held-requests.ts';
 import { isOverdue, senderOf, type PendingRequest } from './pending-request.ts';
 import type { Hold } from './request-location.ts';
 
-/** Many holds end with no event, but when a lease or a time limit runs out. So the head of each queue gets a turn this often, in ms. */
+/**
+ * How often the head of each queue gets a turn, in ms. Many holds end without an event, when a lease or a time limit
+ * runs out.
+ */
 const REVIEW_MS = 100;
 
 /** What a request waits for. A turn is due if it waits for the backlog. */
@@ -45,7 +48,7 @@ export interface Turns {
 interface Entry extends PendingRequest {
   readonly sender: string | undefined;
   readonly sinceMs: number;
-  /** Undefined during its turn. */
+  /** What the request waits for; undefined during its turn. */
   waitsFor: Wait | undefined;
 }
 
@@ -60,7 +63,7 @@ export interface SenderQueueParts {
 export class SenderQueues {
   readonly #parts: SenderQueueParts;
   readonly #turns: Turns;
-  /** In order of arrival. */
+  /** All waiting requests, in order of arrival. */
   readonly #entries = new Map<SipMessage, Entry>();
   readonly #bySender = new Map<string | undefined, Entry[]>();
   readonly #reviews: RepeatedTask;
@@ -115,7 +118,7 @@ export class SenderQueues {
     for (const entry of [...this.#entries.values()]) {
       const { sender, waitsFor } = entry;
       if (!waitsFor || this.#expires(entry) || waitsFor.kind !== 'hold') continue;
-      // A new request may go to another shard instead.
+      // A request outside dialogs is woken even if its shard is blocked, since it may go to another shard instead.
       if (sender === undefined || !this.#parts.mesh.isBlocked(waitsFor.shard ?? '')) this.#wake(entry);
     }
   }
@@ -136,7 +139,7 @@ export class SenderQueues {
     return true;
   }
 
-  /** A held request goes ahead of the backlog, whose messages have arrived later. */
+  /** Gives a held request its turn. It goes ahead of the backlog, whose messages have arrived later. */
   #wake(entry: Entry): void {
     if (entry.waitsFor?.kind !== 'hold' || this.hasEarlier(entry.request)) return;
     entry.waitsFor = BACKLOG;
@@ -144,7 +147,7 @@ export class SenderQueues {
   }
 
   #turn(entry: Entry): void {
-    // It has been dropped meanwhile.
+    // The request has been dropped meanwhile.
     if (!entry.waitsFor) return;
     this.#endWait(entry);
     try {

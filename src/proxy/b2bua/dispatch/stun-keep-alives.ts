@@ -8,7 +8,10 @@ import type { Flow } from '../../transport/flow.ts';
 import { bindingResponse, isBindingRequest } from '../../transport/stun.ts';
 import type { Wire } from '../../transport/wire.ts';
 
-/** Answers to one source in a second, enough for 2,500 phones behind one NAT. The source may be forged, and an answer may be longer than its request. */
+/**
+ * The limit on answers to one source in a second, enough for 2,500 phones behind one NAT. It is needed because the
+ * source may be forged, and an answer may be longer than its request.
+ */
 const MAX_PER_SECOND = 100;
 const BURST_MS = 1_000;
 
@@ -31,7 +34,7 @@ export class StunKeepAlives {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** False if the message is no such keep-alive. */
+  /** Handles a message if it is a STUN keep-alive, and otherwise returns false. */
   receive(text: string, flow: Flow): boolean {
     if (flow.transport !== 'UDP' || !isBindingRequest(text)) return false;
     const { accounts, floodGuard, limitReports, sources } = this.#parts;

@@ -4,9 +4,9 @@ import { chosenBy, type RouteAnswer } from '../../routing/routes/route-answer.ts
 import type { Route, RouteTable, Answered } from '../../routing/routes/routes.ts';
 import type { TargetChoice } from '../../routing/routes/target-chooser.ts';
 
-/** What the answer of a service changes. What it leaves out stays. */
+/** What the answer of a service changes in a route. Whatever it leaves out stays as it is. */
 export interface Amendment extends Omit<Answered, 'rewrites'> {
-  /** For traces and CDRs. */
+  /** A summary of the answer, for traces and CDRs. */
   readonly note: string;
   readonly targets?: readonly string[] | undefined;
   readonly rewrite?: Rewrite | undefined;
@@ -17,7 +17,7 @@ export function targetsOf(route: Route | undefined): string[] {
   return route ? [route.target, ...targetsOf(route.next)] : [];
 }
 
-/** The route after an answer. It is a refusal if the config has lost all of its targets meanwhile. */
+/** The route as a service's answer changes it, or a refusal if all its targets have left the config meanwhile. */
 export function amended(routes: RouteTable, route: Route, amendment: Amendment): TargetChoice {
   const { answered = { rewrites: [] } } = route.origin;
   const { note, rewrite, targets = targetsOf(route), ...said } = amendment;
@@ -33,7 +33,7 @@ export function amended(routes: RouteTable, route: Route, amendment: Amendment):
     : refusal(route, note, { status: 503, rule: 'target_choice' });
 }
 
-/** The sender of a request on this route gets a response. */
+/** A choice by which a request on this route is refused with `answer`. */
 export function refusal(route: Route, note: string, answer: Omit<RouteAnswer, 'chosenBy'>): TargetChoice {
   return { kind: 'refusal', answer: { ...answer, chosenBy: chosenBy({ label: route.chosenBy }, note) } };
 }

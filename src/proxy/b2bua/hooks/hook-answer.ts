@@ -7,7 +7,7 @@ import type { Route, RouteTable } from '../../routing/routes/routes.ts';
 import { amended, refusal, targetsOf } from './amended-route.ts';
 import { failure, type ServiceReply } from './hook-gate.ts';
 
-/** What the body of a hook's response means for a request on this route. An empty one changes nothing. */
+/** What the body of a hook's response means for a request on this route. An empty body changes nothing. */
 export function readHookAnswer(body: string, route: Route, routes: RouteTable): ServiceReply {
   // `trim` also removes a byte order mark.
   const document = jsonIn(body.trim() || '{}');
@@ -20,7 +20,8 @@ export function readHookAnswer(body: string, route: Route, routes: RouteTable): 
 
 function follow(answer: HookAnswer, route: Route, routes: RouteTable): ServiceReply {
   const { hashKey, maxDurationMs, reject, targets } = answer;
-  // A pod tells an unanswered call by an empty text after the name `answer`.
+  // Empty fields are left out, since pods recognise the CDR of an unanswered call by the text `"answer":""`, which a
+  // field named `answer` could fake.
   const fields = Object.entries(answer.fields ?? {}).flatMap(([name, value]) =>
     value === '' ? [] : { name, value: encoded(value) },
   );
@@ -68,7 +69,10 @@ function rewriteOf({ rewrite }: HookAnswer, firstHeaders: readonly HeaderLine[])
   return withLastingPrivacy({ removeHeaders: [], ...rewrite, setHeaders, firstHeaders }, IDENTITY_HEADERS);
 }
 
-/** A message has one character for each byte of its UTF-8. Otherwise the low byte of U+010A would be sent as a line feed. */
+/**
+ * Encodes text as SIP messages hold it: one character for each byte of its UTF-8. Otherwise the low byte of U+010A
+ * would be sent as a line feed.
+ */
 function encoded(text: string): string {
   return Buffer.from(text).toString('latin1');
 }

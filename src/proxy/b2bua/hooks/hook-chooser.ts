@@ -31,13 +31,13 @@ export interface HookChooserParts extends RedirectQuestionParts {
 export class HookChooser implements TargetChooser {
   readonly #parts: HookChooserParts;
   readonly #hooks: HookClient;
-  /** By the URL of a hook, or the name of a target. */
+  /** The gate of each service, by the URL of a hook, or the name of a redirect server's target. */
   readonly #gates = new Map<string, HookGate>();
 
   constructor(parts: HookChooserParts, hooks: HookClient) {
     this.#parts = parts;
     this.#hooks = hooks;
-    // A change of the routes may have repaired a service.
+    // Idle and unused gates are dropped with their failures, since a change of the routes may have repaired a service.
     parts.live.onChange(['routes'], ({ routes }) => {
       const named = new Set(routes.flatMap(({ ask, hook }) => [ask?.target, hook && shownUrl(hook.url)]));
       for (const [name, gate] of this.#gates) if (gate.isIdle || !named.has(name)) this.#gates.delete(name);
@@ -48,7 +48,10 @@ export class HookChooser implements TargetChooser {
     return [...this.#gates.values()].flatMap(({ failing }) => failing ?? []);
   }
 
-  /** A request whose targets the config has lost during the wait is routed once more, and its services are asked about the new target. */
+  /**
+   * Asks the services of a route, if it has any. If the chosen targets have left the config during the wait, the
+   * request is routed once more, and the services are asked about the new target.
+   */
   choose(route: Route, request: SipMessage, flow: Flow, use: Use): StopChoice | undefined {
     const { ask, hook } = route.origin.config;
     if (!ask && !hook) {

@@ -23,7 +23,7 @@ export type UseBody = (body: string | ServiceFailure) => void;
 
 /** How a pod reaches hooks. */
 export interface HookClient {
-  /** Posts JSON. Only the first call of `use` counts. */
+  /** Posts JSON to a hook. `use` may be called more than once, and only its first call counts. */
   post(hook: HookSettings, json: string, use: UseBody): StopChoice;
   /** Opens a TCP connection and closes it again, which shows that the path works without asking the hook anything. */
   connect(hook: HookSettings, connected: () => void): StopChoice;
@@ -89,13 +89,14 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
       readBody(response, use);
     });
     request.on('error', (error: NodeJS.ErrnoException) => {
-      // The other idle connections may be as stale, so the second attempt has one of its own.
+      // The other idle connections may be stale, too, so the second attempt opens a new connection.
       if (mayRepeat && request.reusedSocket && CLOSED_BY_PEER.has(error.code)) attempt(false);
       else use(failure('unreachable', connectionErrorText(error)));
     });
     limitResponse(request, (why) => {
       mayRepeat = false;
-      // Unlike invalid answers, errors pause the hook, so that it cannot flood the pod at each call.
+      // This is reported as an error, which unlike an invalid answer pauses the hook, so that it cannot flood the pod
+      // at each call.
       use(failure('error', why));
       request.destroy();
     });

@@ -12,7 +12,7 @@ export const SERVICE_PAUSE_MS = 5_000;
 const LOG_INTERVAL_MS = 10_000;
 /** Without further questions, a failure counts as the state of its service for this long, in ms. */
 const REMEMBERED_MS = 300_000;
-/** The cause of a failure may quote an answer. */
+/** The limit on the length of a failure's cause, which may quote the service's answer. */
 const MAX_WHY = 200;
 
 /** Why a service has given no usable answer. */
@@ -21,7 +21,7 @@ export interface ServiceFailure {
   /** `invalid`: the service works, but this answer is wrong. `error`: it says that it does not work. */
   readonly result: 'timeout' | 'unreachable' | 'error' | 'invalid' | 'paused' | 'overloaded';
   readonly why: string;
-  /** The HTTP status, if that is the cause. */
+  /** The HTTP status, if that is the cause of the failure. */
   readonly status?: number;
 }
 
@@ -34,7 +34,10 @@ export function failure(result: ServiceFailure['result'], why: string): ServiceF
   return { kind: 'failure', result, why: printable(why.slice(0, MAX_WHY)) };
 }
 
-/** One hook or redirect server: limits the number and the time of its questions, pauses it while it fails, and counts its replies. */
+/**
+ * Guards one hook or redirect server: limits the number and the time of its questions, pauses it while it fails, and
+ * counts its replies.
+ */
 export class HookGate {
   readonly #runtime: Runtime;
   readonly #kind: 'hook' | 'ask';
@@ -51,12 +54,12 @@ export class HookGate {
     this.#name = name;
   }
 
-  /** Whether it has neither open questions nor a pause. */
+  /** Whether the service has neither open questions nor a pause. */
   get isIdle(): boolean {
     return this.#open === 0 && this.#runtime.monotonicMs() >= this.#pausedUntilMs;
   }
 
-  /** Undefined unless its last question has failed. */
+  /** The service's failure, for the status; undefined unless its last question has failed recently. */
   get failing(): FailingService | undefined {
     const last = this.#lastFailure;
     if (!last || this.#runtime.monotonicMs() - last.atMs > REMEMBERED_MS) return undefined;
@@ -116,7 +119,10 @@ export class HookGate {
     };
   }
 
-  /** A wrong answer may concern only one number, and so does not take the service away from all calls. */
+  /**
+   * Counts the failures in a row, and pauses or resumes the service. An invalid answer does not count, since it may
+   * concern only one number, and should not take the service away from all calls.
+   */
   #judge(reply: ServiceReply): void {
     const { log, monotonicMs } = this.#runtime;
     const wasFailing = this.#isFailing;

@@ -9,7 +9,7 @@ import type { PathTests } from '../../routing/health/path-tests.ts';
 import type { HookClient } from './hook-client.ts';
 import type { ServiceReply } from './hook-gate.ts';
 
-/** A check sends no request, so it reports the HTTP status of the last real questions for this long, in ms. */
+/** A path test sends no request, so it reports the HTTP status of the last real questions for this long, in ms. */
 const STATUS_MS = 240_000;
 const OK = 200;
 

@@ -31,11 +31,11 @@ export function hookRequest(route: Route, request: SipMessage, flow: Flow): Hook
 
 function addressIn(dialing: Dialing | undefined, uri: string): HookRequest['from'] {
   const [user = ''] = (parseUri(uri)?.user ?? '').split(';');
-  // No spelling of a number may take it past the block list of a service.
+  // The number is normalised, so that no spelling of it can slip past the block list of a service.
   return { uri: decoded(uri), user: e164In(parseUri(uri), dialing) ?? wholeNumberIn(uri) ?? decoded(user) };
 }
 
-/** A message has one character for each byte of its UTF-8. */
+/** Decodes text from a SIP message, which holds one character for each byte of its UTF-8. */
 function decoded(text: string): string {
   return Buffer.from(text, 'latin1').toString();
 }

@@ -16,7 +16,10 @@ export interface AssumedAnswers {
 
 const NOT_ASKED = failure('unreachable', 'not asked');
 
-/** The choice that these answers would make. No service is asked; `say` is told what would have been. */
+/**
+ * The choice that the assumed answers would make. No service is asked; `say` gets a description of what would have been
+ * asked.
+ */
 export function previewChoice(
   call: PreviewedCall,
   answers: AssumedAnswers,

@@ -25,15 +25,15 @@ import type { TargetChoice } from '../../routing/routes/target-chooser.ts';
 import { amended, refusal, type Amendment } from './amended-route.ts';
 import { failure, type ServiceReply } from './hook-gate.ts';
 
-/** Contacts of a redirect that count. */
+/** How many Contacts of a redirect are read at most. */
 export const MAX_ASKED_CONTACTS = 16;
 const REDIRECTS: ReadonlySet<number> = new Set([300, 301, 302]);
-/** By these, STIR/SHAKEN services say that the call should go on as it is. */
+/** The statuses by which STIR/SHAKEN services say that the call should go on as it is. */
 const NO_OBJECTION: ReadonlySet<number> = new Set([404, 503]);
 /** The results of a look-up of number portability (RFC 4694). */
 const PORTABILITY = /^(?:npdi|rn|rn-context|cic|cic-context)(?:=[\w+.()*%-]{1,64})?$/i;
 const MAX_PORTABILITY = 5;
-/** Each copy of the call has the name. */
+/** The limit on the length of a display name from the service, since each replica of the call has the name. */
 const MAX_NAME = 128;
 
 /** An INVITE about which the redirect server of its route is asked. */
@@ -78,7 +78,10 @@ export function readRedirectAnswer(
   return failure(status >= 500 || status === 408 ? 'error' : 'invalid', `SIP status ${String(status)}`);
 }
 
-/** The route leads to each Contact at one of `ask.targets` in turn. Without any, it keeps its targets, and takes what the best one says. */
+/**
+ * Applies a redirect. The route then leads to each Contact at one of `ask.targets` in turn. Without such a Contact, it
+ * keeps its targets, and takes only the headers and parameters of the best Contact.
+ */
 function followRedirect(response: SipMessage, call: AskedCall, parts: RedirectAnswerParts): TargetChoice {
   const contacts = redirectContacts(response, MAX_ASKED_CONTACTS);
   const choiceBy = (contact = ''): TargetChoice =>
@@ -123,7 +126,9 @@ function nameIn(address: string): string {
   return end > 0 && end <= MAX_NAME ? flat(address.slice(0, end).trim()).replace(/^""$/, '') : '';
 }
 
-/** What a look-up has found replaces what the caller has said. */
+/**
+ * A rule that puts the number portability parameters of a Contact into the Request-URI, in place of the caller's own.
+ */
 function portabilityIn(contact: string): AddressRewrite | undefined {
   const parameters = [...splitUser(parseUri(contact)?.user ?? '').slice(1), ...uriParams(contact)];
   const numberParameters = parameters
@@ -135,13 +140,16 @@ function portabilityIn(contact: string): AddressRewrite | undefined {
     : { prefixes: [], removeParameters: ['npdi', 'rn', 'rn-context'], numberParameters };
 }
 
-/** Labels and rich call data join those of the caller. */
+/** The Call-Info headers for the callee: the service's labels and rich call data, after those of the caller. */
 function callInfoLines(response: SipMessage, invite: SipMessage): HeaderLine[] {
   const values = response.has(H.CallInfo) ? [...invite.all(H.CallInfo), ...response.all(H.CallInfo)] : [];
   return [...new Set(values)].map((value) => [H.CallInfo, value]);
 }
 
-/** A new Identity replaces those of its type. Others stay, since a `div` signature needs the first one (RFC 8946 §4.2). */
+/**
+ * The Identity headers for the callee. A new Identity replaces the caller's of the same type. Others stay, since a
+ * `div` signature needs the first one (RFC 8946 §4.2).
+ */
 function identityLines(identities: readonly string[], invite: SipMessage): HeaderLine[] {
   if (identities.length === 0) return [];
   const typeOf = (identity: string): string => (headerParam(identity, 'ppt') ?? '').replaceAll('"', '');

@@ -25,13 +25,13 @@ import { failure, type ServiceReply } from './hook-gate.ts';
 
 const MAX_PROVISIONAL_RESPONSES = 32;
 
-/** What concerns only the target of the call. */
+/** Removes the headers that concern only the target of the call, and that the redirect server must not see. */
 const PRIVATE: Rewrite = {
   removeHeaders: ['Authorization', 'Proxy-Authorization', 'Replaces'],
   setHeaders: [],
 };
 
-/** The call, the time for the answer, and who gets it. */
+/** The call to ask about, the time limit for the answer, and the callback that gets the answer. */
 export interface QuestionStart extends AskedCall {
   readonly timeoutMs: number;
   readonly settle: (reply: ServiceReply) => void;
@@ -65,7 +65,7 @@ export class RedirectQuestion {
   readonly #invite: SipMessage;
   readonly #destination: Destination | undefined;
   #nextAddress = 0;
-  /** Undefined once the question is over. */
+  /** The open INVITE to the redirect server; undefined once the question is over. */
   #current: InviteAttempt | undefined;
 
   constructor(parts: RedirectQuestionParts, start: QuestionStart) {
@@ -75,7 +75,8 @@ export class RedirectQuestion {
     this.#parts = parts;
     this.#start = start;
     this.#invite = withoutBody(start.invite);
-    // The service dials nothing. Blocks apply to what its answer makes of the call.
+    // Blocks are turned off, since the service dials nothing. They apply to the call as the service's answer changes
+    // it.
     const asked = service && {
       ...service,
       rewrites: rulesFor(route, service),
@@ -107,7 +108,10 @@ export class RedirectQuestion {
     this.#send({ address, logIn: new LogIn(this.#parts.credentials), record });
   }
 
-  /** The From tag is new, or else a server that also gets the call would take that for a loop (RFC 3261 §8.2.2.2). */
+  /**
+   * Creates the record for an INVITE to one address. Its From tag is new, or a server that also gets the real call
+   * would take that call for a loop (RFC 3261 §8.2.2.2).
+   */
   #newRecord(destination: Destination, address: CalleeStart): EditableRecord {
     const { config, mesh } = this.#parts;
     const { decisions, random, wallMs } = this.#runtime;
@@ -128,7 +132,7 @@ export class RedirectQuestion {
       ...destination,
       invite,
       id: random.hex(16),
-      // A BYE is repeated only under the lease of a shard.
+      // The record needs a shard, since a BYE is retransmitted only under the lease of a shard.
       shard: mesh.takenOverShards()[0] ?? '',
       epoch: 0,
       pod: mesh.pod,
@@ -164,7 +168,7 @@ export class RedirectQuestion {
     const attempt = new InviteAttempt(this.#parts, { address, dialog: record, forks, logIn, sent });
     let provisional = 0;
     this.#current = attempt;
-    // A silent address leaves half of the time to the next one.
+    // A silent address gets only half of the remaining time, so that the next address can still be tried.
     if (this.#nextAddress < (this.#destination?.hops.length ?? 0))
       attempt.watch(this.#start.timeoutMs / 2 ** this.#nextAddress, unreachable);
     attempt.send({
@@ -174,7 +178,7 @@ export class RedirectQuestion {
             failure('error', `more than ${String(MAX_PROVISIONAL_RESPONSES)} provisional responses`),
           );
       },
-      // A service must not answer the call.
+      // A service must not answer the call, so the dialog of a 2xx is ended at once.
       answered: (success) => {
         forks.end(record, success);
         this.#read(success);
@@ -184,7 +188,7 @@ export class RedirectQuestion {
           this.#read(response);
           return;
         }
-        // RFC 3261 §22.2: with the next CSeq number.
+        // The retry with credentials gets the next CSeq number (RFC 3261 §22.2).
         skipCalleeCSeq(record);
         this.#send(asking);
       },
@@ -203,13 +207,16 @@ export class RedirectQuestion {
   }
 }
 
-/** The service must not send media to the caller, or learn its keys. */
+/** The INVITE without its SDP, since the service must not send media to the caller, or learn its keys. */
 function withoutBody(invite: SipMessage): SipMessage {
   const changed = parseMessage(new MessageEdit(invite).body('', '').toString());
   return changed instanceof SipMessage ? changed : invite;
 }
 
-/** A signature covers the numbers that the target of the call will get. The headers and the domain for that target stay out. */
+/**
+ * The rewrite rules for the INVITE to the service. It gets the numbers that the call's target will get, since a
+ * signature covers them. The headers and the domain for that target stay out.
+ */
 function rulesFor(route: Route, service: Route): Rewrite[] {
   const numbers = route.rewrites.map((rule): Rewrite => {
     if (hasRule(service.rewrites, rule)) return rule;

@@ -14,7 +14,7 @@ export function buildHooks(given: Core, hooks: HookClient = newHttpClient(given)
   return { chooser: new HookChooser({ ...given, hookReach: new HookReach(given, hooks) }, hooks) };
 }
 
-/** The names of the hooks are resolved before the first call needs them. */
+/** Creates the HTTP client, and has the host names of the hooks resolved before the first call needs them. */
 function newHttpClient({ hostNames, live, monotonicMs }: Core): HookClient {
   const names = hostNames.of('hook');
   live.follow(['routes'], ({ routes }) => {

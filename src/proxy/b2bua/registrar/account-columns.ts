@@ -15,7 +15,7 @@ const NAMES = {
 
 export type Column = keyof typeof NAMES;
 
-/** Positions; -1 for a column that the file lacks. */
+/** Gives the position of a column in a file; -1 for a column that the file lacks. */
 export type Columns = (column: Column) => number;
 
 /** The further columns of the table `subscriber` of Kamailio and OpenSIPS. They say nothing about a login. */

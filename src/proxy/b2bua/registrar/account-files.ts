@@ -1,3 +1,6 @@
+// Keeps the table of accounts of each listener up to date with its CSV files. If a new content is invalid, the last
+// good table stays in force.
+
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileAt, NO_MEMORY } from '../../../numbers/table-files.ts';
@@ -17,10 +20,10 @@ interface Followed {
   readonly file: FollowedFile;
   readonly name: string;
   table: AccountTable | undefined;
-  /** The files that have accounts in that table. */
+  /** The files that have accounts in `table`. */
   filled: readonly string[];
   problem: string | undefined;
-  /** The problem is only that there are no accounts. */
+  /** The only problem is that there are no accounts. */
   isEmpty: boolean;
 }
 
@@ -34,10 +37,10 @@ interface ListenerAccounts {
 /** The tables of accounts that the listeners name, read again after each change. They are kept only in memory. */
 export class AccountFiles {
   readonly #runtime: Runtime;
-  /** That of the config file. */
+  /** The directory of the config file, against which relative paths are resolved. */
   readonly #directory: string;
   readonly #followed = new Map<string, Followed>();
-  /** By the present and former names of the listeners. */
+  /** The accounts of each listener, by its present and former names. */
   #listeners = new Map<string, ListenerAccounts>();
   #neededAtStart: readonly string[] = [];
 
@@ -51,7 +54,7 @@ export class AccountFiles {
     return accounts?.followed.table ?? accounts?.inherited;
   };
 
-  /** The files that are refused. `isOutdated`: an earlier content or file is in force. */
+  /** The files whose content is refused. `isOutdated` means that an earlier content or file is in force instead. */
   get refused(): { file: string; why: string; isOutdated: boolean }[] {
     return [...this.#followed.values()].flatMap((followed) => {
       const { name, problem, table } = followed;
@@ -61,8 +64,9 @@ export class AccountFiles {
   }
 
   /**
-   * Why listeners with which the pod has started have never had their accounts. Accounts that are added later do not count: all pods get
-   * them at once, and so would all become unready. Nor does an empty table, with which an installation may begin.
+   * For each listener that the pod has started with and that has never had its accounts, the reason; these keep the pod
+   * unready. Listeners that get accounts later do not count: all pods get that change at once, and so would all become
+   * unready. Nor does an empty table, with which an installation may begin.
    */
   get missing(): string[] {
     return this.#neededAtStart.flatMap((listener) => {
@@ -172,7 +176,10 @@ export async function accountsAt(
   return readAccounts(files, realm);
 }
 
-/** The files in a directory, without hidden ones such as those of the kubelet; one empty name for anything else. */
+/**
+ * The names of the files in a directory, without hidden ones such as the kubelet's. If the path is no directory, the
+ * result is one empty name.
+ */
 function namesIn(path: string): Promise<string[]> {
   return readdir(path).then(
     (names) => names.filter((name) => !name.startsWith('.')).sort(),

@@ -5,12 +5,15 @@ import { MAX_NUMBER_LENGTH } from '../../base/accounts/account-numbers.ts';
 
 /** What a spreadsheet makes of a long number, where its comma is no separator: it is rounded, or has decimal places. */
 const NOT_A_LIST = /^\d(?:[.,]\d+)?E\+\d\d$|^\+?\d{7,},0+$/i;
-/** `49,301,234,567` or `4,930,123`. In a list of extensions, all have one length. */
+/**
+ * Matches one number with thousands separators, such as `49,301,234,567` or `4,930,123`. It is no list of extensions,
+ * in which all would have the same length.
+ */
 const THOUSANDS = /^\d\d?(?:,\d{3}){2,}$/;
-/** `493,012,345,678` may be either. */
+/** Matches a cell such as `493,012,345,678`, which may be one number or a list of extensions. */
 const THOUSANDS_OR_LIST = /^(\d)\d\d(?!(?:,\1\d\d)+$)(?:,\d{3}){3,}$/;
 
-/** Most entries need no reader. */
+/** Matches a plain number or prefix, which needs no parsing. Most entries are plain. */
 const PLAIN = /^\+?\d{1,15}\*?$/;
 const USABLE = /^\+?\d+(?:\*|X*)$/;
 const ENTRY = 'an entry in the column number';
@@ -26,7 +29,7 @@ export function numbersIn(padded: string, warn: Warn): string[] {
   return itemsOfList(padded).flatMap((item) => readItem(item, warn));
 }
 
-/** An item is a range, or else numbers that only spaces separate. */
+/** Reads one item of the list, which is either a range, or numbers that only spaces separate. */
 function readItem(item: string, warn: Warn): string[] {
   if (PLAIN.test(item)) return [item];
   const read = readPatterns([item], false);
@@ -43,7 +46,7 @@ function readEntry(entry: string, warn: Warn): string[] {
   const read = readPatterns([entry], false);
   if ('patterns' in read && read.patterns.every((pattern) => USABLE.test(pattern))) return read.patterns;
   const problem = 'problem' in read ? read.problem : 'is neither a number nor a prefix that ends in *';
-  // 0.6 has taken such an entry for one number, and its calls must go on.
+  // Release 0.6 took such an entry for one number, so it is kept with a warning, and its calls go on.
   const number = plainNumber(entry);
   const isKept = /^\+?\d+\*?$/.test(number) && number.length <= MAX_NUMBER_LENGTH;
   if (isKept) warn(`${ENTRY} is read as one number, but ${problem}`);

@@ -1,3 +1,6 @@
+// Builds a table of accounts from the rows of CSV files, and collects the problems and warnings of each row: duplicate
+// names, numbers that two accounts share, disabled accounts, and cells that a spreadsheet has changed.
+
 import { openCsv, nameOf, type CsvFile, type CsvSink } from '../../../numbers/csv-file.ts';
 import { plainCell } from '../../../numbers/number-cell.ts';
 import type { TableFile } from '../../../numbers/read-table.ts';
@@ -9,7 +12,7 @@ import { numbersIn } from './account-number-cell.ts';
 import { accountIn, hasSecret } from './account-row.ts';
 import { isStateColumn, stateIn } from './account-state.ts';
 
-/** So many take about 60 MiB. */
+/** The limit on the number of accounts. That many take about 60 MiB. */
 const MAX_ACCOUNTS = 250_000;
 const MAX_NUMBERS = 250_000;
 const MAX_NAMED_COLUMNS = 20;
@@ -17,7 +20,7 @@ const MAX_NAMED_COLUMNS = 20;
 /** What a spreadsheet makes of an extension, such as `1001.0` or `1,001`. */
 const FORMATTED = /^\d+[.,]0+$|^\d{1,3}(?:[,' ]\d{3})+$|^\d{1,3}\.\d{3}$/;
 
-/** Follows the name of an empty file. */
+/** The message about an empty file, which follows the file's name. */
 export const NO_ACCOUNTS = 'has no accounts';
 
 /** How MySQL and PostgreSQL export an empty cell. */
@@ -41,13 +44,13 @@ export interface AccountFileSurvey {
 export interface ReadAccounts {
   readonly table: AccountTable;
   readonly files: readonly AccountFileSurvey[];
-  /** Whether its only problem is that all files are empty. */
+  /** Whether the only problem is that all files are empty. */
   readonly isEmpty: boolean;
   readonly problems: TableProblems;
   readonly warnings: TableProblems;
 }
 
-/** Makes one table of CSV files, in steps between which the event loop goes on. */
+/** Reads CSV files into one table of accounts. It yields to the event loop between steps. */
 export async function readAccounts(files: readonly TableFile[], realm: string): Promise<ReadAccounts> {
   const rows = new AccountRows(realm);
   for (const file of files) {
@@ -67,7 +70,7 @@ class AccountRows {
   readonly #table = new AccountTable();
   readonly #files: AccountFileSurvey[] = [];
   readonly #realm: string;
-  /** The names that have a row whose domain is the realm. Of a server's users with one name, that one counts. */
+  /** The names that have a row whose domain is the realm. If several rows have one name, that row counts. */
   readonly #inRealm = new Set<string>();
   readonly #duplicates = new Map<string, Place>();
   /** The columns of the current file that can disable an account, by their positions. */
@@ -140,7 +143,7 @@ class AccountRows {
     return account;
   }
 
-  /** Doubt about its state permits an account no call. */
+  /** Disables an account if a state column says so, or is unclear, since an account in doubt must make no call. */
   #withState(account: Account, cells: readonly string[], place: Place): Account {
     for (const [at, name] of this.#states) {
       const state = stateIn(textAt(cells, at), name);
@@ -175,7 +178,10 @@ class AccountRows {
     }
   }
 
-  /** `replaced`: the account of another domain whose place this one takes. An enabled account takes the numbers of a disabled one. */
+  /**
+   * Enters the numbers of an account. `replaced` is the account of another domain whose place this one takes. An
+   * enabled account takes over the numbers of a disabled one.
+   */
   #enterNumbers(account: Account, replaced: Account | undefined, place: Place): void {
     const { byNumber } = this.#table;
     for (const number of replaced?.numbers ?? [])

@@ -34,7 +34,7 @@ export class FailedLogins {
     });
   }
 
-  /** The newest first. */
+  /** The recent failures, newest first. */
   get recent(): FailedLogin[] {
     return [...this.#recent].map(([, failure]) => failure).reverse();
   }
@@ -55,7 +55,10 @@ export class FailedLogins {
     });
   }
 
-  /** A device has the right password now. Another device of that account at the address may still have the wrong one. */
+  /**
+   * Removes a failure because the device has the right password now. The port must match, since another device of that
+   * account at the same address may still have the wrong password.
+   */
   clear(attempt: LoginAttempt): void {
     if (this.#recent.get(keyOf(attempt))?.port === attempt.flow.port) this.#recent.delete(keyOf(attempt));
   }

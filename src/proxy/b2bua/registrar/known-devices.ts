@@ -2,9 +2,11 @@ import { BoundedMap } from '../../../common/bounded-map.ts';
 import { flat } from '../../../common/flat.ts';
 import type { Flow } from '../../transport/flow.ts';
 
-/** Twice the longest binding, so that a registered device is always known. */
+/**
+ * For how long a device is remembered, in ms: twice the longest binding, so that a registered device is always known.
+ */
 const KNOWN_MS = 7_200_000;
-/** Only senders with a password add entries. */
+/** The limit on the remembered pairs of account and address. Only senders with a password add entries. */
 const MAX_ENTRIES = 30_000;
 const MAX_PORTS = 10;
 

@@ -74,7 +74,10 @@ export class Logins {
     return { request, flow };
   }
 
-  /** Returns the flow with its account. Only one answer of a request counts, so that it cannot carry many guesses. */
+  /**
+   * Checks the digest credentials of a request, and returns the flow with its account, or the failure. Only one digest
+   * answer of a request is checked, so that it cannot carry many guesses.
+   */
   #judge(
     own: readonly DigestAnswer[],
     request: SipMessage,
@@ -105,20 +108,26 @@ export class Logins {
     return request.method === 'REGISTER' ? passwordStamps.stamped(flow) : flow;
   }
 
-  /** The headers that assert an identity have been removed at an untrusted listener, so From is the only one left. */
+  /**
+   * Whether an account may use the name in From. At an untrusted listener, From is the only identity to check, since
+   * the headers that assert one have been removed.
+   */
   #mayUseNames(account: Account, table: AccountTable, { from }: SipMessage, { listener }: Flow): boolean {
     const { accounts, config } = this.#parts;
     const isTrusted = config.listeners.some(({ name, trusted }) => trusted && name === listener);
     return isTrusted || table.mayPresent(account, accountKeyIn(uriOf(from)), accounts.dialingAt(listener));
   }
 
-  /** Undefined if the request has no credentials for the pods, or right or stale ones. */
+  /** Why a request's credentials were refused; undefined if it has none for the pods, or they are right or stale. */
   refusalOf(request: SipMessage): LoginRefusal | undefined {
     const failure = this.#failures.get(request);
     return failure === 'stale' ? undefined : failure;
   }
 
-  /** A registrar challenges with 401, and a proxy with 407 (RFC 3261 §22). Undefined while the pod has no table. */
+  /**
+   * The response that asks a sender to log in: 401 from a registrar, 407 from a proxy (RFC 3261 §22). Undefined while
+   * the pod has no table of accounts.
+   */
   challenge(request: SipMessage, flow: Flow, role: 'proxy' | 'registrar'): Answer | undefined {
     const { accounts, nonces } = this.#parts;
     const settings = accounts.settingsAt(flow.listener);
@@ -137,7 +146,10 @@ export class Logins {
   }
 }
 
-/** Whether credentials use an accepted algorithm, and are for the user in the Request-URI. SIPp names only the host. */
+/**
+ * Whether credentials use an accepted algorithm, and are for the user in the Request-URI. They may also name no user,
+ * since SIPp names only the host.
+ */
 function fits(
   { algorithm, uri }: DigestAnswer,
   { requestUri }: SipMessage,

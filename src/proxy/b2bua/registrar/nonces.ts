@@ -9,7 +9,7 @@ import type { Flow } from '../../transport/flow.ts';
 /** How long a challenge can be answered, and how far the clocks of two pods may differ, in ms. */
 export const NONCE_MS = 30_000;
 
-/** The time in ms and four random digits, and then two signatures of one length. */
+/** The form of a nonce: the time in ms and four random digits, and then two signatures of equal length. */
 const NONCE = /^(rh([\da-z]{1,11})-[\da-f]{4})([\da-f]+)$/;
 
 /** Whether a nonce looks like those of the pods. A registrar behind them may have the same realm. */
@@ -40,7 +40,10 @@ export class Nonces {
     );
   }
 
-  /** A process does not know which answers were used before its start, so it takes no older nonce. */
+  /**
+   * Whether a nonce was issued for this request, and is fresh. A nonce from before the start of this process is
+   * refused, since the process does not know which answers were used then.
+   */
   isValid(nonce: string, request: SipMessage, flow: Flow): boolean {
     const [, stamp = '', time = '', signatures = ''] = NONCE.exec(nonce) ?? [];
     const ageMs = this.#nowMs - parseInt(time, 36);
@@ -57,7 +60,10 @@ export class Nonces {
     return Math.max(0, Math.floor(this.#runtime.wallMs() + this.#runtime.clock.offsetMs()));
   }
 
-  /** The host in the Request-URI may be that of the pod, and so differ in the answer. */
+  /**
+   * Signs what must not change between a challenged request and its retry. Of the Request-URI only the user is signed,
+   * since its host may be that of the pod, and so differ in the retry.
+   */
   #sign(stamp: string, request: SipMessage, { address }: Flow): string {
     const { callId, from, method, requestUri, to } = request;
     const users = [requestUri, uriOf(from), uriOf(to)].map(accountKeyIn);

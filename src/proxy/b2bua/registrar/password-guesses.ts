@@ -10,7 +10,7 @@ import type { LimitReports } from '../../base/limit-reports.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { KnownDevices } from './known-devices.ts';
 
-/** So many wrong passwords at once, and then one in each interval. */
+/** How many wrong passwords are allowed: `burst` at once, and then one in each interval. */
 interface Allowance {
   readonly burst: number;
   readonly everyMs: number;
@@ -27,10 +27,13 @@ const MAX_BUCKETS = 20_000;
 const MAX_ADDRESSES = 2_000;
 const MAX_NAME_LENGTH = 64;
 
-/** Credentials with a valid nonce. Their sender gets responses at its address, so nobody can use up the allowance of another address. */
+/**
+ * An attempt to log in with a valid nonce. The nonce proves that its sender gets responses at its address, so nobody
+ * can use up the allowance of another address.
+ */
 export interface LoginAttempt {
   readonly username: string;
-  /** Undefined if the table has no such name. That changes nothing that a stranger could see. */
+  /** The named account, or undefined if the table has no such name. A stranger cannot tell the two cases apart. */
   readonly account: Account | undefined;
   readonly flow: Flow;
 }
@@ -44,9 +47,10 @@ export interface GuessesParts {
 }
 
 /**
- * Bounds the guessing of passwords at three levels: a device (name, address and port), a name at an address, and an address. A password
- * beyond an allowance is not checked, and counts at no level. So a device with an old password uses up only its own allowance. Whoever
- * has logged in from an address or port does not depend on the levels above it.
+ * Bounds the guessing of passwords at three levels: a device (name, address and port), a name at an address, and an
+ * address. A password beyond an allowance is not checked, and counts at no level. So a device with an old password uses
+ * up only its own allowance. An account that has logged in from an address is exempt from that address's ban, and from
+ * the same port also from the allowance of its name.
  */
 export class PasswordGuesses {
   readonly #parts: GuessesParts;
@@ -59,7 +63,7 @@ export class PasswordGuesses {
     this.#buckets = new BoundedMap({ count: MAX_BUCKETS, age: { ms: FORGET_MS, nowMs: parts.monotonicMs } });
   }
 
-  /** The addresses from which only accounts may log in that have done so before. */
+  /** The banned addresses. From such an address, an account may only log in if it has done so before. */
   get bannedAddresses(): string[] {
     return [...this.#names].map(([address]) => address).filter((address) => this.#isBanned(address));
   }
@@ -82,7 +86,7 @@ export class PasswordGuesses {
     const { address, device, name } = keysOf(attempt);
     this.#spend(device, OF_DEVICE);
     this.#spend(name, OF_NAME);
-    // A source that the config names may be a proxy with any number of phones behind it.
+    // A source that the config names is never banned, since it may be a proxy with any number of phones behind it.
     if (sources.isNamed(attempt.flow) || this.#isBanned(address)) return;
     const names = this.#names.get(address) ?? new Map<string, number>();
     this.#names.set(address, names.set(flat(name), monotonicMs()));
@@ -105,7 +109,10 @@ export class PasswordGuesses {
   }
 }
 
-/** All spellings of a user name that may stand for one account count together. */
+/**
+ * The keys of an attempt at the three levels. All spellings of a user name that may stand for one account get the same
+ * keys.
+ */
 function keysOf({ flow, username }: LoginAttempt): Record<'address' | 'device' | 'name', string> {
   const address = subscriberOf(flow.address);
   const user = username.slice(0, MAX_NAME_LENGTH).toLowerCase().replace(/@.*/s, '');

@@ -29,7 +29,7 @@ import type { Listeners } from '../../transport/listeners.ts';
 const MIN_SECONDS = 10;
 const MAX_SECONDS = 3_600;
 
-/** A further binding of an account takes the place of the oldest one. */
+/** The limit on the bindings of an account. A further binding takes the place of the oldest one. */
 const MAX_BINDINGS = 10;
 
 /** The option tags that Require may name (RFC 3261 §10.3, step 2). */
@@ -82,7 +82,8 @@ export class Registrar {
     if (refusal) return refusal;
     // `*` removes the bindings of one number, and leaves those of the account's other numbers.
     const changes = contacts[0]?.value === ALL_PHONES ? named.map(removalOf) : contacts;
-    // After a failover, a retransmission may come without its transaction.
+    // A REGISTER with a known CSeq changes nothing and gets 200, since after a failover a retransmission may come
+    // without its transaction.
     if (request.cseq > lastCSeq && !this.#apply(register, changes, before)) return NO_ROOM;
     const path = request.list(H.Path).map((value): HeaderLine => [H.Path, value]);
     return {
@@ -141,7 +142,10 @@ export class Registrar {
     };
   }
 
-  /** The sender's own bindings are listed even if this pod does not have its new password yet. */
+  /**
+   * The Contact headers of the 200, which list the current bindings. The sender's own bindings are listed even if this
+   * pod does not have its new password yet.
+   */
   #listed(register: OwnRegister): HeaderLine[] {
     const { passwordStamps, runtime } = this.#parts;
     const nowMs = runtime.wallMs();
@@ -199,7 +203,9 @@ function refusalOf(
   return request.cseq < lastCSeq ? { status: 500, phrase: 'CSeq Too Low' } : undefined;
 }
 
-/** RFC 5626 §6: the pod keeps the flow of a phone that asks for that. */
+/**
+ * The `Require: outbound` by which the pod confirms that it keeps the flow, if the phone asks for that (RFC 5626 §6).
+ */
 function outboundHeaders({ request }: OwnRegister, contacts: readonly RegisteredContact[]): HeaderLine[] {
   const isAsked = hasOutbound(request.list(H.Supported)) && contacts.some(namesFlow);
   return isAsked ? [[H.Require, 'outbound']] : [];

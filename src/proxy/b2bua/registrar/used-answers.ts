@@ -9,10 +9,16 @@ import type { Flow } from '../../transport/flow.ts';
 import type { KnownDevices } from './known-devices.ts';
 import { NONCE_MS } from './nonces.ts';
 
-/** Enough for 1,000 logins a second in the whole cluster. Only senders with a password add entries. */
+/**
+ * The limit on the remembered digest responses: enough for 1,000 logins a second in the whole cluster. Only senders
+ * with a password add entries.
+ */
 const MAX_ANSWERS = 60_000;
 
-/** A retransmission of a request is taken for so long, in ms. After that, its transaction may have ended, and it would begin another call. */
+/**
+ * For how long a retransmission with used credentials may go on, in ms. After that, its transaction may have ended, and
+ * it would begin another call.
+ */
 const REPEAT_MS = 4_000;
 
 /** `first`: the request may go on. `repeated`: only its transaction may get it. `reused`: another request has had these credentials. */
@@ -22,7 +28,7 @@ interface Use {
   /** Hash of the key of the transaction. */
   readonly key: number;
   readonly pod: string;
-  /** The source port, if this pod has received it over UDP. */
+  /** The source port of the request, if this pod has received it over UDP. */
   readonly port?: number | undefined;
   readonly atMs: number;
 }
@@ -50,7 +56,10 @@ export class UsedAnswers {
     });
   }
 
-  /** Notes that a request has this correct response. Its flow names the account. */
+  /**
+   * Notes that a request has this correct digest response, and returns whether it was used before. `flow` names the
+   * account.
+   */
   use(response: string, request: SipMessage, flow: Flow): AnswerUse {
     const { mesh, monotonicMs, messenger } = this.#parts;
     const key = fnv1a(serverKey(request) ?? '');

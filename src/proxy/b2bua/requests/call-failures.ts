@@ -13,7 +13,7 @@ export const NO_MEDIA_RELAY: CallEnd = { status: 503, cause: 'refused', rule: 'n
 export const UNREGISTERED_ACCOUNT: CallEnd = { status: 480, cause: 'refused', rule: 'unregistered' };
 export const SERVERS_FULL: CallEnd = { status: 503, cause: 'refused', rule: 'server_call_limit' };
 
-/** No address has taken the call. */
+/** How a call ends if no address has taken it. */
 export function unanswered(status: number): CallEnd {
   return { status, cause: 'unanswered' };
 }

@@ -14,7 +14,9 @@ interface CalleeResponseParts {
   readonly writer: CallWriter;
 }
 
-/** Makes a response to the first INVITE of a call into the caller's, and applies it to the record. */
+/**
+ * Turns the callee's response to a call's first INVITE into the response for the caller, and applies it to the record.
+ */
 export function applyCalleeResponse(
   { knownTargets, runtime, writer }: CalleeResponseParts,
   call: Call,

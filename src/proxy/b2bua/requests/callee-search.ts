@@ -1,3 +1,7 @@
+// The callee's side of a new call: serial forking over the addresses of its targets. For each address, it writes and
+// sends the INVITE, answers challenges, and enforces the time limits. After a failure, it decides whether to try the
+// same address again, try the next one, or give up.
+
 import { applyRequest } from '../../../dialog/apply.ts';
 import { noteFailedAttempt } from '../../../dialog/billing.ts';
 import { type FailedAttempt } from '../../../dialog/billing-record.ts';
@@ -54,7 +58,7 @@ import { SearchNotes } from './search-notes.ts';
 
 /** The caller's side of a new call, which is told how the search goes. */
 export interface SearchUser {
-  /** Sends each INVITE, when and as it sees fit. */
+  /** Called before each INVITE to a callee. The user calls `send` when the INVITE may leave, and may change it. */
   beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void;
   /** A provisional response other than 100, or a 2xx. */
   progressed(response: SipMessage): void;
@@ -106,7 +110,7 @@ export class CalleeSearch {
   /** The INVITE with the offer for the present address. */
   #invite: SipMessage;
   #current: InviteAttempt | undefined;
-  /** Those of an INVITE that is written, and not yet sent. */
+  /** The time limits of an INVITE that is written, and not yet sent. */
   #nextLimits: TimeLimits | undefined;
   /** Set while the present address is tried once more, through another pod. */
   #secondTry: Flow | undefined;
@@ -144,7 +148,10 @@ export class CalleeSearch {
     return { hasResponse: this.#proceeding === this.#current, isLarge: isDatagram && isLarge(sent.text) };
   }
 
-  /** What the copy of a call with `timeouts` has, so that another pod neither goes back to a server nor restarts its time. */
+  /**
+   * The tried servers and their limits, for the replica of a call with `timeouts`, so that another pod neither goes
+   * back to a server nor restarts its time.
+   */
   get tried(): TriedServer[] | undefined {
     const { call, targets } = this.#start;
     const limits = this.#nextLimits ?? this.#current?.limits;
@@ -160,7 +167,10 @@ export class CalleeSearch {
     this.#tryNext(withoutAddress(this.#start.targets.current));
   }
 
-  /** After a provisional response, only Timer C would end the wait for a server that is lost. */
+  /**
+   * Leaves a lost server for the next address, or gives up with `end`. After a provisional response, only Timer C would
+   * otherwise end the wait.
+   */
   leaveServer(end: CallEnd | undefined): void {
     const { targets, user } = this.#start;
     const attempt = this.#current;
@@ -181,7 +191,7 @@ export class CalleeSearch {
     });
   }
 
-  /** The call ends like this if there is no other address. */
+  /** Tries the next address. If there is none, the call ends as `end` says. */
   #tryNext(end: CallEnd): void {
     const { call, targets, user } = this.#start;
     if (isHungUp(call)) {
@@ -190,7 +200,8 @@ export class CalleeSearch {
     }
     if (this.#current?.dialog === call) this.#current.dialog = this.#parts.writer.edit(call, withOwnCallee);
     countWithTarget(this.#parts.calls, call, targets);
-    // Nobody has answered, and nobody should have to hear the same call ring again.
+    // After ringing without an answer, the target's other addresses are skipped, so that nobody hears the same call
+    // ring again.
     if (end.status === 408 && targets.hasRung) this.#try(undefined, end);
     else if (targets.balancing) this.#awaitTurn(targets.balancing, end);
     else this.#try(targets.nextAddress(), end);
@@ -233,7 +244,10 @@ export class CalleeSearch {
     else user.giveUp(end);
   }
 
-  /** Goes on with `end` if the pod has no listener for the address. */
+  /**
+   * Sends the INVITE to an address, with the SDP from the media relay if there is one. If the pod has no listener for
+   * the address, it goes on with `#tryNext(end)`.
+   */
   #send(address: CalleeStart, logIn: LogIn, end: CallEnd, limits: TimeLimits | undefined): void {
     const { call, user } = this.#start;
     const hop = this.#parts.listeners.newHop(address.listener, address.transport);
@@ -272,7 +286,8 @@ export class CalleeSearch {
     this.#invitesSent++;
     if (sent.flow.way && sent.flow.via) this.#notes.detour(address, sent.flow, gateway !== undefined);
     attempt.watch(SILENCE_LIMIT_MS, () => {
-      // A datagram is repeated through whichever pod has registered by now.
+      // Only an INVITE over a connection needs a new attempt: a datagram is retransmitted through whichever pod has
+      // registered by now.
       if (sent.flow.transport !== 'UDP' && registered.hasMoved(address.target, gateway))
         this.#callAgain(attempt);
       else if (targets.hasNext || this.#secondTry) this.#silent(attempt);
@@ -295,7 +310,10 @@ export class CalleeSearch {
     });
   }
 
-  /** An INVITE may have failed because the registration at its target was moving. `gateway` had it when the INVITE left. */
+  /**
+   * Calls an address again if its INVITE may have failed because the registration at its target has moved to another
+   * pod, and else calls `otherwise`. `gateway` is the pod that had the registration when the INVITE left.
+   */
   #followRegistration(attempt: InviteAttempt, gateway: string | undefined, otherwise: () => void): void {
     const { call } = this.#start;
     const { registered } = this.#parts.gateways;
@@ -311,7 +329,10 @@ export class CalleeSearch {
     });
   }
 
-  /** The responses to the former INVITE would go to a pod that may be dead, so that INVITE is cancelled if it still rings. */
+  /**
+   * Sends a new INVITE to the same address after the registration has moved. The former INVITE is cancelled if it still
+   * rings, since its responses would go to a pod that may be dead.
+   */
   #callAgain(attempt: InviteAttempt): void {
     const { call, user } = this.#start;
     const { credentials, writer } = this.#parts;
@@ -323,7 +344,7 @@ export class CalleeSearch {
     }
     attempt.dialog = writer.edit(call, withOwnCallee);
     this.#notes.registrationMoved(address);
-    // The server would take the same number for a loop (RFC 3261 §8.2.2.2).
+    // The new INVITE gets the next CSeq, or the server would take it for a loop (RFC 3261 §8.2.2.2).
     writer.edit(call, skipCalleeCSeq);
     this.#secondTry = undefined;
     this.#send(address, new LogIn(credentials), unanswered(503), attempt.limits);
@@ -336,7 +357,10 @@ export class CalleeSearch {
     this.#tryNext(unanswered(408));
   }
 
-  /** A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for earlier messages, and until no other pod has the call. */
+  /**
+   * Sets the time limits of an attempt. A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for
+   * earlier messages, and until no other pod has the call.
+   */
   #limit(attempt: InviteAttempt, limits: TimeLimits): void {
     const { call, exclusive, user } = this.#start;
     const leave = (): void => {
@@ -405,20 +429,23 @@ export class CalleeSearch {
       if (step === 'refused') this.#notes.credentialsRefused(address);
       this.#tryNext(CREDENTIALS_REJECTED);
     } else {
-      // RFC 3261 §22.2: with the next CSeq number.
+      // The retry with credentials gets the next CSeq number (RFC 3261 §22.2).
       this.#parts.writer.edit(call, skipCalleeCSeq);
       this.#notes.loggingIn(address);
       this.#send(address, logIn, CREDENTIALS_REJECTED, attempt.limits);
     }
   }
 
-  /** The fault may lie with the path of this pod. `status` is 0 if the INVITE could not be sent. False if no second try is due. */
+  /**
+   * Tries the same address through another pod, since the fault may lie with the path of this pod. `status` is 0 if the
+   * INVITE could not be sent. Returns false if no second try is due.
+   */
   #tryThroughOtherPod({ limits, start: { address, sent } }: InviteAttempt, status: number): boolean {
     const { call } = this.#start;
     const { callResults, credentials, writer } = this.#parts;
     this.#secondTry = isHungUp(call) ? undefined : callResults.secondTry(sent.flow, status);
     if (!this.#secondTry) return false;
-    // The server would take the same number for a loop (RFC 3261 §8.2.2.2).
+    // The new INVITE gets the next CSeq, or the server would take it for a loop (RFC 3261 §8.2.2.2).
     writer.edit(call, skipCalleeCSeq);
     this.#send(address, new LogIn(credentials), unanswered(503), limits);
     return true;
@@ -436,7 +463,8 @@ export class CalleeSearch {
       user.withdraw();
     } else {
       const status = targets.after(response);
-      // A server that redirects to itself would take the same number for a loop (RFC 3261 §8.2.2.2).
+      // After a redirect, the CSeq is raised, or a server that redirects to itself would see a loop
+      // (RFC 3261 §8.2.2.2).
       if (status !== undefined && isRedirect) this.#parts.writer.edit(call, skipCalleeCSeq);
       if (status === undefined) user.refused(response);
       else this.#tryNext({ status, cause: 'rejected' });
@@ -444,7 +472,7 @@ export class CalleeSearch {
   }
 
   #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport' | 'unusable'): void {
-    // Other branches of that INVITE may still answer.
+    // After a malformed 2xx, the attempt is abandoned, so that answers from other branches of that INVITE are ended.
     attempt.isAbandoned ||= cause === 'unusable';
     if (cause === 'timeout') this.#notes.silent(attempt.start.address, false);
     else this.#notes.unreachable(attempt.start.address);

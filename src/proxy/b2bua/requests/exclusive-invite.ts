@@ -1,3 +1,7 @@
+// Makes sure that one INVITE does not become two calls. If this pod has stalled or lost its lease, another pod may have
+// got a retransmission of the INVITE, or taken the ringing call over. So before calling, and before passing on a final
+// response, a pod in doubt claims the INVITE, and holds the call's outbox until the claim is settled.
+
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
@@ -13,10 +17,13 @@ import { SENDER_TIMEOUT_MS, type ServerHandle } from '../../transactions/handles
 import { STALL_LIMIT_MS } from '../../../mesh/protocol/index.ts';
 import type { RequestMarks } from './request-marks.ts';
 
-/** By then, a pod that has taken a ringing call over has ended the callee's first dialog, in ms. */
+/**
+ * How long the outbox waits for an open claim, in ms. By then, a pod that has taken a ringing call over has ended the
+ * callee's first dialog.
+ */
 const UNDECIDED_LIMIT_MS = STALL_LIMIT_MS + 3_000;
 
-/** The INVITE, its call, and what ends that call without a trace because another pod goes on with it. */
+/** The INVITE and its call. `withdraw` ends that call without a trace, because another pod goes on with it. */
 export interface ExclusiveStart {
   readonly call: Call;
   readonly copy: RingingCopy;
@@ -40,16 +47,22 @@ export class ExclusiveInvite {
   readonly #runtime: Runtime;
   readonly #parts: ExclusiveInviteParts;
   readonly #start: ExclusiveStart;
-  /** Pods that counted as dead before this time cannot have the INVITE. How long it has waited at another pod is not known here. */
+  /**
+   * Pods that counted as dead before this time cannot have the INVITE. It is -Infinity for a late INVITE, since this
+   * pod does not know how long that has waited at another pod.
+   */
   readonly #rivalsSinceMs: number;
   /** The INVITE has been claimed, so all pods send its repeats here. */
   #hasAsked = false;
   /** A callee has sent a 2xx. */
   #isAnswered = false;
   #isClaiming = false;
-  /** Each lets the outbox go on; undefined unless it waits for the claim. */
+  /** The callbacks that release the outbox; undefined unless the outbox waits for the claim. */
   #holds: (() => void)[] | undefined;
-  /** A 2xx has waited for so long that it may be outdated. If it is not, the callee repeats it. */
+  /**
+   * A 2xx has waited for so long that it may be outdated. It is held until the callee retransmits it, which shows that
+   * it is not.
+   */
   #awaitsRepeat = false;
   /** The pod that goes on with the INVITE instead of this one. */
   #winner: string | undefined;
@@ -70,13 +83,17 @@ export class ExclusiveInvite {
     return this.#parts.ringing.mayBeTakenOver(this.#start.copy);
   }
 
-  /** Goes on with a new call. A caller repeats its INVITE until it has the 100, so another pod may have a late one, too. */
+  /**
+   * Calls `run` when this pod may call a callee. A late INVITE is claimed first: a caller retransmits its INVITE until
+   * it has the 100, so another pod may have it, too.
+   */
   beforeCalling(run: () => void): void {
     const { flow, request } = this.#start.server;
     const { leaving, marks } = this.#parts;
     this.#leaveIfAnswered();
     if (this.#start.copy.calleeSequence !== this.#start.copy.firstSequence) this.#leaveIfSuperseded();
-    // A Service turns away from a pod that stops, also from an INVITE whose 100 was lost.
+    // While a pod is stopping, an INVITE may be a retransmission whose 100 was lost, which a Kubernetes Service has led
+    // away from that pod.
     const mayBeRepeat = marks.wasLate(request) || (leaving.isAny && flow.transport === 'UDP');
     if (!this.#hasAsked && mayBeRepeat && marks.mayHaveRival(request, flow)) {
       this.#hasAsked = true;
@@ -85,7 +102,10 @@ export class ExclusiveInvite {
     this.#afterClaim(run);
   }
 
-  /** Passes on a final response of the callee. Without the lease, another pod may have taken the call over. */
+  /**
+   * Calls `run` when a final response of the callee may be passed on. Without the lease, the INVITE is claimed first,
+   * since another pod may have taken the call over.
+   */
   beforeFinal({ status }: Pick<SipMessage, 'status'>, run: () => void): void {
     const { call, copy, server } = this.#start;
     const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
@@ -98,17 +118,21 @@ export class ExclusiveInvite {
     this.#afterClaim(run);
   }
 
-  /** Unless the answer `isSafe`, standbys that know the call as ringing would end its dialog if this pod were partitioned from now on. */
+  /**
+   * Claims the INVITE before the answer leaves, unless a standby has that answer (`isSafe`). Standbys that know the
+   * call only as ringing would end its dialog if this pod were partitioned from now on.
+   */
   beforeAnswering(isSafe: boolean): void {
     const { reach, shard } = this.#start.copy;
-    // The answer may have been in the outbox before the claim began.
+    // During a claim, the outbox is held once more, since the answer may have been in it before the claim began.
     if (this.#isClaiming) this.#hold();
     else if (!isSafe && reach !== 'none') this.#claim({ ringsIn: shard });
   }
 
   /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */
   beforeCancelling({ text }: SipMessage, run: () => void): void {
-    // No other pod has answered this caller, and the callee may have stopped repeating its 2xx.
+    // The wait for a retransmitted 2xx ends: a CANCEL shows that no other pod has answered this caller, and the callee
+    // may have stopped retransmitting.
     if (this.#awaitsRepeat) this.#release();
     this.#afterClaim(() => {
       if (this.#winner === undefined) run();
@@ -117,8 +141,10 @@ export class ExclusiveInvite {
   }
 
   /**
-   * The next owner finds only the callee in its copy. It calls again and ends the first record, so the answer of any other callee would
-   * begin a dialog that the majority denies (protocol §6). A pod of another site calls nobody again.
+   * Gives the call up if this pod is cut off, and the standbys do not know its present callee. The next owner finds
+   * only the earlier callee in its copy. It calls again and ends the first record, so the answer of any other callee
+   * would begin a dialog that the majority denies (protocol §6). This needs a silent pod nearby, since a pod of another
+   * site calls nobody again.
    */
   #leaveIfSuperseded(): void {
     const { mesh, siteReach, ringing } = this.#parts;
@@ -126,7 +152,10 @@ export class ExclusiveInvite {
     if (mesh.silentPods().some((pod) => siteReach.isNear(pod))) this.#lose(undefined);
   }
 
-  /** The pod that had the INVITE first was only partitioned, and has given this pod the answered call (protocol §6). */
+  /**
+   * Gives a resumed call up if the same INVITE is answered already. The pod that had it first was then only
+   * partitioned, and has given this pod the answered call (protocol §6).
+   */
   #leaveIfAnswered(): void {
     const { calls, marks } = this.#parts;
     const { call, server } = this.#start;
@@ -160,8 +189,9 @@ export class ExclusiveInvite {
   }
 
   /**
-   * The pod that has taken the call over may have forgotten the INVITE, or still be partitioned. But only an ACK stops a 2xx over UDP, and no
-   * callee waits longer than a transaction lasts.
+   * Whether a held 2xx is too old to pass on. Winning the claim does not tell, since the pod that has taken the call
+   * over may have forgotten the INVITE, or still be partitioned. But over UDP only an ACK stops a 2xx from being
+   * retransmitted, and no callee waits longer than a transaction lasts.
    */
   #isAnswerOutdated(sinceMs: number): boolean {
     const isOverUdp = this.#start.call.record.legs[1].transport === 'UDP';
@@ -193,7 +223,10 @@ export class ExclusiveInvite {
     withdraw();
   }
 
-  /** A pod beyond the WAN needs the INVITE and both endpoints to go on with the call, and the lease has to be over (protocol §11). */
+  /**
+   * Whether a pod beyond the WAN may have gone on with the call. It would need the INVITE and both endpoints, and this
+   * pod's lease would have to be over (protocol §11).
+   */
   #mayRingRemotely(): boolean {
     const { mesh, siteReach } = this.#parts;
     const { call, copy, server } = this.#start;

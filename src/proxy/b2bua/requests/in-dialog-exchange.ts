@@ -1,3 +1,7 @@
+// Passes one in-dialog request to the other endpoint, and its responses back. Along the way, it updates and replicates
+// the record, answers challenges, waits for an endpoint to reconnect, and repairs a 500 that the pod's own CSeq has
+// caused.
+
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../../dialog/apply.ts';
 import { hasReferrerLeft, replacementAt } from '../../../dialog/either-leg.ts';
 import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
@@ -40,7 +44,7 @@ import type { RequestMarks } from './request-marks.ts';
 import type { Responder } from './responder.ts';
 import { judgeUnknown, mayFollowAnswer, type UnknownDialogParts } from './unknown-dialog.ts';
 
-/** A request is passed on this often at most. */
+/** How many times one request is sent to the other endpoint at most, each time with a new CSeq. */
 const MAX_SENDINGS = 4;
 
 /** Requests that would do harm twice, such as digits or the result of a transfer. */
@@ -59,22 +63,26 @@ interface Bye {
 interface PassedRequest {
   readonly from: LegIndex;
   readonly request: SipMessage;
-  /** Its last CSeq on the other leg. */
+  /** The CSeq with which the request was last sent on the other leg. */
   readonly cseq: number;
   readonly sendings: number;
 }
 
 /** What this pod knows of the call's shard. */
 interface Ownership {
-  /** Also true without the lease, if no other pod can have sent a request to that endpoint. */
+  /**
+   * Whether this pod has the lease. Also true without the lease, if no other pod can have sent a request to the
+   * receiver.
+   */
   readonly hasLease: boolean;
   /** The call has no owner any more: it was ending at a handover, or the next owner has ended it. */
   readonly hasEnded: boolean;
 }
 
 /**
- * `refuse`: the sender gets 491 and tries again. `confirm`: it gets 200, since the call has ended anyway. `repeat`: with the next CSeq.
- * `postpone`: until the pod has its lease or knows the new owner.
+ * What to do about a 500 that a CSeq has caused. `refuse`: the sender gets 491 and tries again. `confirm`: it gets 200,
+ * since the call has ended anyway. `repeat`: the request is sent again with the next CSeq. `postpone`: the request
+ * waits until the pod has its lease or knows the new owner.
  */
 type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
 
@@ -90,7 +98,7 @@ export interface ExchangeStart {
   readonly request: SipMessage;
   /** The Refer-To for the other endpoint, if it differs. */
   readonly referTo: string | undefined;
-  /** Tried if the other endpoint refuses the request. */
+  /** Another way to deliver the content, which is tried if the other endpoint refuses the request. */
   readonly deliverOtherwise: OtherDelivery | undefined;
   /** This pod's address as the sender sees it. */
   readonly back: LegHop;
@@ -177,7 +185,7 @@ export class InDialogExchange implements WaitingRequest {
       this.#refuse(503);
       return;
     }
-    // Another phone may have rung while the next hop was looked up.
+    // The early dialog is selected again, since another phone may have rung while the next hop was looked up.
     entersDialog(this.#parts.writer, call, from, request);
     hop.credentials = this.#logIn.credentials;
     const { applied, forwarded } = writer.edit(call, (record) => this.#applyRequest(record, hop));
@@ -266,7 +274,10 @@ export class InDialogExchange implements WaitingRequest {
     else transactions.openClient(request, user);
   }
 
-  /** The Contact of a pod that has lost the call would undo its re-home. The sender tries again at the next owner. */
+  /**
+   * Whether this pod may still pass on an offer or its answer. If it has lost the call, its Contact would undo the
+   * re-home, so the request is refused, and the sender tries again at the next owner.
+   */
   #mayOffer(): boolean {
     const { isTakenOver, phase } = this.#start.call;
     if (!isTakenOver || phase.name !== 'finishing') return true;
@@ -284,7 +295,8 @@ export class InDialogExchange implements WaitingRequest {
     const { absent, mesh } = this.#parts;
     const to = otherLeg(this.#start.from);
     const over = (isBack: boolean): void => {
-      // Only that pod knows whether the endpoint has connected to it again from the same port.
+      // The request is also retried if the pod that had the connection is alive: only that pod knows whether the
+      // endpoint has connected to it again from the same port.
       const mayBeBack = isBack || mesh.isAlive(call.record.legs[to].connectedTo);
       if (!mayBeBack || call.phase.name === 'ended') this.#failed('transport');
       else
@@ -316,13 +328,14 @@ export class InDialogExchange implements WaitingRequest {
     if (response.status === 100) return;
     if (makesOffer(response)) awaitOwner(this.#parts, call);
     if (call.outbox.isWaiting) {
-      // The transaction reports any other response only once.
+      // Only a response that can recur may be dropped for lack of room, since the transaction reports any other only
+      // once.
       const mayRecur = response.status < 200 || acceptsInvite(response);
       call.outbox[mayRecur ? 'admit' : 'add'](this.#receiveResponse.bind(this, response, sent));
       return;
     }
     if (!acceptsInvite(response) || !this.#isOfFormerServer(response)) this.#take(response, sent);
-    // An endpoint repeats a 2xx that its former server can no longer acknowledge.
+    // The pod acknowledges a 2xx that an endpoint retransmits, and that its former server can no longer acknowledge.
     else this.#acceptLate(response);
   }
 
@@ -363,14 +376,15 @@ export class InDialogExchange implements WaitingRequest {
       gateways.noteOwnResponse(legs[from], server.flow, response);
       gateways.noteResponse(legs[otherLeg(from)], onward, response);
     });
-    // Another phone may have rung since the request was sent.
+    // The early dialog is selected again, since another phone may have rung since the request was sent.
     entersDialog(this.#parts.writer, call, from, server.request);
     this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
       this.#deliver(asRelayed(translated));
     });
     if (call.phase.name === 'ended') this.#acceptLate(response);
     if (response.method === 'BYE') this.#parts.closer.cancelEnd(call);
-    // A 2xx to an UPDATE proves nothing: some endpoints keep the old target.
+    // Only a 2xx to an INVITE proves that the endpoint has this pod's Contact. After an UPDATE, some endpoints keep the
+    // old target.
     if (acceptsInvite(response)) call.slot.offers?.answered(otherLeg(from));
   }
 
@@ -384,7 +398,7 @@ export class InDialogExchange implements WaitingRequest {
       call.phase.name !== 'ended' &&
       entersDialog(this.#parts.writer, call, from, request)
     ) {
-      // The repeated request is another one to its receiver.
+      // The first sending is closed in the record, since the receiver takes the retry for a new request.
       this.#parts.writer.edit(call, (record) => applyNoResponse(record, from, request));
       this.#sendAgain();
     } else if (request.method === 'BYE') {
@@ -437,7 +451,7 @@ export class InDialogExchange implements WaitingRequest {
 
   #sendAgain(): void {
     const { call, from, request } = this.#start;
-    // The leg of the new server would take the CSeq and the source of the old one's request.
+    // A replaced server's request is refused, or the new server's leg would take on its CSeq and source.
     if (isReplaced(call.record, from, request)) this.#refuse(statusOfWait(request));
     else this.#withNextHop(this.#forward.bind(this));
   }
@@ -490,7 +504,10 @@ export class InDialogExchange implements WaitingRequest {
     });
   }
 
-  /** An endpoint goes by the last Allow that it has got. */
+  /**
+   * Adds the pod's support for transfers to a message that has an Allow header, since an endpoint goes by the last
+   * Allow that it has got.
+   */
   #withOwnAllow(to: LegIndex, given: SipMessage, text: string): string {
     return given.has(H.Allow)
       ? allowingTransfers(this.#parts.knownTargets, this.#start.call, to, text)
@@ -517,7 +534,10 @@ export class InDialogExchange implements WaitingRequest {
     this.#parts.responder.respond(server, server.isCancelled ? 487 : status);
   }
 
-  /** Ends a call on both legs: one endpoint has changed the session, and the other one cannot be shown how. */
+  /**
+   * Ends a call on both legs after a malformed 2xx: one endpoint has changed the session, and the other cannot be shown
+   * how.
+   */
   #endUnusable({ cseq }: SipMessage): void {
     const { call, from, server } = this.#start;
     const { requests, responder } = this.#parts;
@@ -551,7 +571,9 @@ export class InDialogExchange implements WaitingRequest {
   }
 }
 
-/** 408 and 481 say that the dialog is gone (RFC 3261 §12.2.1.2). */
+/**
+ * Whether a response refuses only its request. A 408 or 481 says that the whole dialog is gone (RFC 3261 §12.2.1.2).
+ */
 function refusesOnlyRequest({ status }: SipMessage): boolean {
   return status >= 400 && status !== 408 && status !== 481;
 }
@@ -579,7 +601,10 @@ function remedyFor500(
     : 'postpone';
 }
 
-/** Without the lease, only a second 500 tells a new owner from a datagram that this pod's next one has overtaken. */
+/**
+ * Whether a 500 may only mean that this pod's next request has overtaken the datagram. Without the lease, it takes a
+ * second 500 to tell that case from a new owner.
+ */
 function mayBeOwnFault({ phase, record }: Call, { cseq, from, sendings }: PassedRequest): boolean {
   return phase.name === 'up' && sendings === 1 && record.legs[otherLeg(from)].localCSeq > cseq;
 }
@@ -594,8 +619,8 @@ function repeatUnlessOutdated(
 }
 
 /**
- * Whether a request waits until a standby has it. The next owner would take its retransmission for a new request, or could not answer it.
- * A BYE never waits, since its timeout does no harm.
+ * Whether a request waits until a standby has it. Otherwise the next owner would take its retransmission for a new
+ * request, or could not answer it. A BYE never waits, since its timeout does no harm.
  */
 function needsCopy(start: ExchangeStart): boolean {
   const { phase, record } = start.call;
@@ -604,7 +629,10 @@ function needsCopy(start: ExchangeStart): boolean {
   return method === 'INVITE' || CARRIED_OUT_ONCE.has(method) || !reachesNextOwner(start);
 }
 
-/** Whether the next owner would have to answer a request unasked. It finds offers among the open requests. */
+/**
+ * Whether the record must note a request, because the next owner would get no retransmission and would have to answer
+ * it unasked. Offers need no such note, since the record has them among its open requests.
+ */
 function needsSubstitute(start: ExchangeStart): boolean {
   const { phase, record } = start.call;
   const { flow, request } = start.server;
@@ -626,7 +654,10 @@ function awaitOwner({ mesh, runtime }: InDialogExchangeParts, { outbox, phase, r
   );
 }
 
-/** A BYE is about to be passed on. Its sender must not wait for a site that is probably dead. */
+/**
+ * Begins the end of a call whose BYE is about to be passed on. If the other endpoint's site is probably dead, the
+ * sender gets its 200 at once.
+ */
 function beginHangUp(
   { closer, responder, siteReach }: InDialogExchangeParts,
   { call, from, server }: Bye,
@@ -635,7 +666,10 @@ function beginHangUp(
   if (siteReach.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
 }
 
-/** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
+/**
+ * Ends a call whose BYE could not be delivered. The endpoint that hangs up gets its 200 anyway. The pod keeps trying to
+ * reach the other endpoint, which may connect again, or be beyond a partition that heals.
+ */
 function finishUndelivered(
   { closer, siteReach, requests, responder }: InDialogExchangeParts,
   { call, from, server }: Bye,
@@ -645,7 +679,8 @@ function finishUndelivered(
   responder.respond(server, 200);
   if (!endsCall(record, server.request)) return;
   call.slot.clear();
-  // An end would win over the call that the caller may have with a new server by now (protocol §11).
+  // During a partition, the end waits for the lease, or it would win over the call that the caller may have with a new
+  // server by now (protocol §11).
   if (call.phase.name === 'ending' && siteReach.mayBeTakenOver(record)) {
     closer.finishUnderLease(call);
     return;

@@ -31,7 +31,10 @@ import type { ConsentTaker, ReceivedRequest, ReferTaker } from './request-takers
 import type { Responder } from './responder.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 
-/** A re-INVITE gets its 100 as late as RFC 3261 §17.2.1 allows, in ms: until then, its sender would repeat it to a pod that has restarted. */
+/**
+ * The delay of the 100 to a re-INVITE, in ms. It is as long as RFC 3261 §17.2.1 allows, since until the 100 the sender
+ * would retransmit the re-INVITE to a pod that has restarted.
+ */
 const TRYING_MS = 200;
 
 export interface InDialogParts {
@@ -68,7 +71,10 @@ export class InDialogRequests {
     this.#parts = parts;
   }
 
-  /** Takes a request of a call that this pod acts for. `postpone` is called if only the holder of the lease can do that. */
+  /**
+   * Takes a request of a call that this pod acts for. `postpone` is called if the request has to wait, as for the
+   * lease.
+   */
   receive(call: Call, request: SipMessage, flow: Flow, postpone: () => void): void {
     if (call.phase.name !== 'finishing') call.needsLease = false;
     const from = legOfRequest(call.record, request);
@@ -165,7 +171,8 @@ export class InDialogRequests {
         const hop = listeners.hop(onward.listener, onward.transport);
         if (!hop) return;
         if (from === 0) this.#parts.owedAnswers.noteAck(call);
-        // So that its receiver recognises a repeat (RFC 3261 §16.11).
+        // The branch is derived from the received ACK, so that the receiver recognises a retransmission
+        // (RFC 3261 §16.11).
         const branch = MAGIC_COOKIE + requestHash(given);
         const { applied, text } = writer.edit(call, (record) => {
           const forwarded = forwardRequest(record, from, ack, withBranch(hop, branch));

@@ -1,3 +1,6 @@
+// The caller's side of a new call, from its INVITE to the final response. It adds the call to the table, replicates it
+// while it rings, and passes the callee's responses to the caller. `CalleeSearch` does the callee's side.
+
 import type { Applied } from '../../../dialog/apply.ts';
 import { buildCancel } from '../../../dialog/cancel.ts';
 import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../../dialog/early-dialogs.ts';
@@ -66,10 +69,16 @@ export interface InitialInviteParts {
 /** Reason of the CANCEL by the next owner: phones then list no missed call (RFC 3326). */
 const GOES_ON = 'SIP;cause=200;text="Call completed elsewhere"';
 
-/** After so many times T1, the pod itself acknowledges the repeats of a 2xx whose ACK it has passed on. */
+/**
+ * The time after which the pod itself acknowledges retransmissions of a 2xx whose ACK it has passed on, in multiples of
+ * T1.
+ */
 const RELAYS_REPEATS_FOR = 8;
 
-/** A call from its INVITE to its final answer: has the callee sought, relays its responses to the caller, confirms the dialog. */
+/**
+ * A call from its INVITE to its final response: starts the search for the callee, relays the responses, confirms the
+ * dialog.
+ */
 export class InitialInvite implements SearchUser, Setup {
   readonly early: EarlyDialogs = [];
   readonly #runtime: Runtime;
@@ -87,10 +96,10 @@ export class InitialInvite implements SearchUser, Setup {
   #search: CalleeSearch | undefined;
   /** When this pod read the INVITE, by the monotonic clock. */
   readonly #readMs: number;
-  /** The CANCEL of the last INVITE for a callee, and how many of these have been written. */
+  /** The CANCEL for the last INVITE to a callee, and the number of INVITEs that have been written. */
   #cancelText = '';
   #invites = 0;
-  /** Runs while the answer may be repeated. */
+  /** The timer that runs while the callee may still retransmit its answer. */
   #needed: TimerEntry | undefined;
 
   constructor(runtime: Runtime, parts: InitialInviteParts, server: ServerHandle, start: NewCall) {
@@ -126,7 +135,7 @@ export class InitialInvite implements SearchUser, Setup {
   }
 
   #begin(): void {
-    // A CANCEL that has come during the claim is next in the outbox.
+    // A cancelled call does not begin. If the CANCEL has come during the claim, it is next in the outbox.
     if (this.#call.phase.name !== 'ringing' || this.#server.isCancelled) return;
     this.#runtime.metrics.callsStarted.inc();
     this.#targets.begin();
@@ -137,7 +146,10 @@ export class InitialInvite implements SearchUser, Setup {
     this.#saveWhileWaiting();
   }
 
-  /** A relay or the choice of a server may take its time. The caller gets its 100 meanwhile. */
+  /**
+   * Replicates the call and sends the caller its 100 if no INVITE has left yet, since a relay or the choice of a server
+   * may take long.
+   */
   #saveWhileWaiting(): void {
     if (this.#invites === 0 && this.#call.phase.name === 'ringing') this.#save();
   }
@@ -172,7 +184,7 @@ export class InitialInvite implements SearchUser, Setup {
     this.#search.start();
   }
 
-  /** The callee gets an INVITE when a standby could cancel it. */
+  /** Replicates the call with the CANCEL of an INVITE before that INVITE is sent, so that a standby could cancel it. */
   beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void {
     const parsed = parseMessage(invite.text);
     this.#cancelText = parsed instanceof SipMessage ? buildCancel(parsed, [GOES_ON]) : '';
@@ -187,7 +199,7 @@ export class InitialInvite implements SearchUser, Setup {
     });
   }
 
-  /** Copies the call, and only then stops the caller's repeats (protocol §6). */
+  /** Replicates the call, and only then sends the 100 that stops the caller's retransmissions (protocol §6). */
   #save(then?: () => void): void {
     const { marks, ringing } = this.#parts;
     ringing.save(this.#copy, this.copy(), marks.sayTrying.bind(marks, this.#server, this.#readMs, then));
@@ -200,7 +212,7 @@ export class InitialInvite implements SearchUser, Setup {
   copy(): RingingCall {
     const { flow, request } = this.#server;
     const { record } = this.#call;
-    // The Via of a large INVITE changes with its transport.
+    // If a large INVITE went over TCP instead, its Via has changed, so the CANCEL is written anew.
     const moved = record.wasSentOverTcp ? this.#search?.current?.invite.writeCancel([GOES_ON]) : undefined;
     return {
       invite: request.text,
@@ -215,7 +227,10 @@ export class InitialInvite implements SearchUser, Setup {
     this.#search?.leaveServer(end);
   }
 
-  /** The callee may still answer and hang up, which must not end the call. */
+  /**
+   * Marks the early dialogs as over. The callee that has timed out may still answer and hang up, which must not end the
+   * call.
+   */
   timedOut(): void {
     for (const dialog of this.early) dialog.isOver = true;
   }
@@ -235,7 +250,7 @@ export class InitialInvite implements SearchUser, Setup {
     const attempt = this.#search?.current;
     // The next owner goes on with the record, the relay and a callee that has picked up, or ends them.
     const isInherited = attempt !== undefined && ringing.mayBeTakenOver(this.#copy);
-    // Standbys may have the answer that the caller has not got.
+    // The record is discarded, since standbys may have an answer that the caller has not got.
     if (phase.name !== 'ringing' && !isInherited) closer.discard(record);
     closer.forget(this.#call);
     if (!isInherited) media.end(record);
@@ -245,23 +260,28 @@ export class InitialInvite implements SearchUser, Setup {
     else attempt?.abandon();
   }
 
-  /** The call ends with this response. Its CDR waits for the copy, too, or the next owner might answer a call that has one. */
+  /**
+   * Ends the call with this final response. The CDR waits for the standby's copy, too, or the next owner might answer a
+   * call that already has a CDR.
+   */
   #end(given: CallEnd, text: string): void {
     const { cdrs, claims, closer, media, ringing } = this.#parts;
     const { record } = this.#call;
     const end = { ...given, calleeStatusLine: this.#search?.lastFailure ?? '', invite: this.#search?.signs };
-    // The next owner may have answered, and its CDR must prevail.
+    // If the call was taken over, the CDR is a guess: the next owner may have answered it, and that pod's CDR must
+    // prevail.
     const isGuess = this.#copy.reach === 'taken' && end.cause === 'unanswered';
     const isFirst = closer.forget(this.#call);
     ringing.refuse(this.#server, { status: end.status, text, end }, () => {
       if (isFirst) cdrs.unanswered(record, { ...end, isGuess, offer: sdpOf(this.#server.request) });
     });
     media.end(record);
-    // The transaction ends soon after the ACK, and a pod that has stalled may still have the INVITE.
+    // The INVITE stays reserved here, since its transaction ends soon after the ACK, and a stalled pod may still have a
+    // copy.
     claims.reserve(this.#server.key);
   }
 
-  /** Waits for the messages before this one. */
+  /** Passes on a provisional response or a 2xx of the callee, after the earlier messages in the outbox. */
   progressed(response: SipMessage): void {
     this.#call.outbox.admit(() => {
       if (response.status < 200) this.#provisional(response);
@@ -288,7 +308,8 @@ export class InitialInvite implements SearchUser, Setup {
     }
     const isRepeat = this.#server.tx.state === 'accepted';
     if (isRepeat && this.#parts.owedAnswers.takeRepeat(call, 0, this.#server, response)) return;
-    // The relay may have the description of another branch.
+    // With several early dialogs, the relay first gets the SDPs in force again, since it may have those of another
+    // branch.
     if (this.early.length > 1) this.#parts.media.restore(call);
     this.#parts.media.translate(call, 1, response, (translated) => {
       this.#answer(translated);
@@ -298,7 +319,8 @@ export class InitialInvite implements SearchUser, Setup {
   #answer(response: SipMessage): void {
     const call = this.#call;
     if (call.phase.name === 'ended') {
-      // The caller may have cancelled while the answer waited for a relay. Otherwise only its ACK no longer finds the call.
+      // If the caller has cancelled while the answer waited for a relay, the dialog is ended. Otherwise the call is
+      // simply over, and the pod sends the ACK, since the caller's no longer finds the call.
       if (this.#search?.current?.isAbandoned === true) this.#forks.end(call, response);
       else this.#parts.requests.acknowledge(call, 1, { cseq: response.cseq });
       return;
@@ -326,7 +348,10 @@ export class InitialInvite implements SearchUser, Setup {
     ringing.end(this.#copy);
   }
 
-  /** The set-up takes several times the memory of its call, so it stays only as long as repeats of the answer need it. */
+  /**
+   * Keeps this object only as long as retransmissions of the answer need it, since it takes several times the memory of
+   * its call.
+   */
   #keepWhileNeeded(callId: string): void {
     const call = this.#call;
     const { wheel } = this.#runtime;
@@ -336,7 +361,8 @@ export class InitialInvite implements SearchUser, Setup {
     };
     this.#needed = wheel.setCoarse(RELAYS_REPEATS_FOR * t1, () => {
       const open = findOpen(call.record, 0, 'INVITE', this.#invite.cseq);
-      // The pod could not write an ACK that has an answer or credentials.
+      // The pod can only take over acknowledging if the ACK is plain: it cannot write one with an SDP answer or
+      // credentials.
       const isPlain = open?.acked === true && !open.lateOffer && !open.credentials;
       if (isPlain && call.phase.name === 'up' && call.record.legs[1].callId === callId) {
         forget();
@@ -357,11 +383,14 @@ export class InitialInvite implements SearchUser, Setup {
     return applyCalleeResponse(this.#parts, this.#call, { response, request: this.#invite }, this.#callerHop);
   }
 
-  /** RFC 3261 §9.2. A target that has not responded at all cannot be cancelled yet, so the caller gets 487 at once. */
+  /**
+   * Handles the caller's CANCEL (RFC 3261 §9.2). A target that has not responded at all cannot be cancelled yet, so the
+   * caller then gets 487 at once.
+   */
   #cancel(cancel: SipMessage): void {
     if (this.#call.phase.name !== 'ringing') return;
     this.#parts.closer.noteHangUp(this.#call, 0, cancel);
-    // The next owner must not call again.
+    // The hang-up is replicated, so that the next owner does not call again.
     if (this.#search?.current?.invite.cancel(cancel.all(H.Reason)) === true) this.#save();
     else this.giveUp(CANCELLED);
   }

@@ -73,7 +73,10 @@ export class InitialSubscribe {
     }
   }
 
-  /** A NOTIFY creates the dialog with the target that sends it. */
+  /**
+   * Whether another target may still be tried. It may not after a NOTIFY, which creates the dialog with the target that
+   * sends it.
+   */
   get #mayGoOn(): boolean {
     return this.#call.record.state === 'early';
   }
@@ -133,7 +136,10 @@ export class InitialSubscribe {
     else this.#tryNext(status);
   }
 
-  /** Nobody has a copy before a NOTIFY has come. */
+  /**
+   * Ends the subscription. While it is early, it is only forgotten here, since no standby has a copy before a NOTIFY
+   * has come.
+   */
   #end(): void {
     const { closer } = this.#parts;
     if (this.#call.record.state === 'early') closer.forget(this.#call);
@@ -150,7 +156,7 @@ export class InitialSubscribe {
       if (isAccepted && record.state === 'early') confirmSubscription(record, response);
       return forwardResponse(record, 1, exchange, this.#start.callerHop);
     });
-    // RFC 4488 §4: no NOTIFY follows.
+    // After `Refer-Sub: false`, no NOTIFY follows (RFC 4488 §4).
     const isWithoutNotify = /^false\b/i.test(response.get(H.ReferSub) ?? '');
     if (!isAccepted || isWithoutNotify) {
       this.#end();

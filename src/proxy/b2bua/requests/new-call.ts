@@ -26,7 +26,10 @@ export interface NewCall {
   id: string;
   /** This pod's address as the caller sees it. */
   callerHop: LegHop;
-  /** The callee may have had an INVITE with this Call-ID from a pod that died, and would reject another one (RFC 3261 §8.2.2.2). */
+  /**
+   * If set, the callee's leg gets a new Call-ID. The callee may have had an INVITE with the caller's Call-ID from a pod
+   * that died, and would reject another one (RFC 3261 §8.2.2.2).
+   */
   isResumed: boolean;
   /** Called when the call has ended, or has moved to another pod. */
   left: () => void;
@@ -42,7 +45,7 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
   return { callId: random.hex(32), tag: random.hex(16) };
 }
 
-/** `newRecord` with the services of a pod. */
+/** The function `newRecord`, bound to the services of a pod. */
 export type NewRecord = (
   source: Pick<ServerHandle, 'flow' | 'request'>,
   start: RecordStart,
@@ -87,7 +90,7 @@ export function newRecord(
   record.legs[0].stableContact = knownTargets.contactOf(record.legs[0].target, flow.listener);
   if (listeners.contacts.size > 0) listeners.noteContacts(record);
   record.legs[0].gateway = gateways.ofCaller(flow, record.legs[0]);
-  // No route has read a call to a phone.
+  // The numbers of a call to a phone are read here, since no route has read them.
   if (destination.target === '') record.numbers ??= routes.dialings.read(request, flow).numbers;
   if (config.cdr?.headers) record.cdrHeaders = headersForCdr(request, config.cdr.headers);
   record.clock = clock.stamp;
@@ -99,12 +102,18 @@ function noteSender(leg: LegStart, sender: TargetConfig | undefined): void {
   if (sender?.sources) leg.sharedSource = leg.peer.address;
 }
 
-/** Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by. */
+/**
+ * Whether the callee's leg gets its own Call-ID and tag. A caller without a From tag (RFC 2543) always needs that, or
+ * the callee's requests would have no To tag to be told apart by.
+ */
 function needsMask({ topologyHiding }: ProxyConfig, { fromTag }: SipMessage): boolean {
   return topologyHiding.callId === 'mask' || fromTag === '';
 }
 
-/** A call that is begun again keeps the past that its CDR tells. */
+/**
+ * Copies the history that the CDR needs, such as the start time and the attempts, into the record of a call that is
+ * begun again.
+ */
 export function continueRecord(former: DialogRecord, nowMs: number, record: EditableRecord): void {
   const { attempts, createdMs, formerPods, isBetweenAttempts, legs, ringMs } = former;
   const callee = {

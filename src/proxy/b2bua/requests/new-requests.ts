@@ -39,7 +39,7 @@ export interface Registering {
 
 /** A request outside dialogs that this pod passes on. */
 export type NewRequest =
-  /** It begins a call or a subscription. */
+  /** A request that begins a call or a subscription. */
   | { kind: 'newCall'; addressee: Permitted; shard: string; callerHop: LegHop; epoch?: number | undefined }
   | { kind: 'standalone'; addressee: Permitted; register?: Registering };
 
@@ -52,7 +52,7 @@ export interface NewRequestParts extends StandaloneRequestParts {
   readonly destinations: Destinations;
   readonly marks: RequestMarks;
   readonly mesh: MeshView;
-  /** For an INVITE, or a request that begins a subscription. */
+  /** Creates the handler of an initial INVITE, or of a request that begins a subscription. */
   readonly newDialog: (server: ServerHandle, call: NewCall) => InitialInvite | InitialSubscribe;
   readonly newRecord: NewRecord;
   readonly newRegister: (server: ServerHandle, start: RegisterStart) => RegisterTranslation;
@@ -93,7 +93,7 @@ export class NewRequests {
       server,
       waits: () => {
         hasWaited = true;
-        // After the wait, nothing shows any more that the request was late.
+        // Whether the request is late is noted now, since nothing shows that after the wait.
         marks.checkLate(server.request);
         return start.kind === 'newCall' && route ? this.#copy(server, start.shard, route) : undefined;
       },
@@ -105,7 +105,7 @@ export class NewRequests {
     });
   }
 
-  /** Copies an INVITE that waits for its target, and then stops its repeats. */
+  /** Replicates an INVITE that waits for its target, and then sends the 100 that stops its retransmissions. */
   #copy(
     server: ServerHandle,
     shard: string,
@@ -134,8 +134,8 @@ export class NewRequests {
   }
 
   /**
-   * While the targets were chosen, the pod may have filled up or given up the shard, which it owned in `epoch`. Undefined if the request gets
-   * 503 for that reason.
+   * Checks again where a request can begin: while its targets were chosen, the pod may have filled up, or given up the
+   * shard that it owned in `epoch`. Returns undefined if the request has got 503 for that reason.
    */
   #afterWait(start: NewRequest, server: ServerHandle, epoch: number | undefined): NewRequest | undefined {
     const { mesh, placement, responder, room } = this.#parts;
@@ -162,7 +162,8 @@ export class NewRequests {
     const parts = this.#parts;
     const { request } = server;
     let isCancelled = false;
-    // The name of an endpoint may have to be looked up. Once the call has begun, it takes the CANCEL itself.
+    // A CANCEL is handled here while the name of an endpoint is looked up. Once the call has begun, it takes the CANCEL
+    // itself.
     if (request.method === 'INVITE')
       server.cancel = (): void => {
         if (isCancelled) return;

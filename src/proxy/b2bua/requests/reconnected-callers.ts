@@ -33,7 +33,7 @@ export class ReconnectedCallers {
     const { mesh, reconnections, routes, transactions, wheel } = this.#parts;
     if (!routes.takesRegister(flow.listener) || request.vias.length > 1) return;
     const { connectedTo, peer, transport } = legAt(flow, mesh.pod);
-    // The leg of the call follows the phone at other times.
+    // A copy of the leg is used, since the call's own leg follows the phone at other times.
     const leg = { ...call.record.legs[from], connectedTo, peer, transport };
     let lastFlow = keyOf(flowTo(leg));
     const follow = (): boolean => {

@@ -6,9 +6,12 @@ import type { Destinations, RoutedDestination } from '../../routing/destinations
 import { redirectContacts, redirectedLines } from '../../routing/redirect-contacts.ts';
 import type { Route, RouteTable } from '../../routing/routes/routes.ts';
 
-/** Contacts that count, in all 3xx to one request together. */
+/** How many Contacts are read at most, in all 3xx responses to one request together. */
 const MAX_CONTACTS = 16;
-/** The Contacts of a 305 are proxies, and a 380 offers another service (RFC 3261 §21.3). */
+/**
+ * The redirects that are followed. The Contacts of a 305 are proxies, and a 380 offers another service
+ * (RFC 3261 §21.3).
+ */
 const FOLLOWED: ReadonlySet<number> = new Set([300, 301, 302]);
 
 export interface RedirectParts {
@@ -47,7 +50,7 @@ export class Redirects {
     return this.#waiting.shift();
   }
 
-  /** Takes the 3xx of the target of a route. Its Contacts come before those of earlier ones. */
+  /** Adds the Contacts of a 3xx from the target of a route. They are tried before the Contacts of earlier redirects. */
   add(response: SipMessage, from: Route): RedirectResult {
     const result = this.#room === 0 ? 'loop' : this.#add(response, from);
     this.#parts.runtime.metrics.redirects.inc({ target: from.target, result });
@@ -73,7 +76,7 @@ export class Redirects {
     return isListed ? 'loop' : 'unlisted';
   }
 
-  /** Undefined unless the Contact names an allowed target and number. */
+  /** The destination for one Contact of a 3xx; undefined unless the Contact names an allowed target and number. */
   #follow(
     { text, uri }: { text: string; uri: SipUri },
     response: SipMessage,

@@ -25,7 +25,10 @@ export function statusOfRefusal(
   return hasRoomFor(call.record, request) && !crossesLateOffer(call.record, request) ? undefined : 491;
 }
 
-/** RFC 3264 §4: no offer before the one in a 2xx has its answer. The ACK with that would put the older session back. */
+/**
+ * Whether a request makes an offer while the offer in a 2xx still awaits its answer, which RFC 3264 §4 forbids. The ACK
+ * with that answer would put the older session back.
+ */
 function crossesLateOffer({ open }: DialogRecord, request: SipMessage): boolean {
   const awaitsAnswer = open.some(
     ({ answer, lateOffer, offer }) => lateOffer && answer !== '' && offer !== '',

@@ -1,3 +1,6 @@
+// Rewrites a REGISTER that the pod passes to an external registrar, and its response. The registrar gets a Path or
+// Contact with a token that leads back through the pods, and the pod stores a binding with the phone's flow.
+
 import { formatHostPort } from '../../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../../dialog/hop.ts';
 import { tokenOfUri } from '../../../dialog/token.ts';
@@ -44,7 +47,10 @@ import type { Translation } from './standalone-request.ts';
 /** Longest response that is kept to answer refreshes. */
 const MAX_RESPONSE = 2_000;
 
-/** A Contact of the REGISTER, and the token of its binding; '' if it removes one that has none. */
+/**
+ * A Contact of the REGISTER, with the token of its binding. The token is '' if the Contact removes a binding that has
+ * none.
+ */
 type NamedContact = RegisteredContact & { readonly id: string };
 
 export interface RegisterStart {
@@ -72,7 +78,7 @@ export class RegisterTranslation implements Translation {
   readonly #shard: string;
   readonly #media: string;
   readonly #account: string;
-  /** None in a query. */
+  /** The Contacts of the REGISTER; none if it only queries the bindings. */
   readonly #contacts: NamedContact[] = [];
   /** The token in the Path, which stands for all Contacts of the request. */
   readonly #pathId: string;
@@ -137,7 +143,7 @@ export class RegisterTranslation implements Translation {
     });
   }
 
-  /** A phone keeps its token for as long as the pods have the key that made it. */
+  /** The token for a Contact. A phone keeps its token for as long as the pods have the key that made it. */
   #idOf(contact: RegisteredContact, newId: () => string): string {
     const { registrations, tokens } = this.#parts;
     const earlier = this.#contacts.find((each) => each.id !== '' && isSameBinding(each, contact));
@@ -154,7 +160,7 @@ export class RegisterTranslation implements Translation {
     const prolonged = (seconds: number): string =>
       String(Math.max(seconds, Math.round(registrarExpiresMs / 1000)));
     const inHeader = parseDeltaSeconds(this.#server.request.get(H.Expires) ?? '');
-    // With 0, the header removes each Contact that has no lifetime of its own.
+    // `Expires: 0` is left as it is, since it removes each Contact that has no lifetime of its own.
     if (inHeader !== 0) edit.set(H.Expires, prolonged(inHeader ?? 0));
     return this.#contacts.map((contact) => {
       const { seconds, value } = contact;
@@ -163,7 +169,10 @@ export class RegisterTranslation implements Translation {
     });
   }
 
-  /** The Contact values with the pod in the place of the phone. An instance that replaces its Contact must not remove the new one. */
+  /**
+   * The Contact values with the pod's address and a token in place of the phone's. If an instance replaces its Contact,
+   * the removal is left out, since it would now have the same URI as the new Contact.
+   */
   #withTokens(contacts: readonly NamedContact[], hop: Hop): string[] {
     const translated = contacts.map(({ contact, id, seconds, value }) => {
       const isOwn = id !== '' && tokenOfUri(contact)?.id !== id;
@@ -182,15 +191,16 @@ export class RegisterTranslation implements Translation {
     const ob = isFirstHop(request) && this.#contacts.some(namesFlow) ? ';ob' : '';
     const path = `<sip:${this.#pathId}c@${this.#hostOf(hop)}${transportParameter(hop.transport)};lr${ob}>`;
     edit.setAll(H.Path, [path, ...request.list(H.Path)]);
-    // RFC 3327 §5.1: registrars refuse a Path without it.
+    // `path` is added to Supported, since registrars refuse a Path without that tag (RFC 3327 §5.1).
     const supported = request.list(H.Supported);
     if (!supported.some((tag) => tag.toLowerCase() === 'path'))
       edit.setAll(H.Supported, [...supported, 'path']);
   }
 
   /**
-   * Whether a phone at another address has shown this nonce before. Credentials cover neither Contact nor source, so whoever has seen
-   * them could take over the phone's calls. Without them, the registrar sends a new challenge.
+   * Whether a phone at another address has shown this nonce before. Credentials cover neither Contact nor source, so
+   * whoever has seen them could take over the phone's calls. Such credentials are removed, so the registrar sends a new
+   * challenge.
    */
   #isBorrowed(): boolean {
     const { flow, request } = this.#server;
@@ -204,7 +214,7 @@ export class RegisterTranslation implements Translation {
     return address ? formatHostPort(address.address, address.port) : hop.contact;
   }
 
-  /** `shown`: the response for the phone. */
+  /** The binding for a Contact that the registrar has granted. `shown` is the response for the phone. */
   #newBinding(grant: Grant, id: string, shown: MessageEdit): NewBinding {
     const { config, listeners, mesh } = this.#parts;
     const { flow, request } = this.#server;
@@ -228,13 +238,19 @@ export class RegisterTranslation implements Translation {
     };
   }
 
-  /** If two first REGISTERs of a phone were open at once, the registrar may have kept the Path of either. */
+  /**
+   * A second token that leads to the binding; '' for none. If two first REGISTERs of a phone were open at once, the
+   * registrar may have kept the Path of either.
+   */
   #otherToken(contact: RegisteredContact, id: string): string {
     const known = this.#parts.registrations.find(this.#shard, this.#account, contact);
     return [this.#pathId, known?.id].find((each) => each !== id) ?? '';
   }
 
-  /** Undefined if the registrar has to answer each refresh: of several Contacts, of a further phone in a full pod, or with a long response. */
+  /**
+   * What the pod keeps to answer refreshes itself. Undefined if the registrar has to answer each refresh: for several
+   * Contacts, for a further phone in a full pod, or after a long response.
+   */
   #accepted({ contact, granted, seconds }: Grant, shown: MessageEdit): AcceptedRegister | undefined {
     const { registrationRoom, registrations } = this.#parts;
     if (seconds === granted || this.#contacts.length > 1) return undefined;

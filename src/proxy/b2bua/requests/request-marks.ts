@@ -11,9 +11,15 @@ import type { Transactions } from '../../transactions/transactions.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Wire } from '../../transport/wire.ts';
 
-/** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
+/**
+ * An INVITE that has waited this long at a pod may have been retransmitted, in ms. It is only half of T1, since the pod
+ * cannot measure all of the wait.
+ */
 const LATE_INVITE_MS = 250;
-/** A caller gives up after 32 s without a response (RFC 3261 §17.1.1.2). Not all of a stall shows, so this is less, in ms. */
+/**
+ * After a stall this long, a caller may have given up, in ms. A caller waits for 32 s (RFC 3261 §17.1.1.2), but the pod
+ * cannot measure all of a stall.
+ */
 const TIMED_OUT_MS = 30_000;
 /** Number of postponed requests whose retransmissions are recognised. */
 const MAX_POSTPONED = 2_000;
@@ -26,7 +32,10 @@ export interface RequestMarksParts {
   readonly wire: Wire;
 }
 
-/** What is known of the way that requests have come, while they are held, located again or forwarded; see `PodMessage`. */
+/**
+ * Remembers facts about requests while they are held, located again or forwarded: whether they are late or resumed, and
+ * when a BYE arrived. These marks travel with a forwarded request; see `PodMessage`.
+ */
 export class RequestMarks {
   readonly #parts: RequestMarksParts;
   /** The records of INVITEs that rang at a pod that has died. They were within the limits on calls there. */
@@ -34,7 +43,7 @@ export class RequestMarks {
   readonly #resumed = new WeakSet<SipMessage>();
   readonly #late = new WeakSet<SipMessage>();
   readonly #byes = new WeakMap<SipMessage, Arrival>();
-  /** By key, because a retransmission may get to the owner first. */
+  /** The postponed requests, by the key of their transaction, because a retransmission may get to the owner first. */
   readonly #postponed = new RecentIds(MAX_POSTPONED);
 
   constructor(parts: RequestMarksParts) {
@@ -47,7 +56,10 @@ export class RequestMarks {
     if (waitedMs !== undefined) this.noteBye(request, waitedMs);
   }
 
-  /** A call ends when its BYE is read, however long that then waits for its turn. `waitedMs`: at other pods. */
+  /**
+   * Notes when a BYE was first read, which is when its call ends, however long the BYE then waits for its turn.
+   * `waitedMs` is the time that it has spent at other pods.
+   */
   noteBye(bye: SipMessage, waitedMs = 0): Arrival {
     const { lag, wallMs } = this.#parts.runtime;
     const readMs = wallMs();
@@ -64,7 +76,10 @@ export class RequestMarks {
     return Math.max(0, Math.ceil(this.#parts.runtime.wallMs() - this.noteBye(bye).earliestMs));
   }
 
-  /** The other endpoint has rejected the CSeq with which this pod passed a request on. */
+  /**
+   * Marks a request and its retransmissions as resumed, because the other endpoint has rejected the CSeq with which
+   * this pod passed it on.
+   */
   postpone(request: SipMessage): void {
     const key = serverKey(request) ?? '';
     this.#resumed.add(request);
@@ -81,19 +96,25 @@ export class RequestMarks {
     return this.#late.has(request);
   }
 
-  /** Whether the sender may have repeated a request by now, which this pod has read `waitedMs` ago. That is remembered. */
+  /**
+   * Whether the sender may by now have retransmitted a request that this pod read `waitedMs` ago. If so, the request is
+   * marked as late.
+   */
   checkLate(request: SipMessage, waitedMs = 0): boolean {
     const { mesh, runtime } = this.#parts;
     if (runtime.lag.behindMs + waitedMs >= LATE_INVITE_MS || mesh.hasJustWoken()) this.#late.add(request);
     return this.#late.has(request);
   }
 
-  /** A request has waited this long since it reached the pod's socket. */
+  /** Marks a request as late if it has waited too long, `waitedMs`, since it reached the pod's socket. */
   noteWait(request: SipMessage, waitedMs: number): void {
     if (waitedMs >= LATE_INVITE_MS) this.#late.add(request);
   }
 
-  /** Whether a request may have waited through a stall that has outlasted its sender. By default, it is read now. */
+  /**
+   * Whether a request that was read at `readMs`, by default now, may have waited through a stall so long that its
+   * sender has given up.
+   */
   mayHaveTimedOut(readMs: number = this.#parts.monotonicMs()): boolean {
     const { monotonicMs, runtime } = this.#parts;
     const stall = runtime.lag.lastStall;
@@ -101,7 +122,10 @@ export class RequestMarks {
     return Math.min(readMs, monotonicMs() - runtime.lag.behindMs) < stall.untilMs;
   }
 
-  /** Stops the repeats of an INVITE that was read at `readMs`. Its delay is judged when the 100 has left, and then `then` is called. */
+  /**
+   * Sends the 100 to an INVITE that was read at `readMs`. When the 100 has left, it checks whether the INVITE is late,
+   * and calls `then`.
+   */
   sayTrying(server: ServerHandle, readMs: number, then?: () => void): void {
     const { monotonicMs, transactions, wire } = this.#parts;
     const { flow, request, tx } = server;

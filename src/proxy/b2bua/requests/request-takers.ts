@@ -9,7 +9,7 @@ import type { Answer } from './responder.ts';
 export interface ConsentTaker {
   /** A server has answered the INVITE of a new call. */
   answered(call: Call, invite: SipMessage, success: SipMessage): void;
-  /** Whether a request is for the pod. */
+  /** Whether a request is a server's consent, which the pod answers itself. */
   isConsent(call: Call, from: LegIndex, request: SipMessage): boolean;
   receive(call: Call, from: LegIndex, request: SipMessage, respond: (status: number) => void): void;
 }
@@ -17,7 +17,7 @@ export interface ConsentTaker {
 /** A request that may concern a transfer. */
 export interface ReceivedRequest {
   readonly call: Call;
-  /** Undefined if it belongs to neither leg. */
+  /** The leg that has sent the request; undefined if it belongs to neither leg. */
   readonly from: LegIndex | undefined;
   readonly server: ServerHandle;
   /** Has the request located again, once this pod has a lease, knows the new owner, or has the callee's 2xx. */
@@ -26,7 +26,10 @@ export interface ReceivedRequest {
 
 /** Takes the requests that concern transfers. */
 export interface ReferTaker {
-  /** Gets each REFER and SUBSCRIBE in a call, and each request during a transfer. Returns whether it answers that, or has it passed on later. */
+  /**
+   * Gets each REFER and SUBSCRIBE in a call, and each request during a transfer. Returns true if it answers the request
+   * itself, or will call `passOn` later.
+   */
   take(received: ReceivedRequest, passOn: (from: LegIndex) => void): boolean;
   /** The Refer-To that the other endpoint gets, if that has to be written for its target. */
   referToFor(call: Call, from: LegIndex, refer: SipMessage): string | undefined;

@@ -1,3 +1,6 @@
+// Chooses the next address for a request outside dialogs after each failure: among the addresses of a target, the
+// Contacts of redirects, and the further targets of the route. It sends nothing itself.
+
 import type { CalleeStart } from '../../../dialog/call-start.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
 import { relayedStatus } from '../../../dialog/unavailable.ts';
@@ -53,7 +56,10 @@ export class RequestTargets {
   readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
   readonly #untilMs: number;
-  /** Set if the request answers a challenge, which the last of these servers has made, or was there when its pod died. */
+  /**
+   * The servers that an earlier search has tried. Set if the request answers a challenge from the last of them, or was
+   * ringing there when its pod died.
+   */
   readonly #triedBefore: readonly TriedServer[] | undefined;
   /** The addresses that have got this request, except those that have redirected it. */
   readonly #sentTo: CalleeStart[] = [];
@@ -100,7 +106,10 @@ export class RequestTargets {
     this.#hasRung = true;
   }
 
-  /** By when an address that gets the call now has to ring and to answer. What it has used up at a pod that has died counts. */
+  /**
+   * By when an address that gets the call now has to ring and to answer. Time that it has used up at a pod that has
+   * died is deducted.
+   */
   limitsAt(address: CalleeStart): TimeLimits | undefined {
     const timeouts = this.#current.route?.timeouts;
     if (!timeouts) return undefined;
@@ -111,7 +120,7 @@ export class RequestTargets {
     return { ringingMs: former.ringingMs ?? ringingMs, answerMs: former.answerMs ?? answerMs };
   }
 
-  /** After a limit in `timeouts`, another phone may ring. */
+  /** Notes that a limit in `timeouts` has run out, after which another phone may ring. */
   noteTimeout(): void {
     this.#hasRung = false;
   }
@@ -139,7 +148,7 @@ export class RequestTargets {
     return this.current.hops.findIndex((hop, index) => index >= this.#nextAddress && isOpen(hop));
   }
 
-  /** Undefined if this target has no other address, or the sender has given up. */
+  /** Takes the next address of the current target; undefined if there is none, or the sender has given up. */
   nextAddress(): CalleeStart | undefined {
     const index = this.#openAddress;
     const hop = this.current.hops[index];
@@ -171,7 +180,10 @@ export class RequestTargets {
     return hasTurned;
   }
 
-  /** Tells the trace what the rules of each target make of the numbers. */
+  /**
+   * Notes that an address gets the request. For a new target, it tells the trace what that target's rules make of the
+   * numbers.
+   */
   #noteSent(hop: CalleeStart): void {
     const { route } = this.#current;
     if (route && route.rewrites.length > 0 && this.#sentTo.at(-1)?.target !== hop.target)
@@ -229,7 +241,7 @@ export class RequestTargets {
     return [...(this.#triedBefore?.slice(0, -1) ?? []), ...this.#sentTo.map(serverOf)];
   }
 
-  /** After a status in `nextOn`, another phone may ring. False if there is nothing left to try. */
+  /** Goes on after a status in `nextOn`, even if a phone has rung. Returns false if there is nothing left to try. */
   #goOn(): boolean {
     const hasRung = this.#hasRung;
     this.#hasRung = false;
@@ -238,7 +250,10 @@ export class RequestTargets {
     return false;
   }
 
-  /** Without `nextOn`: to the next address after a 408 or 503, the next Contact of a redirect after a 4xx or 5xx, and the next target after a 408 or 5xx. */
+  /**
+   * Whether a request goes on after this status if its route has no `nextOn`: to the next address after a 408 or 503,
+   * to the next Contact of a redirect after a 4xx or 5xx, and to the next target after a 408 or 5xx.
+   */
   #goesOnAfter(status: number): boolean {
     if (status < 400 || status >= 600) return false;
     if (this.#hasAddress && (status === 503 || (status === 408 && !this.#hasRung))) return true;
@@ -251,7 +266,7 @@ export class RequestTargets {
     this.#redirects ??= new Redirects(this.#parts, this.#request);
     const result = this.#redirects.add(response, from);
     if (result === 'unlisted' && this.#redirects.waiting.length === 0) return undefined;
-    // The other addresses of the target would say the same.
+    // The other addresses of the target are skipped, since they would send the same redirect.
     this.#nextAddress = Infinity;
     // A callee that has rung and then redirects the call wants another phone to ring.
     if (this.#turnTo(this.#nextContact())) this.#hasRung = false;
@@ -292,7 +307,10 @@ export class RequestTargets {
     return route && { route, destination: destinations.atRoute(route, this.#request) };
   }
 
-  /** The current target has counted the request already. */
+  /**
+   * Whether the target of a route has room for the request. The current target always has, since it has counted the
+   * request already.
+   */
   #hasRoom({ meters, target }: Route): boolean {
     return (
       target === this.current.target || this.#parts.callLimits.hasRoomFurther(this.#request.method, meters)
@@ -316,7 +334,7 @@ function afterChallenge(destination: Destination, tried: readonly TriedServer[])
     ...destination.hops.filter((hop) => !isAmong(challenger, hop) && !isAmong(failed, hop)),
   ];
   if (!balancing) return { ...destination, hops };
-  // The key of a balanced call leads it to the challenger.
+  // The challenger need not be put first, since the key of a balanced call leads it there.
   const next: Balancing['next'] = (since) => balancing.next([...failed, ...since]);
   return { ...destination, hops, balancing: { ...balancing, next } };
 }

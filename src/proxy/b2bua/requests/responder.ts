@@ -17,7 +17,7 @@ import type { RequestMarks } from './request-marks.ts';
 /** Tells a caller after how many seconds it may try again, if there is no room for its call now. */
 export const RETRY_AFTER: HeaderLine = [H.RetryAfter, '5'];
 
-/** The nearest route of a request without one is sought among so many. */
+/** How many routes are searched for the nearest match when a request has no route, for the trace. */
 const MAX_NEAR_ROUTES = 32;
 
 /** A response of the pod's own: its status, and headers besides those that every response copies. */
@@ -54,7 +54,7 @@ export class Responder {
     this.#parts = parts;
   }
 
-  /** Does nothing if a final response was sent before. */
+  /** Sends a response in a transaction. It does nothing if a final response was sent before. */
   respond(server: ServerHandle, status: number, headers: readonly HeaderLine[] = [], phrase?: string): void {
     this.#parts.transactions.respond(server, status, this.write(server, { status, phrase, headers }));
   }
@@ -102,7 +102,10 @@ export class Responder {
     });
   }
 
-  /** A source that is beyond its limit must not fill the pod with transactions. */
+  /**
+   * Whether a refusal may get a transaction. A source that is beyond its limit gets none, so that it cannot fill the
+   * pod with transactions.
+   */
   #hasRoomFor({ rule }: Answer): boolean {
     return rule !== 'source_call_limit' && this.#parts.transactionLimits.hasRoom();
   }
@@ -116,7 +119,10 @@ export class Responder {
     else refuse();
   }
 
-  /** What a service has written may be long. Its caller gets that from the transaction. */
+  /**
+   * Remembers the refusal of an INVITE for its retransmissions. Of a service's refusal, which may be long, only the
+   * status is kept; the caller gets the whole response from the transaction.
+   */
   #remember(request: SipMessage, { headers = [], phrase, rule, status }: Answer): void {
     if (!beginsCall(request) || status < 400) return;
     this.#parts.claims.refused(request, rule === 'service_reject' ? { status } : { status, phrase, headers });
@@ -174,7 +180,7 @@ function writeAnswer(
 ): string {
   const lacksAllow = status === 405 && !headers.some(([name]) => name === H.Allow);
   const all = lacksAllow ? [[H.Allow, ALLOW] as const, ...headers] : headers;
-  // RFC 3261 §8.2.6.2: a tag of its own, unless the request names the dialog.
+  // A response gets a To tag of its own, unless the request has one (RFC 3261 §8.2.6.2).
   const isUntagged = request.toTag === '' && status !== 100;
   return buildResponse(request, status, {
     reason: phrase,

@@ -131,7 +131,7 @@ export class StandaloneRequest {
   #receive(response: SipMessage, attempt: Attempt, sent: SentRequest): void {
     const step = logsIn(response) ? attempt.logIn.next(response, sent) : 'relay';
     if (step === 'repeat') {
-      // RFC 3261 §22.2: with the next CSeq number.
+      // The retry with credentials gets the next CSeq number (RFC 3261 §22.2).
       this.#repeats++;
       this.#send(attempt, 503);
     } else if (step === 'refused') {

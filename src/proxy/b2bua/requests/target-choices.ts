@@ -29,7 +29,10 @@ export interface ChoiceStart {
   readonly use: (admitted: Admitted | undefined) => void;
 }
 
-/** Has the targets of new requests chosen, and looks after each request until then. */
+/**
+ * Runs the choice of targets for each new request. While a service is asked, it handles the request's CANCEL and time
+ * limit.
+ */
 export class TargetChoices {
   readonly #runtime: Runtime;
   readonly #parts: TargetChoiceParts;
@@ -66,7 +69,7 @@ export class TargetChoices {
     }
   }
 
-  /** Returns what takes the choice. */
+  /** Lets a request wait for its choice. Returns the callback that takes the choice. */
   #wait(start: ChoiceStart, stop: StopChoice | undefined): (choice: Verdict) => void {
     const { counted, server, use } = start;
     const { claims, ringing } = this.#parts;

@@ -10,7 +10,10 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */
 const NEED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'INFO', 'MESSAGE', 'REFER']);
 
-/** How long a 481 to a ringing callee waits for its 2xx, in ms: until that has been repeated three times. */
+/**
+ * How long a request of a ringing callee waits for that callee's 2xx before it gets 481, in ms. By then, the 2xx has
+ * been retransmitted three times.
+ */
 export const LATE_ANSWER_MS = 4_000;
 
 /** A 481 to a relayed request of leg `from`. */
@@ -27,8 +30,9 @@ export interface UnknownDialogParts {
 }
 
 /**
- * Tells `done` whether the sender of the request gets the 481, which ends the call if it has made an offer. It does not if the call goes on
- * at another server. The BYE that explains the 481 may still be on its way.
+ * Decides whether a 481 is passed on to the sender of the request, and tells `done`. Passing it on ends the call if the
+ * request has made an offer, so the decision may first wait for a BYE that explains the 481. The 481 is withheld if the
+ * call goes on at another server.
  */
 export function judgeUnknown(
   parts: UnknownDialogParts,
@@ -47,7 +51,10 @@ export function judgeUnknown(
   else judge();
 }
 
-/** Another pod that acts for the call may have replaced the server already. */
+/**
+ * Whether the call goes on at another server after a 481: this pod replaces the server, or another pod that acts for
+ * the call may have done so already.
+ */
 function goesOnElsewhere(
   { mesh, lostCalls }: UnknownDialogParts,
   call: Call,
@@ -56,7 +63,7 @@ function goesOnElsewhere(
 ): boolean {
   const { phase, record } = call;
   if (phase.name === 'ended' || record.hangUp) return false;
-  // The next request goes to the owner, which knows.
+  // The next request is to go to the owner, which knows whether the server has been replaced.
   if (phase.name === 'finishing') call.needsLease = true;
   if (callId !== record.legs[leg].callId || !mesh.mayAct(record.shard)) return true;
   return lostCalls.serverGone(call, leg, 'restarted');

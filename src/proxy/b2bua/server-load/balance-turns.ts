@@ -17,11 +17,11 @@ import type { ServerAnnouncements } from './server-announcements.ts';
 const ANSWER_MS = 250;
 /** How long calls wait for shards whose calls no pod has told of, in ms: enough for a takeover. */
 const UNCONFIRMED_MS = 3_000;
-/** How soon they ask again, in ms. */
+/** How soon the calls that wait for missing shards ask for another turn, in ms. */
 const RETRY_MS = 50;
 /** After this time without a turn, missing shards are a new event, for which calls wait again, in ms. */
 const FORGOTTEN_MS = 10_000;
-/** Most calls in one turn, and so most keys in a question. */
+/** The most calls in one turn, and so the most keys in one question to the other pods. */
 const MAX_CALLS = 256;
 
 /** A call that needs a server. */
@@ -148,7 +148,10 @@ export class BalanceTurns {
     this.#begin();
   }
 
-  /** One call that fails must not end the turns of all. */
+  /**
+   * Lets one call choose its server. An exception is only reported, so that it does not end the turns of all other
+   * calls.
+   */
   #run({ choose }: TurnUser): void {
     try {
       choose();
@@ -157,7 +160,7 @@ export class BalanceTurns {
     }
   }
 
-  /** Whether calls are missing from the answers, and may be there soon. */
+  /** Whether the answers lack the calls of some shards, and a takeover may supply them soon. */
   #isUnconfirmed(turn: Turn): boolean {
     const { mesh, messenger, shards, siteReach } = this.#parts;
     const isTold = (shard: string): boolean =>
@@ -174,7 +177,10 @@ export class BalanceTurns {
   }
 }
 
-/** A wrong count only makes the load uneven, unless there is a limit or a conference. */
+/**
+ * Whether a call has to wait for complete counts. A wrong count only makes the load uneven, unless there is a limit or
+ * a conference.
+ */
 function needsAllCalls({ key, settings }: TurnUser): boolean {
   return isShared(key) || settings.maxCallsPerAddress !== undefined;
 }

@@ -1,7 +1,10 @@
 import type { Call } from '../../calls/call.ts';
 import type { KeyPlaces } from '../../routing/balancer/key-places.ts';
 
-/** A call has come to a server, or has left one. Its key counts at its callee, and at the one that replaces it. */
+/**
+ * Updates where a call's balance key counts, after the call has come to a server or left one. The key counts at the
+ * callee's server, and at the server that replaces it.
+ */
 export function countKey(call: Call, places: KeyPlaces): void {
   const { phase, record } = call;
   const { balanceKey: key } = record;
@@ -11,7 +14,8 @@ export function countKey(call: Call, places: KeyPlaces): void {
   const servers = key === '' ? [] : [...new Set(call.servers.slice(1))].filter((each) => each !== undefined);
   for (const server of servers) places.count(key, server, 1);
   call.countedKey = servers.length > 0 ? { key, servers } : undefined;
-  // The call is on its way to another pod, or its caller may repeat the INVITE, as after a challenge.
+  // The key's place is remembered if the call is on its way to another pod, or its caller may send the INVITE again, as
+  // after a challenge.
   const mayGoOn = phase.name !== 'ended' || record.answeredMs === 0;
   if (former && !call.countedKey && mayGoOn) places.remember(record);
 }

@@ -27,7 +27,10 @@ export interface KeyAnnouncementsParts {
   readonly siteReach: SiteReach;
 }
 
-/** Tells the remote pods where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
+/**
+ * Tells the remote pods where the calls with each shared key are. Turns do not wait for remote pods, so each pod goes
+ * by what they have last announced.
+ */
 export class KeyAnnouncements {
   readonly #runtime: Runtime;
   readonly #parts: KeyAnnouncementsParts;
@@ -74,7 +77,7 @@ export class KeyAnnouncements {
     this.#repeats.wake();
   }
 
-  /** Returns whether more keys have changed. */
+  /** Sends one message of changed keys to the remote pods. Returns whether more keys have changed. */
   #send(): boolean {
     const { keyPlaces, messenger, siteReach } = this.#parts;
     const keys: string[] = [];
@@ -90,7 +93,10 @@ export class KeyAnnouncements {
     return this.#changed.size > 0;
   }
 
-  /** Returns whether there are keys to repeat or to forget. */
+  /**
+   * Forgets expired announcements, and schedules all own keys to be sent again. Returns whether any announcements are
+   * left to expire.
+   */
   #repeat(): boolean {
     const nowMs = this.#runtime.monotonicMs();
     for (const [key, byPod] of this.#heard) {

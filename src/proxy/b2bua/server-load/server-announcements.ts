@@ -1,3 +1,7 @@
+// Shares the load and state of servers between pods. Each pod regularly sends the others a note for each server: its
+// own calls there, and whether the server answers. From the notes it gets, a pod sums up the calls, and decides whether
+// a server is lost.
+
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import { NO_SITE } from '../../../policy/sites/view.ts';
 import type { Runtime } from '../../base/runtime.ts';
@@ -91,7 +95,10 @@ export class ServerAnnouncements {
     this.#rounds.wake();
   }
 
-  /** Of the servers that another site has calls at, this one needs to know its own, and those at which it may join a conference. */
+  /**
+   * Whether this site needs to know a server at which another pod has calls. Of the servers that another site uses, it
+   * only needs its own, and those at which it may join a conference.
+   */
   #concernsSite(pod: string, { address, site, target }: ServerNote): boolean {
     const { servers, sites } = this.#parts;
     if (sites.isLocal(pod) || site === sites.own) return true;
@@ -106,7 +113,7 @@ export class ServerAnnouncements {
     this.#parts.messenger.send(pod, announcements);
   }
 
-  /** Returns whether another round is needed. */
+  /** Sends this pod's notes, and updates the sums. Returns whether another round is needed. */
   #round(): boolean {
     this.#announce();
     this.#sumUp();
@@ -128,9 +135,10 @@ export class ServerAnnouncements {
 
   #announcements(): PodMessage & { kind: 'servers' } {
     const { mesh, serverCalls, servers, sites } = this.#parts;
-    // Other sites cannot find out the state of these by themselves.
+    // This site's troubled servers are included, since other sites cannot find out their state by themselves.
     const troubled = sites.exist ? [...servers.troubled].filter(({ site }) => site === sites.own) : [];
-    // Nor can they tell the death of these from the loss of their own uplink.
+    // So are the servers without a site that other pods use: a site cannot tell their death from the loss of its own
+    // uplink.
     const common = sites.exist
       ? [...this.#counted].filter(({ otherCalls, site }) => site === NO_SITE && otherCalls > 0)
       : [];
@@ -158,7 +166,9 @@ export class ServerAnnouncements {
     }
   }
 
-  /** Only the living pods of its own site say whether a remote server drains or is lost. */
+  /**
+   * Takes over whether a remote server drains or is lost. Only the living pods of the server's own site are believed.
+   */
   #takeState(server: Server): void {
     const { servers, siteReach } = this.#parts;
     const notes = siteReach.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
@@ -168,14 +178,14 @@ export class ServerAnnouncements {
     });
   }
 
-  /** The calls of a dead pod count with it until other pods take its shards. */
+  /** Whether a pod's last notes still count. Those of a dead pod do until other pods take its shards. */
   #isValid(pod: string, { atMs, boot, shards }: Heard): boolean {
     const { mesh } = this.#parts;
     if (mesh.isAlive(pod)) return mesh.bootOf(pod) === boot && this.#runtime.monotonicMs() - atMs < TTL_MS;
     return shards.length > 0 && shards.every((shard) => mesh.ownerOf(shard)?.pod === pod);
   }
 
-  /** A server that another pod still hears is not lost: the fault is on the way from this one. */
+  /** Whether another pod still hears a server. The server is then not lost: the fault is on the path from this pod. */
   #answersOthers(server: Server): boolean {
     const { mesh, messenger, siteReach } = this.#parts;
     return mesh.alivePods().some((pod) => {
@@ -191,7 +201,10 @@ export class ServerAnnouncements {
     });
   }
 
-  /** Undefined if a pod has not said. Before 0.7, it says so in its notes instead of the table. */
+  /**
+   * Whether a pod hears a server; undefined if it has not said. A pod before 0.7 says so in its notes instead of the
+   * reach table.
+   */
   #hears(pod: string, server: Server): boolean | undefined {
     const { messenger, reach, servers } = this.#parts;
     if (messenger.isOutdated(pod, REACH_TABLE_LEVEL)) {

@@ -1,3 +1,7 @@
+// The operation that carries out one REFER. It dials the new party, plays ringback, and connects the media when the
+// party answers. `ServerSwitch` then gives that party the referrer's leg. After a takeover, the operation resumes from
+// the record.
+
 import { sessionToContinue } from '../../../dialog/continued-session.ts';
 import type { Editable } from '../../../dialog/editable.ts';
 import { replacementAt } from '../../../dialog/either-leg.ts';
@@ -57,7 +61,10 @@ export interface CallTransferParts extends DialledLegsParts, PartyMediaParts, Ri
   readonly reports: TransferReports;
 }
 
-/** One transfer: the call to a new party, then the same switch as in a replacement. Until that, the referrer has the call as before. */
+/**
+ * One transfer: the call to a new party, then the same switch as in a replacement. Until the switch, the referrer stays
+ * in the call as before.
+ */
 export class CallTransfer implements Operation {
   readonly leg: LegIndex;
   readonly #parts: CallTransferParts;
@@ -89,7 +96,10 @@ export class CallTransfer implements Operation {
     });
   }
 
-  /** The new party may ring for longer than a session lasts without a refresh. */
+  /**
+   * The transfer is `lasting` until the switch, so that sessions are refreshed: the new party may ring for longer than
+   * a session interval.
+   */
   get kind(): ChangeKind {
     return this.#switch ? 'switching' : 'lasting';
   }
@@ -124,7 +134,10 @@ export class CallTransfer implements Operation {
     return (this.#switch ?? this.#loss ?? this.#party?.answer) && makesOffer(request) ? 491 : undefined;
   }
 
-  /** The status for a request that the party sends before it has the leg; undefined for that of anybody else. */
+  /**
+   * The status for a request that the new party sends before it has the leg; undefined if the request is from anybody
+   * else.
+   */
   answerParty(request: SipMessage): number | undefined {
     const party = this.#party?.record.legs[1];
     if (party?.callId !== request.callId || party.localTag !== request.toTag) return undefined;
@@ -156,14 +169,15 @@ export class CallTransfer implements Operation {
     if (!this.#run.isCurrent) return;
     if (this.#switch) this.#switch.step();
     else if (this.#failure) this.#fail(this.#failure);
-    // That pod would forget the party.
+    // A transfer fails while a pod runs an earlier release, since that pod would forget the party if it took the call
+    // over.
     else if (this.#parts.messenger.podBelow(EITHER_LEG_LEVEL) !== undefined) this.#fail(INTERRUPTED);
     else if (this.#party) this.#follow(this.#party);
   }
 
   stepWhileEnding(): void {
     this.#standIn();
-    // That may have finished the BYE.
+    // Standing in for the referrer may have finished the BYE, and with it this run.
     if (this.#run.isCurrent && !this.#switch) this.#fail(CANCELLED);
   }
 
@@ -172,7 +186,7 @@ export class CallTransfer implements Operation {
     if (this.#loss ?? (transfer.hasLeft && !this.#switch)) standIn(this.#parts, call, this.leg);
   }
 
-  /** The next step ends the transfer. */
+  /** Notes a failure, with which the next step ends the transfer. */
   #failWith(failure: CallEnd): void {
     this.#failure = failure;
     this.#run.wake();
@@ -245,9 +259,9 @@ export class CallTransfer implements Operation {
     }
     writer.change(call, (record) => (record.continuedSession = sessionToContinue(record, this.leg)), 'local');
     leg.sdpReceived = descriptionForRemaining(call.record, this.leg, party.record, sdp);
-    // The remaining party may never get another token.
+    // The new leg keeps the secret of the old one, since the remaining party may never get another token.
     leg.secret = call.record.legs[this.leg].secret;
-    // Whatever its target says, a party that has not consented may be a person.
+    // The party counts as not consenting unless its 2xx says so, whatever its target says, since it may be a person.
     const consent = consentIn(success) ?? { key: '', cseq: 0 };
     const server = { leg, callerSecret, consent, ack: writeAck(party.record, credentials, hop) };
     const attach = (record: EditableRecord): void => {

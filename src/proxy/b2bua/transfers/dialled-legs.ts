@@ -64,7 +64,10 @@ export function endDialledLegs(
   }
 }
 
-/** A party that has had a leg shares the media session of the call. Returns what completes its CDR. */
+/**
+ * Begins the CDR of a party that has had a leg, and so shares the media session of the call. Returns the callback that
+ * completes it with the relay's statistics.
+ */
 function billDialledLeg(
   { cdrs }: DialledLegsParts,
   { leg, party, record }: { record: DialogRecord; leg: LegIndex; party: DialogRecord },

@@ -1,3 +1,7 @@
+// The call to the new party of a transfer. It is routed, admitted and dialled like any new call, but has no caller to
+// respond to. It stores its progress in the record of the transferred call, so that the next owner can continue or
+// cancel it.
+
 import { flat } from '../../../common/flat.ts';
 import { forkOf, type EarlyDialogs } from '../../../dialog/early-dialogs.ts';
 import type { Editable } from '../../../dialog/editable.ts';
@@ -77,10 +81,13 @@ export interface DiallingStart {
   readonly rungMs: number;
 }
 
-/** Calls a new party like the callee of any call, and is in the table as one until then. Each INVITE waits until a standby can cancel it. */
+/**
+ * Calls a new party like the callee of any call, and is in the call table as a ringing call meanwhile. Each INVITE
+ * waits until a standby can cancel it.
+ */
 export class DialledParty implements Party, SearchUser, Setup {
   readonly early: EarlyDialogs = [];
-  /** The transferred call has the copy. */
+  /** Always 0: this call needs no replica of its own, since the transferred call's record has its state. */
   readonly version = 0;
   record: EditableRecord;
   answer: PartyAnswer | undefined;
@@ -130,21 +137,22 @@ export class DialledParty implements Party, SearchUser, Setup {
     const id = tokens.mint(shard, (digits) => runtime.random.hex(digits));
     const remaining = legs[otherLeg(this.#running.transfer.leg)];
     const source = { flow: flowTo(remaining), request: this.#invite };
-    // The party gets a Call-ID of its own.
+    // `isResumed` gives the party a Call-ID of its own.
     const record = this.#parts.newRecord(source, {
       id,
       shard,
       targets: { current },
       isResumed: true,
     });
-    // The transferred call counts at the server of the remaining party.
+    // The target is cleared, since the transferred call already counts at the server of the remaining party.
     record.legs[0].target = '';
     record.remainingTarget = remaining.target;
     record.cdrHeaders &&= [...record.cdrHeaders, ...(this.#running.call.record.cdrHeaders ?? [])];
     // The referrer pays for the new leg.
     record.legs[0].login = legs[this.#running.transfer.leg].login;
     record.legs[0].sdpOriginal = sdpOf(this.#invite);
-    // The referrer may know more of it than the INVITE shows, and put that into other headers.
+    // All addresses of the remaining party are noted, so that they are withheld along with its identity. The referrer
+    // may know more of them than the INVITE shows, and put those into other headers.
     record.legs[0].aliases = flat(
       addressesOf(remaining)
         .map((each) => `<${uriOf(each)}>`)
@@ -173,7 +181,10 @@ export class DialledParty implements Party, SearchUser, Setup {
     });
   }
 
-  /** The call gets a session of its own at a relay, so that the referrer is heard until the party answers. */
+  /**
+   * Adds the call to the table, and starts the search for the party. The call gets a session of its own at a relay, so
+   * that the referrer is heard until the party answers.
+   */
   #begin(targets: RequestTargets, left: Call['left']): void {
     const { calls, media } = this.#parts;
     targets.begin();
@@ -290,7 +301,8 @@ export class DialledParty implements Party, SearchUser, Setup {
 
   giveUp(end: CallEnd): void {
     this.#left?.settle(end.status, end.status === INTERRUPTED.status);
-    // The party may pick up just now and get a BYE, so the next owner must not call it again.
+    // The end is replicated at once: the party may pick up just now and get a BYE, so the next owner must not call it
+    // again.
     if (this.#state === 'calling') this.#store({ ...this.record, state: 'ended' }, 'now');
     this.failure ??= { ...end, calleeStatusLine: this.#search?.lastFailure ?? '' };
     this.#run.wake();
@@ -322,7 +334,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     if (this.answer) this.#forks.end(this.record, this.answer.success);
   }
 
-  /** The party rings on, and a drain waits for it as for any ringing call. */
+  /** Leaves the party to the next owner. It rings on, and a drain waits for it as for any ringing call. */
   leave(): void {
     const { leftParties, media, runtime, wheel } = this.#parts;
     const attempt = this.#search?.current;

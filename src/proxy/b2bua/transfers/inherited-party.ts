@@ -1,3 +1,7 @@
+// Connects a transfer to a party that this pod has not dialled. It follows the reports of the pod that has dialled, if
+// that pod lives. Then it cancels the INVITE, and asks each early dialog with a re-INVITE whether somebody has picked
+// up.
+
 import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
 import { withTokenOf } from '../../../dialog/hop.ts';
 import type { EditableRecord } from '../../../dialog/record.ts';
@@ -16,7 +20,7 @@ import type { LeftParties } from './left-parties.ts';
 import { answeredParty, INTERRUPTED, type Party, type PartyAnswer, type StoredParty } from './party.ts';
 import { untilCopied, type RunningTransfer, type RunningTransferParts } from './running-transfer.ts';
 
-/** A party that has picked up waits longer than this for its ACK, in ms (RFC 3261 §13.3.1.4). */
+/** For how long a party that has picked up is sure to wait for its ACK, in ms (RFC 3261 §13.3.1.4). */
 const ACK_PATIENCE_MS = 30_000;
 
 export interface InheritedPartyParts extends RunningTransferParts {
@@ -33,7 +37,7 @@ export interface InheritedPartyParts extends RunningTransferParts {
 interface Branch {
   readonly record: EditableRecord;
   readonly callee: InheritedCallee;
-  /** With which it has refused the re-INVITE; 0 for no response. */
+  /** The status with which this branch has refused the re-INVITE; 0 for no response. */
   status?: number;
 }
 
@@ -42,16 +46,16 @@ export class InheritedParty implements Party {
   record: EditableRecord;
   answer: PartyAnswer | undefined;
   failure: CallEnd | undefined;
-  /** Nobody has picked up, and nobody has refused the call. */
+  /** Whether the party may be dialled again: nobody has picked up, and nobody has refused the call. */
   mayRingAgain = false;
   readonly #parts: InheritedPartyParts;
   readonly #run: Run;
   readonly #running: RunningTransfer;
   #dialling: Dialling;
-  /** Empty while the party rings on for the pod that has dialled it. */
+  /** The dialogs that the party may have; empty while it rings on for the pod that has dialled it. */
   #branches: Branch[] = [];
   #connected: Branch | undefined;
-  /** How that pod has seen the INVITE fail. */
+  /** How the INVITE has failed, as reported by the pod that has dialled the party. */
   #outcome: PartyReport | undefined;
 
   constructor(
@@ -82,7 +86,10 @@ export class InheritedParty implements Party {
     return record;
   }
 
-  /** The re-INVITE takes the party from its call for good, so a successor must know of it, and acknowledges that of the former owner. */
+  /**
+   * Takes the party out of its other call with a re-INVITE. That cannot be undone, so a standby must know of it first.
+   * If the former owner has sent such a re-INVITE, with `formerCSeq`, it is acknowledged.
+   */
   #join(joined: JoinedLeg, formerCSeq: number): void {
     untilCopied(this.#parts, this.#running, (isCopied) => {
       if (!isCopied || this.#branches.length > 0) return;
@@ -148,7 +155,11 @@ export class InheritedParty implements Party {
     this.#run.wake();
   }
 
-  /** A proxy may have branches that have not rung. For a caller who has nobody else, it is enough that no known one has picked up. */
+  /**
+   * Whether it is safe to assume that nobody has picked up. A proxy may have branches that have not rung, so this needs
+   * a confirmed CANCEL. If the referrer has left, the caller has nobody else, and it is enough that no known branch has
+   * picked up.
+   */
   #hasOnlyRung(): boolean {
     const { answeredMs, createdMs, state } = this.record;
     if (state === 'ended' || answeredMs > 0 || this.#dialling.joined !== undefined) return false;

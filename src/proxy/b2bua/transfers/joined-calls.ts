@@ -7,7 +7,7 @@ import type { Calls } from '../../calls/call-table.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
 
-/** The owner of the call may be changing. */
+/** How many times the other pods are asked to end the call, since its owner may be changing. */
 const MAX_QUESTIONS = 8;
 const QUESTION_PAUSE_MS = 1_000;
 const JOINED = formatReason({ protocol: 'SIP', cause: 200, text: 'Call transferred' });
@@ -30,7 +30,7 @@ export function endJoinedCall(parts: JoinedCallsParts, joined: JoinedLeg, asked 
   });
 }
 
-/** Does the same for another pod. */
+/** Ends a joined call at the request of another pod, if the call is here, and tells that pod whether it has. */
 export function answerForJoined(
   parts: JoinedCallsParts,
   from: string,

@@ -13,7 +13,7 @@ export interface LeftInviteStart {
   readonly attempt: InviteAttempt | undefined;
   readonly dialogs: PartyDialogs | undefined;
   readonly targets: RequestTargets | undefined;
-  /** Until when the party may ring, by this clock. */
+  /** Until when the party may ring, by the clock `nowMs`. */
   readonly untilMs: number;
   readonly nowMs: () => number;
   /** Called when the party no longer rings. */
@@ -33,7 +33,7 @@ export class LeftInvite implements LeftParty {
     start.attempt?.finish();
   }
 
-  /** An answer may cross the end of the time. */
+  /** Notes the outcome of the INVITE. A 200 replaces an earlier outcome, since an answer may cross the timeout. */
   settle(status: number, mayGoOn = false): void {
     if (!this.#outcome || status === 200) this.#outcome = { status, mayGoOn };
     this.#start.settled();

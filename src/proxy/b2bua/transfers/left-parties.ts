@@ -7,7 +7,7 @@ import type { PartyReport, PodMessage } from '../../cluster/pod-message.ts';
 import { Questions, type Question } from '../../cluster/questions.ts';
 
 const ASK_EVERY_MS = 200;
-/** After so long without a report, the owner finds out by itself. */
+/** After this time without a report, the owner stops waiting, and asks the party itself, in ms. */
 const REPORT_LIMIT_MS = 1_600;
 
 export interface LeftPartiesParts {
@@ -18,9 +18,9 @@ export interface LeftPartiesParts {
 
 /** A party whose INVITE this pod has sent, for a call that has left since. */
 export interface LeftParty {
-  /** Undefined while the party has not responded. */
+  /** How the party's INVITE stands; undefined while the party has not responded. */
   report(): PartyReport | undefined;
-  /** Nobody asks for it any more. */
+  /** Called when no owner asks for the party any more. */
   forget(): void;
 }
 
@@ -31,8 +31,8 @@ interface Followed extends Question {
 }
 
 /**
- * Lets the party of a transfer ring on when its call changes pods. The responses still reach the pod that has dialled. That one only
- * reports them, and the owner acts (protocol §10).
+ * Lets the party of a transfer ring on when its call changes pods. The responses still reach the pod that has dialled.
+ * That pod only reports them, and the owner acts on them (protocol §10).
  */
 export class LeftParties {
   readonly #parts: LeftPartiesParts;

@@ -32,7 +32,7 @@ export class PartyDialogs {
     };
   }
 
-  /** The call is now like this, with the dialog of its last response. */
+  /** Notes the current record of the call to the party, whose callee's leg has the dialog of the last response. */
   note(party: DialogRecord): void {
     const [, { remoteTag, remoteTarget, routeSet }] = party.legs;
     this.#last = party;

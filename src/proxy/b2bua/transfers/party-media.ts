@@ -34,7 +34,8 @@ export function connectParty(
   { leg, party, record, sdp }: AnsweringParty,
   use: (media: PartyMedia | undefined) => void,
 ): void {
-  // The party has only agreed to a hold, which may be over. If it is not, the remaining party says so in its answer.
+  // If the party has only agreed to a hold, the hold is removed, since it may be over. If it is not, the remaining
+  // party says so in its answer.
   const wanted = directionOf(party.legs[1].sdpSent) === 'sendrecv' ? sdp : withoutHold(sdp);
   const continued = { ...record, continuedSession: sessionToContinue(record, leg) };
   const fitted = flat(fittedTo(continued, otherLeg(leg), wanted));
@@ -43,7 +44,10 @@ export function connectParty(
   else use({ sdp: fitted, isLost: false });
 }
 
-/** What the remaining party gets of the new one. If it has changed its own description since the new one got that, it has to answer anew. */
+/**
+ * The SDP of the new party as the remaining party gets it. If the remaining party has changed its own SDP since the new
+ * party got that, the version is raised, so that it has to answer anew.
+ */
 export function descriptionForRemaining(
   record: DialogRecord,
   leg: LegIndex,
@@ -58,7 +62,10 @@ export function descriptionForRemaining(
   return flat(following === next ? withNextVersion(next) : following);
 }
 
-/** `known` is what the remaining party has got last. It keeps those SRTP keys, and all of it if the relay is dead. */
+/**
+ * Asks the relay for the SDP that the remaining party is offered. `known` is the SDP that this party got last. Its SRTP
+ * keys are kept, and all of it is reused if the relay is dead.
+ */
 function describe(
   { media, relays }: PartyMediaParts,
   party: DialogRecord,

@@ -19,13 +19,13 @@ import type { Answer } from '../requests/responder.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { Flow } from '../../transport/flow.ts';
 
-/** The other pods are asked so often for a call or a phone, whose shard may be changing its owner. */
+/** How many times the other pods are asked for a call or a phone, whose shard may be changing its owner. */
 const MAX_QUESTIONS = 4;
 const QUESTION_PAUSE_MS = 700;
 
 const NO_ROUTE: Answer = { status: 404, rule: 'no_route' };
 
-/** The way to a new party, within the limits until `left` is called. */
+/** An admitted call to a new party, which counts towards its limits until `left` is called. */
 export interface PartyRoute {
   readonly admitted: Admitted;
   readonly left: () => void;
@@ -73,7 +73,7 @@ export function findParty(parts: PartyRoutesParts, question: PartyQuestion, aske
   else route(parts, question);
 }
 
-/** Answers the same question of another pod. */
+/** Answers another pod's search for a new party, with the binding or call record if this pod has it. */
 export function answerForParty(
   parts: PartyRoutesParts,
   from: string,
@@ -139,7 +139,7 @@ function count(
   { flow, invite }: PartyQuestion,
   addressee: Permitted,
 ): Counted | Answer {
-  // The referrer has logged in when its call began.
+  // The referrer logged in when its call began, so its password may have changed since.
   if (!passwordStamps.isCurrent(flow)) return { status: 403, rule: 'wrong_password' };
   const counted = room.hasMemory() ? admission.count({ addressee, request: invite, flow }) : 'dialog_limit';
   if (typeof counted === 'object') return counted;

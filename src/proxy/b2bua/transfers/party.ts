@@ -9,11 +9,11 @@ export interface PartyAnswer {
   readonly success: SipMessage;
   /** The session description in it, or else in the last provisional response. */
   readonly sdp: string;
-  /** Those of the INVITE, which the ACK repeats. */
+  /** The credentials of the INVITE, which the ACK repeats. */
   readonly credentials: readonly HeaderLine[];
 }
 
-/** What the transferred call has of a party, and the record in that. */
+/** What the transferred call's record stores about a party (`dialling`), and the party's record decoded from that. */
 export interface StoredParty {
   readonly dialling: Dialling;
   readonly record: EditableRecord;
@@ -21,11 +21,14 @@ export interface StoredParty {
 
 /** The call to the new party of a transfer. It only notes how it goes: the transfer acts on that under the lease. */
 export interface Party {
-  /** The remaining party stands as its caller. */
+  /** The record of the call to the party, in which the remaining party stands as the caller. */
   readonly record: EditableRecord;
   readonly answer: PartyAnswer | undefined;
   readonly failure: CallEnd | undefined;
-  /** The transferred call has the dialog now. Returns what takes the sender of its ACK. */
+  /**
+   * Gives the party's dialog to the transferred call. The returned function takes the callback that sends the party's
+   * ACK.
+   */
   handOver(): (acknowledge: () => void) => void;
   /** Cancels the call, or ends it. */
   abandon(): void;
@@ -33,10 +36,10 @@ export interface Party {
   leave(): void;
 }
 
-/** The end of a call to a party whose pod has not seen it through. */
+/** The end of a call to a party that its pod could not finish, as after a failover. */
 export const INTERRUPTED: CallEnd = { status: 503, cause: 'lost' };
 
-/** The call as a 2xx has answered it. */
+/** The record of the call to a party after this 2xx has answered it. */
 export function answeredParty(party: EditableRecord, success: SipMessage, nowMs: number): EditableRecord {
   const answered = answeredDraft(party, success, nowMs);
   answered.state = 'confirmed';

@@ -21,7 +21,10 @@ interface Recipient {
   readonly listener: string;
 }
 
-/** A route may answer with 404 or 604, which would end the dialog of the REFER (RFC 5057 §5.1). */
+/**
+ * The status of each refusal. A route's own status may be 404 or 604, which would end the dialog of the REFER
+ * (RFC 5057 §5.1).
+ */
 const FORBIDDEN = 403;
 
 export interface PassedRefersParts {
@@ -56,7 +59,10 @@ export function judgeRefer(
   });
 }
 
-/** The refusal of a REFER outside dialogs; undefined if it may be passed on. It waits for no hook, so a route with one does not take it. */
+/**
+ * The refusal of a REFER outside dialogs; undefined if it may be passed on. Such a REFER cannot wait for a hook, so it
+ * is refused if its route has one.
+ */
 export function refusalOfNewRefer(
   parts: PassedRefersParts,
   { flow, request }: ServerHandle,
@@ -90,7 +96,10 @@ function verdictOn(
   return namesOnlyCall(invite) ? undefined : found;
 }
 
-/** The recipient gets the number without the rewrites of the route, and reads it in its own way. */
+/**
+ * The block that forbids the number as the REFER's recipient would dial it, if any. The recipient gets the number
+ * without the rewrites of the route, and reads it by its own dialling plan.
+ */
 function blockAt(
   { listener, target = '' }: Recipient,
   { origin }: Route,
@@ -102,21 +111,27 @@ function blockAt(
   return uri && blocks?.refusalOf([formOf(uri)], { position, request }, receiver);
 }
 
-/** The transfer in a REFER, or the status that refuses it. Its recipient must not find another URI in Refer-To than the pod. */
+/**
+ * The transfer in a REFER, or the status that refuses it. An ambiguous Refer-To gets 400, since its recipient must not
+ * find another URI in it than the pod does.
+ */
 export function clearTransferIn(refer: SipMessage, from: LegIndex): Transfer | number {
   const referTo = refer.get(H.ReferTo) ?? '';
   const isClear = parseNameAddr(referTo) !== undefined && referTo.indexOf('<') === referTo.lastIndexOf('<');
   return isClear ? transferIn(refer, from) : 400;
 }
 
-/** An attended transfer names a Contact of a pod, whose user no route has to take. Many carriers dial a public number at any host. */
+/**
+ * Whether an INVITE only names a call to replace. An attended transfer names a Contact of a pod, whose user no route
+ * has to take. That user must not be a public number, which many carriers dial at any host.
+ */
 function namesOnlyCall(invite: SipMessage): boolean {
   const { requestUri, target } = invite;
   if (!target || !invite.has(H.Replaces) || !tokenOfUri(requestUri)) return false;
   return formOf(target).user.replace(/\D/g, '').length < MIN_PUBLIC_DIGITS;
 }
 
-/** The route that refuses any user, if there is one. */
+/** The name of the route that would judge this INVITE whatever its user, if there is one. */
 function chooserWithoutUser(routes: RouteTable, invite: SipMessage, flow: Flow): string | undefined {
   const anyone = inviteFor(invite, withUser(invite.requestUri, 'anyone'));
   return anyone && routes.find(anyone, flow)?.chosenBy;

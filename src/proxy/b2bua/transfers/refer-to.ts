@@ -19,8 +19,9 @@ export interface ReferToParts {
 }
 
 /**
- * The Refer-To for a target that gets a REFER; undefined if it stays. A referrer that names a number, by itself or at the cluster, means
- * the party that it would reach by dialling it. If that call would go to the target, the target gets the URI of that call.
+ * The Refer-To for a target that gets a REFER; undefined if it stays as it is. A referrer that names a number, alone or
+ * at the cluster's address, means the party that it would reach by dialling that number. If that call would go to the
+ * target, the target gets the Request-URI of that call.
  */
 export function referToFor(
   parts: ReferToParts,
@@ -53,8 +54,10 @@ function fieldsOf(uri: string): string {
 }
 
 /**
- * The route may name another target at the recipient's listener, since calls come in through other carriers than they go out. At the
- * referrer's own listener, the recipient can dial the cluster as well, unless the config says which host it needs.
+ * The route by which the referrer's call would reach the recipient's target; undefined if Refer-To needs no rewriting.
+ * The route may name another target at the recipient's listener, since calls come in through other carriers than they
+ * go out. At the referrer's own listener, the recipient can dial the cluster as well, unless the config says which host
+ * it needs.
  */
 function routeTo(
   routes: RouteTable,
@@ -84,14 +87,14 @@ function leadsBack(
   const host = comparableHost(uri.host);
   const known = knownUris(listeners, record, index).filter((each) => comparableHost(each.host) === host);
   if (known.some((each) => uriPort(each) === uriPort(uri))) return true;
-  // Other pods have the same ports.
+  // An IP address may be that of another pod, so it is judged by its port, which is the same at all pods.
   const hasPortOf = (leg: Leg): boolean => podUriAt(listeners, leg)?.port === uriPort(uri);
   if (isIP(host) !== 0) return hasPortOf(recipient) && !hasPortOf(referrer);
   const domains = knownTargets.named(recipient.target)?.calledDomains ?? [];
   return uri.port === undefined && (known.length > 0 || domains.map(comparableHost).includes(host));
 }
 
-/** What the endpoint of a leg has seen of the cluster, or has dialled. */
+/** The URIs under which the endpoint of a leg has seen the cluster, or has dialled it. */
 function knownUris(listeners: Listeners, { legs, requestUri }: DialogRecord, index: LegIndex): SipUri[] {
   const leg = legs[index];
   const contact = leg.stableContact || (listeners.hop(leg.listener, leg.transport)?.contact ?? '');

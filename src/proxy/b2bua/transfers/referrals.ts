@@ -1,3 +1,7 @@
+// The entry point for transfers. It gets each REFER within a call, and decides whether the pod carries it out, passes
+// it on or refuses it. It also answers the requests that arrive during a transfer, and resumes transfers after a
+// takeover.
+
 import { flat } from '../../../common/flat.ts';
 import { EXTENSIONS } from '../../../dialog/allow.ts';
 import type { LegStart } from '../../../dialog/call-start.ts';
@@ -176,7 +180,10 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     return hasSession(call) && this.#parts.operations.mayBegin(call, 'rescue') ? undefined : 500;
   }
 
-  /** Later requests of the call wait, too, while a service of the route is asked. */
+  /**
+   * Passes on a REFER that the pod cannot carry out, if the routes allow its call. Later requests of the call wait,
+   * too, while a service of the route is asked.
+   */
   #pass(received: ReceivedRequest, from: LegIndex, why: string, passOn: () => void): void {
     const { runtime } = this.#parts;
     const { call, server } = received;
@@ -230,7 +237,7 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     if (isInDialog(request, referrer)) return this.#answerReferrer(running, request);
     if (from === undefined) return transferOf(call)?.answerParty(request);
     if (!transfer.hasLeft || referrer !== call.record.legs[transfer.leg]) return undefined;
-    // An offer takes its usual way, up to a stand-in for the referrer.
+    // An offer is passed on as usual. The exchange then answers it in place of the referrer.
     if (makesOffer(request)) return undefined;
     if (request.method !== 'BYE') return NEED_NOBODY.has(request.method) ? 200 : statusOfWait(request);
     this.#parts.closer.noteHangUp(call, from, request);
@@ -238,7 +245,10 @@ export class Referrals implements ReferTaker, Rescuer, Resumable {
     return 200;
   }
 
-  /** A referrer that hangs up leaves the call to the transfer (RFC 5589 §6.1). */
+  /**
+   * The status for a request of the referrer during its transfer; undefined if it takes its usual way. A referrer that
+   * hangs up gets 200, and the call goes on for the transfer (RFC 5589 §6.1).
+   */
   #answerReferrer(
     { call, transfer }: RunningTransfer,
 
@@ -260,7 +270,7 @@ function transferOf({ slot: { current } }: Call): CallTransfer | undefined {
   return current instanceof CallTransfer ? current : undefined;
 }
 
-/** After an INVITE without an offer, the answer comes only with the ACK. */
+/** Whether both endpoints have sent their SDP. After an INVITE without an offer, the answer comes only with the ACK. */
 function hasSession({ record }: Call): boolean {
   return record.legs.every(({ sdpReceived }) => sdpReceived !== '');
 }

@@ -4,8 +4,9 @@ import { parseUri, uriOf } from '../../../sip/index.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 
 /**
- * Whether a request comes from where the server of a leg was when its dialog began: its address, or behind a Service or a proxy, the one that it
- * has named itself. Whoever has the token of a call can move the leg elsewhere, so later addresses prove nothing.
+ * Whether a request comes from where the server of a leg was when its dialog began: its source address, or, behind a
+ * Kubernetes Service or a proxy, the address that it named in Contact or Record-Route. Whoever has the token of a call
+ * can move the leg elsewhere, so later addresses prove nothing.
  */
 export function isFromServer(leg: Leg, { flow }: Pick<ServerHandle, 'flow'>): boolean {
   const source = canonicalHost(flow.address);

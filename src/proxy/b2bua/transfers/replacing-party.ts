@@ -23,13 +23,16 @@ import type { StoredParty } from './party.ts';
 
 // What the new party of an attended transfer takes along from the call that is replaced.
 
-/** A leg that replaces a call goes on with its relays. */
+/** The destination of a party that replaces a call, which goes on with the media relays of that call. */
 export function asReplacing(destination: Destination, addressee: Addressee): Destination {
   if (addressee.kind !== 'endpoint') return destination;
   return { ...destination, media: addressee.record.media?.target ?? '' };
 }
 
-/** The INVITE with the To that the party has in that call, before any rules. No route has judged Refer-To, and some carriers dial To. */
+/**
+ * The INVITE with the To that the party has in the replaced call, before any rules. The To from Refer-To is unsafe: no
+ * route has judged it, and some carriers dial To.
+ */
 export function addressedTo(addressee: Addressee, invite: SipMessage): SipMessage {
   if (addressee.kind !== 'endpoint') return invite;
   const to = diallingOf(addressee)?.legs[0].local ?? addressee.record.legs[0].remote;
@@ -37,7 +40,10 @@ export function addressedTo(addressee: Addressee, invite: SipMessage): SipMessag
   return changed instanceof SipMessage ? changed : invite;
 }
 
-/** Whether the identity of the party is withheld there, or removed. Its answer to the new INVITE need not say so. */
+/**
+ * Whether the party's identity is withheld or removed in the replaced call. Its answer to the new INVITE need not say
+ * so.
+ */
 export function isWithheldParty(addressee: Addressee): boolean {
   if (addressee.kind !== 'endpoint') return false;
   const { leg, record } = addressee;

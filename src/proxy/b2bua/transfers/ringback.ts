@@ -89,7 +89,8 @@ export class Ringback {
           descriptionFor(record, remaining, asOffer(forRemaining)),
         );
         legs[remaining].isOfferDue = true;
-        // The expected answer is no news for the referrer.
+        // The answer that the remaining party is expected to give is stored now, so that the referrer gets no re-INVITE
+        // for it.
         legs[remaining].sdpReceived = flat(forReferrer);
         legs[leg].sdpOriginal = flat(offer);
       });

@@ -1,3 +1,7 @@
+// The pod as the notifier of a REFER that it carries out. It sends the referrer the first NOTIFY, and the last one with
+// the result, which it retries. Afterwards, it removes the transfer from the record, and ends the dialog that is no
+// longer needed.
+
 import { replacementOf, withLeg } from '../../../dialog/either-leg.ts';
 import { takeCSeq } from '../../../dialog/epoch-cseq.ts';
 import { contactOf, type Hop } from '../../../dialog/hop.ts';
@@ -26,7 +30,7 @@ export const LONGEST_TRANSFER_MS = 600_000;
 /** How often the last NOTIFY is sent at most, if it is challenged, overtaken or unanswered. */
 const MAX_SENDINGS = 3;
 const REPEAT_MS = 500;
-/** In any other phase, the next owner reports. */
+/** The phases in which this pod sends the NOTIFYs. In any other phase, the next owner does. */
 const AT_THIS_POD: readonly string[] = ['up', 'ending', 'ended'];
 
 /** One NOTIFY. */
@@ -34,9 +38,9 @@ interface Report extends RunningTransfer {
   readonly referrer: EditableLeg;
   readonly status: number;
   readonly sendings: number;
-  /** What is left of the subscription, if the referrer has asked for less than all. */
+  /** The seconds that are left of the subscription, if the referrer has asked for less than the maximum. */
   readonly seconds?: number | undefined;
-  /** When it is given up in any case, by the monotonic clock. */
+  /** When the NOTIFY stops waiting for a partition to heal, by the monotonic clock. */
   readonly untilMs: number;
   readonly credentials?: readonly HeaderLine[] | undefined;
 }
@@ -56,7 +60,10 @@ export interface TransferReportsParts {
   readonly writer: CallWriter;
 }
 
-/** Tells referrers how their transfers go (RFC 3515 §2.4.4), and then lets go of whoever is left over. */
+/**
+ * Tells referrers how their transfers go (RFC 3515 §2.4.4), and then hangs up on the endpoint that is no longer in the
+ * call.
+ */
 export class TransferReports {
   readonly #parts: TransferReportsParts;
   readonly #concluding = new WeakSet<Transfer>();
@@ -81,14 +88,14 @@ export class TransferReports {
     return hop ? contactOf(record, index, hop, { contactParams: '' }) : '';
   }
 
-  /** Reports the status of a transfer, once no successor can come to another one. */
+  /** Reports the final status of a transfer, once a standby has it, so that no successor can reach another result. */
   conclude(running: RunningTransfer): void {
     const { call, transfer } = running;
     if (this.#concluding.has(transfer)) return;
     this.#concluding.add(transfer);
     const { record } = call;
     untilCopied(this.#parts, running, (isCopied) => {
-      // The record of another pod has its own result.
+      // If the call has another pod's record by now, that record has its own result.
       if (call.record !== record) return;
       this.#report(running, transfer.status);
       if (!isCopied || !transfer.hasLeft || transfer.status < 300 || call.phase.name !== 'up') return;
@@ -158,7 +165,8 @@ export class TransferReports {
     if (call.record.transfer === transfer && ['up', 'ending'].includes(call.phase.name)) writer.save(call);
     requests.open(dialog, transfer.leg, request, {
       response: (response, _flow, credentials) => {
-        // The NOTIFY may have overtaken a BYE of the pod, which then gets 500.
+        // After the end of the call, the BYE is sent again, since the NOTIFY may have overtaken it, and it then gets
+        // 500.
         if (response.status === 200 && request.isPrivate && !dialog.hangUp)
           requests.hangUp(dialog, transfer.leg, { isPrivate: true });
         if (response.status >= 200) settle(credentials !== undefined || response.status === 500, credentials);
