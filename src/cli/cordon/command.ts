@@ -11,7 +11,7 @@ import type { DirectPod } from '../pods/ask-pods.ts';
 import { bareName, type CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
 import { cordonServer } from './cordon-server.ts';
-import { directPods, proxiesIn, withPeers } from '../pods/find-pods.ts';
+import { directPods, proxiesIn, withOtherMembers } from '../pods/find-pods.ts';
 import { setForced } from './force-moves.ts';
 import { giveOrder } from '../pods/give-order.ts';
 import { ignoreMissingRole } from '../pods/missing-role.ts';
@@ -89,7 +89,7 @@ async function followUp(
       ? setForced(session, name, true)
       : giveOrder(pods, { kind: 'force', name, value: 'rehome cordon --force' }, context));
   } else if (!line.has('no-wait')) {
-    const all = session ? proxiesIn(session, session.namespace, undefined) : withPeers(pods)();
+    const all = session ? proxiesIn(session, session.namespace, undefined) : withOtherMembers(pods)();
     // A missing role is ignored, since a cordon needs no right to read the pages of pods.
     await all
       .then((sources) => awaitDeparture(name, sources, context, session && problemsOfOperator(session)))

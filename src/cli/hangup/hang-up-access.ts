@@ -7,7 +7,7 @@ import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { askPods, type DirectPod, type PodSource } from '../pods/ask-pods.ts';
 import { bareName, type CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
-import { directPods, proxiesIn, withPeers } from '../pods/find-pods.ts';
+import { directPods, proxiesIn, withOtherMembers } from '../pods/find-pods.ts';
 import { OrderError } from '../pods/give-order.ts';
 import { MissingRoleError } from '../pods/missing-role.ts';
 
@@ -28,7 +28,7 @@ export interface HangUpAccess {
 export async function hangUpAccess(line: CommandLine, context: ConsoleContext): Promise<HangUpAccess> {
   const [name] = line.operands.map(bareName);
   const named = await directPods(line, name);
-  const pods = withPeers(named);
+  const pods = withOtherMembers(named);
   if (named.length > 0) return { pods, request: async (keys) => tellPods(await pods(), keys) };
   if (name === undefined) throw new UsageError('SIPCLUSTER is missing');
   const session = await context.connect(line);

@@ -9,7 +9,7 @@ import type { CallMoveStatus } from '../../schema/resources/sip-cluster.ts';
 import { askStatus, type DirectPod, type PodSource } from '../pods/ask-pods.ts';
 import { bareName, type CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
-import { directPods, proxiesIn, withPeers } from '../pods/find-pods.ts';
+import { directPods, proxiesIn, withOtherMembers } from '../pods/find-pods.ts';
 import { giveOrder, OrderError } from '../pods/give-order.ts';
 
 const { key } = ANNOTATIONS.moveCalls;
@@ -39,7 +39,7 @@ export async function callMoveReader(
 ): Promise<() => Promise<LastCallMove>> {
   const [name] = line.operands;
   const pods = await directPods(line, name);
-  const findPods = withPeers(pods);
+  const findPods = withOtherMembers(pods);
   if (pods.length > 0) return async () => readFromPods(await findPods(), context);
   if (name === undefined) throw new UsageError('SIPCLUSTER is missing');
   const session = await context.connect(line);

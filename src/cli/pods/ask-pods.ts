@@ -135,7 +135,7 @@ export function podAt(base: string, otherToken: string | null): DirectPod {
  * Another member of the cluster of `via`. It is not asked if `via` uses HTTPS, since the token would be sent in the
  * clear.
  */
-export function peerAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
+export function memberAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
   if (address !== undefined && via.url.protocol === 'http:' && URL.canParse(`http://${address}`))
     return { ...podAt(address, via.token), member, name: `${member} (${address})` };
   const fail = (): Promise<string> => Promise.reject(new Error('was not asked; add its address to --url'));

@@ -10,7 +10,7 @@ import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import { HTTP_PORT, PORT_NAMES } from '../../schema/resources/pod-ports.ts';
-import { askPod, peerAt, podAt, sourceOf, type DirectPod, type PodSource } from './ask-pods.ts';
+import { askPod, memberAt, podAt, sourceOf, type DirectPod, type PodSource } from './ask-pods.ts';
 import { operatorProblems } from '../status/cluster-problems.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
@@ -44,7 +44,7 @@ export async function clusterSource(
 ): Promise<ClusterSource> {
   const [cluster] = line.operands;
   const pods = await directPods(line, cluster, scope);
-  if (pods.length > 0) return { pods: withPeers(pods, scope), problems: () => Promise.resolve([]) };
+  if (pods.length > 0) return { pods: withOtherMembers(pods, scope), problems: () => Promise.resolve([]) };
   const session = await context.connect(line);
   const namespace =
     line.offers('all-namespaces') && line.has('all-namespaces') ? undefined : session.namespace;
@@ -96,7 +96,7 @@ function podsAt(list: string, token: string | null): DirectPod[] {
  * Returns a function that finds the named pods and the other members of their cluster. It remembers the members, so
  * they are still found after the named pods have died.
  */
-export function withPeers(
+export function withOtherMembers(
   named: readonly DirectPod[],
   scope: PodScope = 'proxies',
 ): () => Promise<DirectPod[]> {
@@ -114,7 +114,7 @@ export function withPeers(
       () => undefined,
     );
     if (known.size === 0) await Promise.race([Promise.allSettled(questions), patience]);
-    const peers = peersIn(known).filter(isIn(scope));
+    const peers = otherMembersIn(known).filter(isIn(scope));
     const unknown = named.filter((pod) => !known.has(pod));
     const further = peers.filter(({ url }) => !unknown.some((pod) => pod.url.host === url.host));
     // A named pod that has not answered may be one of the peers, at another address.
@@ -123,14 +123,14 @@ export function withPeers(
   };
 }
 
-function peersIn(known: ReadonlyMap<DirectPod, PodDetails>): DirectPod[] {
+function otherMembersIn(known: ReadonlyMap<DirectPod, PodDetails>): DirectPod[] {
   const peers = new Map<string, DirectPod>();
   for (const [via, { cluster, httpAddresses, members }] of known)
     for (const { pod, role } of members)
       // The witness of an operator has no status.
       if (role === 'proxy' || httpAddresses?.[pod] !== undefined)
         peers.set(`${cluster} ${pod}`, {
-          ...peerAt(pod, httpAddresses?.[pod], via),
+          ...memberAt(pod, httpAddresses?.[pod], via),
           isWitness: role === 'witness',
         });
   for (const { cluster, pod } of known.values()) peers.delete(`${cluster} ${pod}`);

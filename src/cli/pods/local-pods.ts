@@ -2,7 +2,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { httpAddresses } from '../../proxy/admin/http-addresses.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import { peerAt, podAt, type DirectPod } from './ask-pods.ts';
+import { memberAt, podAt, type DirectPod } from './ask-pods.ts';
 import { readHttpSection, problemsText, readProxyConfig } from '../config-file/proxy-config-file.ts';
 
 /** The pod of a config file and the others in its roster, which are found even if that pod is down. Throws UsageError. */
@@ -19,9 +19,9 @@ export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   const addresses = httpAddresses(read.value);
   const others = roster.members.filter((member) => member.pod !== pod);
   return [
-    peerAt(pod, own.name, own),
+    memberAt(pod, own.name, own),
     ...others.map(({ pod: name, role }) => ({
-      ...peerAt(name, addresses[name], own),
+      ...memberAt(name, addresses[name], own),
       isWitness: role === 'witness',
     })),
   ];

@@ -28,7 +28,7 @@ export interface Successor {
 export type Inheritance =
   /** `detours`: so many legs would be sent through another pod. */
   | { readonly kind: 'yes'; readonly detours: number }
-  /** The heir gets no response, and has yet to find out that it needs a detour. */
+  /** The successor gets no response, and has yet to find out that it needs a detour. */
   | { readonly kind: 'comparing'; readonly name: string }
   /** The only gateway would be the present owner. */
   | { readonly kind: 'needsOwner'; readonly name: string }
@@ -56,13 +56,13 @@ export function missesPath(other: ReachEntry | undefined, own: ReachEntry): bool
   return other !== undefined && (other.isBroken || (own.status > 0 && isBetter(own, other)));
 }
 
-/** Of several heirs, a planner prefers the one with the lowest cost. */
+/** Of several successors, a planner prefers the one with the lowest cost. */
 export function costOf(inheritance: Inheritance): number {
   return inheritance.kind === 'yes' ? inheritance.detours : Number.MAX_SAFE_INTEGER;
 }
 
 /**
- * Whether the heir's path has fallen silent so recently that it has no verdict yet. A server that has answered only the
+ * Whether the successor's path has fallen silent so recently that it has no verdict yet. A server that has answered only the
  * owner's calls, and none of its checks, is exempt: it may just ignore OPTIONS.
  */
 function isBeingCompared({ atSuccessor, atOwner }: Need, nowMs: number): boolean {

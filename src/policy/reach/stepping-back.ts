@@ -57,7 +57,7 @@ export interface PoolView {
   readonly broken: readonly Comparison[];
 }
 
-/** The next standing of a pod, and the pods that can take its calls. */
+/** The next service state of a pod, and the pods that can take its calls. */
 export interface Step {
   readonly serviceState: ServiceState;
   readonly successors: readonly string[];

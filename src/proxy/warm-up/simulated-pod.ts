@@ -56,7 +56,7 @@ export class SimulatedPod {
     const config = simulatedConfig(rehoming);
     const mesh = new MeshView(
       POD,
-      meshWithoutPeers(() => this.#owner),
+      meshOfOnePod(() => this.#owner),
     );
     const replies = new RepeatedTask(runtime.wheel, 0, () => {
       this.reply();
@@ -147,7 +147,7 @@ function simulatedConfig({ body, method }: RehomingPolicy): ProxyConfig {
   return parsed.value;
 }
 
-function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
+function meshOfOnePod(ownerOf: () => Owner): ViewedMesh {
   return {
     ownerOf,
     mayAct: () => true,

@@ -118,7 +118,7 @@ export class Handovers {
    * Replaces the moves of a pod that has stepped back. They take precedence over all other moves, since only this pod
    * knows which pods reach what it cannot reach.
    */
-  evacuate(moves: readonly PlannedMove[]): void {
+  stepBack(moves: readonly PlannedMove[]): void {
     this.#evacuating = moves;
     this.#follow();
   }

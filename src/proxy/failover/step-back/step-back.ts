@@ -78,7 +78,7 @@ export class StepBack {
     const [shown] = serviceState === 'out' ? broken : [];
     const reason = shown && `it cannot ${inabilityOf(shown.row.dependency)}, but other pods can`;
     placement.hasSteppedBack = reason !== undefined;
-    handovers.evacuate(this.#movesTo(reason === undefined ? [] : successors, reason ?? ''));
+    handovers.stepBack(this.#movesTo(reason === undefined ? [] : successors, reason ?? ''));
     if (reason === serviceStates.reason) return;
     serviceStates.reason = reason;
     touchReport();
