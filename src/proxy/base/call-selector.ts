@@ -26,7 +26,7 @@ export interface CallFacts {
   readonly callIds: readonly string[];
   /** Header values or URIs that name the caller. */
   readonly from: readonly string[];
-  /** Those that name the callee. */
+  /** Header values or URIs that name the callee. */
   readonly to: readonly string[];
   /** IP address that the caller sends from. */
   readonly source: string;
@@ -35,9 +35,9 @@ export interface CallFacts {
   readonly listeners: readonly string[];
   /** host:port of the media relay; '' for none. */
   readonly relay: string;
-  /** The names of the targets that it went to, where a list can select by them. */
+  /** The names of the targets that the call went to. Set only for lists that can select by target. */
   readonly targets?: readonly string[];
-  /** Likewise, the accounts of its parties, as messages have their names. */
+  /** The account names of the call's parties, one character for each byte. Set only for lists that can select by account. */
   readonly accounts?: readonly string[];
 }
 
@@ -88,7 +88,7 @@ export class CallSelector {
   }
 }
 
-/** The user or number in a Request-URI, without the host: that is the pod's own in every call. */
+/** The user or number in a Request-URI, without the host, which is the pod's own address in every call. */
 export function dialledIn(requestUri: string | undefined): string {
   return parseUri(requestUri ?? '')?.user ?? '';
 }

@@ -4,13 +4,16 @@ import type { SipMessage } from '../../sip/index.ts';
 
 /** The request that a decision is about. */
 export type DecidedRequest = Pick<SipMessage, 'callId' | 'method'> & {
-  /** The Call-ID with which the pod passes it on, if that is another one. */
+  /** The Call-ID with which the pod passes the request on, if it differs from the received Call-ID. */
   readonly maskedId?: string | undefined;
 };
 
-/** Is told each decision at once. The text is a sentence without a full stop, whose subject is the pod unless it names another. */
+/**
+ * A listener that gets each decision as it is made. The text is a sentence without a full stop. Its subject is the pod,
+ * unless it names another subject.
+ */
 export interface DecisionTap {
-  /** The message that has arrived last is this one, so the tap need not search it. */
+  /** Gives the tap the Call-ID and method of the message that has just arrived, so that it need not parse them again. */
   parsed?(message: DecidedRequest): void;
   aboutRequest(request: DecidedRequest, code: DecisionCode, text: string): void;
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void;

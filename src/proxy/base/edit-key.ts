@@ -6,7 +6,7 @@ export const EDIT: unique symbol = Symbol('edit');
 /** The key to the method that changes the phase of a call. */
 export const ENTER: unique symbol = Symbol('enter');
 
-/** What has a record that is read-only for all others. */
+/** An object with a call's record, which only code that has the `EDIT` key may change. */
 export interface RecordHolder {
   readonly record: DialogRecord;
   readonly [EDIT]: EditableRecord;

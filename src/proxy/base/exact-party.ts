@@ -9,12 +9,12 @@ import { parseUri, splitList, uriOf, uriParam } from '../../sip/index.ts';
 /** A number of North America, which is written as often without its 1 as with it. */
 const NANP_NUMBER = /^1\d{10}$/;
 
-/** Missing parts are ''. */
+/** The parts of an address by which parties are compared. Missing parts are ''. */
 interface Address {
   readonly user: string;
   readonly host: string;
   readonly number: PhoneNumber | undefined;
-  /** What makes another party of the same digits (RFC 3966 §5.3). */
+  /** The parameters `ext` and `isub`, which tell apart parties that have the same number (RFC 3966 §5.3). */
   readonly subaddress: string;
   readonly context: string;
 }
@@ -27,9 +27,9 @@ export class ExactParty {
     this.#typed = addressIn(text.trim());
   }
 
-  /** `value` is a user, USER@HOST, a URI, or a header value with one or more addresses. */
+  /** Whether `value` names this party. It is a user, USER@HOST, a URI, or a header value with one or more addresses. */
   isIn(value: string): boolean {
-    // A comma in a number is a pause.
+    // A value without a URI is not split at commas, because a comma in a number is a dialling pause.
     const addresses = value.includes(':') ? splitList(value) : [value];
     return addresses.some((address) => this.#is(addressIn(address)));
   }
@@ -50,7 +50,10 @@ function hasSameNumber({ context, number, subaddress }: Address, found: Address)
   );
 }
 
-/** Without a trunk prefix, nothing shows that the digits which a number lacks are a country code, and not an area code. */
+/**
+ * Whether the first number is only the tail of the second, which is no exact match: without a trunk prefix, nothing shows
+ * that the missing digits are a country code, and not an area code.
+ */
 function isEndOf({ plain }: PhoneNumber, { international }: PhoneNumber): boolean {
   if (plain.startsWith('0') || international === plain || !international.endsWith(plain)) return false;
   return !(international === `1${plain}` && NANP_NUMBER.test(international));

@@ -25,7 +25,7 @@ export class PodKeys {
   readonly #log: Logger;
   readonly #metrics: ProxyMetrics;
   readonly #files: WatchedFiles<string>[] = [];
-  /** Undefined while the key files are not followed. */
+  /** Called after each change of the keys. Undefined while the key files are not watched. */
   #changed: (() => void) | undefined;
 
   constructor(config: KeyConfig, log: Logger, metrics: ProxyMetrics) {
@@ -116,7 +116,7 @@ interface TokenHolder {
 /** Creates and verifies the tokens in Contacts: the first key signs, all are accepted. */
 export class TokenKeys {
   #signs: ReadonlyMap<string, Sign> = new Map();
-  /** The key of each call's token, since calls are counted often; '' if none of the current keys made it. */
+  /** The id of the key that signed a call's token, or '' if no current key did. Cached, since calls are counted often. */
   #keyOfCall: (call: TokenHolder) => string = () => '';
 
   constructor(keys: readonly MeshKey[]) {
@@ -141,7 +141,7 @@ export class TokenKeys {
     return mintToken(shardHash(shard), randomHex(RANDOM_DIGITS), sign);
   }
 
-  /** Hex digits that stand for a text on all pods. They tell nothing about it, and sign no token. */
+  /** A keyed hash of a text, in hex, that is the same on all pods. It does not reveal the text, and cannot sign a token. */
   digestOf(text: string, keyId?: string): string {
     const [sign] = keyId === undefined ? this.#signs.values() : [this.#signs.get(keyId)];
     return sign?.(`digest ${hash('sha256', text)}`).slice(0, MAC_DIGITS) ?? '';
@@ -165,12 +165,12 @@ export class TokenKeys {
   }
 }
 
-/** Mesh keys may sign tokens, too; the derived key differs, so that one use tells nothing about the other. */
+/** Derives the key that signs tokens. The secret may also be a mesh key, and one use must tell nothing about the other. */
 function tokenKey(secret: string): string {
   return hash('sha256', `rehome token ${secret}`);
 }
 
-/** One hash is enough: only a part of it is shown, so nobody can extend a signed string, which HMAC would prevent. */
+/** Signs with a plain hash. HMAC is not needed: only a part of the hash is shown, which rules out length extension. */
 function signWith(key: string): Sign {
   return (text) => hash('sha256', key + text);
 }

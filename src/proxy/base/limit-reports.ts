@@ -28,7 +28,7 @@ export class LimitReports {
     this.#runtime = runtime;
   }
 
-  /** A limit is reached. `reason`: as in `rehome_drops_total`. */
+  /** Reports that a limit is reached. `reason` is the label in `rehome_drops_total`. */
   add(reason: string, source: string): void {
     this.drop(reason);
     this.#warn(reason, 'limit reached', { code: 'LIMIT_REACHED', reason, source });
@@ -70,7 +70,6 @@ export class LimitReports {
     this.#runtime.metrics.drops.inc({ reason });
   }
 
-  /** A source is banned. */
   ban(cause: BanCause, { address: source, listener }: Source): void {
     this.#runtime.metrics.bans.inc({ cause });
     this.#warn(cause, 'source banned', { code: 'SOURCE_BANNED', cause, source, listener });
@@ -114,7 +113,7 @@ export class LimitReports {
     this.logRarely(reason, (count) => this.#runtime.log.warn(event, { ...fields, count }));
   }
 
-  /** Calls `log` at most once in ten seconds for each reason, with the number since then. */
+  /** Calls `log` at most once in ten seconds for each reason, with the number of events since its last call. */
   logRarely(reason: string, log: (count: number) => void): void {
     const nowMs = this.#runtime.monotonicMs();
     const turned = this.#byReason.get(reason) ?? { count: 0, loggedMs: -Infinity };

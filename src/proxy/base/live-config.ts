@@ -23,7 +23,7 @@ export class LiveConfig {
     this.#runtime = runtime;
   }
 
-  /** Calls `apply` after each change of one of these sections. What is built first hears of it first. */
+  /** Calls `apply` after each change of one of these sections. Callbacks run in the order of their registration. */
   onChange<S extends Section>(sections: readonly S[], apply: (config: Pick<ProxyConfig, S>) => void): void {
     this.#followers.push({ sections, apply });
   }
@@ -51,7 +51,7 @@ export class LiveConfig {
     return changed;
   }
 
-  /** The error of one follower must not keep the change from the others. */
+  /** Calls one follower, and catches its error, so that the other followers still get the change. */
   #tell({ apply }: Follower): void {
     try {
       apply(this.current);

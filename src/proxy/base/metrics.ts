@@ -8,7 +8,7 @@ const FAILOVER_BUCKETS_S = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 
 
 /** The metrics of one proxy, each declared once. */
 export class ProxyMetrics extends CallMetrics {
-  /** As for counters: otherwise the first failover would create the series, and the dashboard would not show it. */
+  /** Starts the failover histogram at zero, like the counters. Otherwise the dashboard would miss the first failover. */
   constructor() {
     super();
     for (const stage of ['noticed', 'taken_over', 'first_request', 'last_answer'])
@@ -39,7 +39,7 @@ export class ProxyMetrics extends CallMetrics {
   readonly drops: Counter<'reason'> = this.counter(
     'rehome_drops_total',
     'Messages, packets and connections dropped, by reason.',
-    // Those that can cost calls.
+    // Only the reasons that can cost calls are exported as 0 from the start.
     { reason: ['dialog_record', 'held_limit', 'held_too_long', 'internal_error', 'pod_message'] },
   );
   readonly outputLost: Counter<'kind'> = this.counter(

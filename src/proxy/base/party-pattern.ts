@@ -23,7 +23,7 @@ interface NumberAtHost {
 
 /** What a user types to find a caller, callee or phone: any text of its address, or its number in any spelling. */
 export class PartyPattern {
-  /** As text, and as its bytes: SIP messages are read as Latin-1. */
+  /** The pattern as typed, and as its UTF-8 bytes, because SIP messages are read as Latin-1. */
   readonly #texts: readonly string[];
   readonly #wanted: NumberAtHost | undefined;
   readonly #extent: MatchExtent;
@@ -39,7 +39,7 @@ export class PartyPattern {
   /** `value` is a number, a URI, or a header value with one or more addresses. */
   matches(value: string): boolean {
     if (this.#extent === 'exact') return this.#exact.isIn(value);
-    // Otherwise a reader could guess a tag or a token, character by character.
+    // Secrets must not match, or a user could guess a tag or a token by searching, character by character.
     if (this.#texts.some((text) => value.includes(text) && withoutSecrets(value).includes(text))) return true;
     const wanted = this.#wanted;
     if (wanted === undefined) return this.#extent === 'whole' && this.#exact.isIn(value);

@@ -5,7 +5,7 @@ import { shiftTimes } from '../../dialog/shift-times.ts';
 
 /** A smaller change of the system clock is taken for an error of reading it, in ms. */
 const MIN_STEP_MS = 50;
-/** How long a comparison with another clock counts at least, in ms. It counts for twice as long at most. */
+/** The interval over which the least offset from another clock is kept, in ms. The previous interval counts, too. */
 const COMPARISON_MS = 30_000;
 /** Number of other clocks that are remembered. Records may outlive the process that wrote them. */
 const MAX_CLOCKS = 256;
@@ -62,13 +62,13 @@ export class PodClock {
     if (this.#isStep(again)) this.#stamp = again;
   }
 
-  /** What turns a time of the steady clock into one of the system clock, as that is set now. */
+  /** The offset to add to a time of the steady clock to get the time by the system clock, as that is set now. */
   offsetMs(): number {
     this.follow();
     return offsetIn(this.#stamp);
   }
 
-  /** Another pod has just read its clock. */
+  /** Updates the offset from another pod's clock with a reading that this pod has just received. */
   compare({ id, steadyMs }: ClockReading): void {
     const nowMs = Math.floor(this.#sources.steadyMs());
     const aheadMs = nowMs - steadyMs;
@@ -79,8 +79,9 @@ export class PodClock {
   }
 
   /**
-   * What turns the times of a record with this stamp into times of this pod. Without a comparison with that clock, as after a restart
-   * of all pods, the system clocks have to be trusted. Releases that stamp nothing count by the system clock.
+   * The offset in ms that converts the times of a record with this stamp to this pod's steady clock. Without a comparison
+   * with the record's clock, as after a restart of all pods, the system clocks have to be trusted. A record without a stamp
+   * comes from an older release, which used the system clock.
    */
   shiftFrom(stamp: ClockReading | undefined): number {
     if (stamp?.id === this.#id) return 0;
@@ -90,7 +91,7 @@ export class PodClock {
     return offsetIn(stamp) - this.offsetMs();
   }
 
-  /** Makes a record count by this pod's clock. */
+  /** Converts the times in a record to this pod's steady clock. */
   adopt(record: EditableRecord): void {
     if (record.clock === this.#stamp) return;
     const { answeredMs, clock, createdMs } = record;

@@ -41,7 +41,7 @@ export interface Runtime {
   readonly writeLine: (line: string) => void;
 }
 
-/** The runtime of this machine. `writeLine` replaces standard output. */
+/** The runtime with the real clocks and randomness. CDRs go to `writeLine`, by default to standard output. */
 export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = writeToOutput): Runtime {
   const wheel = new TimingWheel(batchClock);
   return {

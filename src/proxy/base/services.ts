@@ -10,7 +10,7 @@ import { Sites } from './sites.ts';
 
 /** What the process gives to every service. */
 export interface PodBasics {
-  /** If left out, the pod has none. */
+  /** If left out, the pod has no accounts. */
   readonly accountTables?: AccountTables | undefined;
   /** The config at the start. */
   readonly config: ProxyConfig;

@@ -9,7 +9,7 @@ export class SilenceTimer {
   readonly #runtime: Runtime;
   #expired: (() => void) | undefined;
   #timer: TimerEntry;
-  /** The stalls of the pod before this timer began, and the part of the later ones that it has made up for. */
+  /** The pod's total stall time when this timer began, and the time by which later stalls have extended the timer. */
   readonly #stalledBeforeMs: number;
   #extendedMs = 0;
 

@@ -35,12 +35,12 @@ export class Sites {
     return [...new Set(this.#pods.values())].sort();
   }
 
-  /** Whether a member or a shard belongs to this site. */
+  /** Whether any pod or shard belongs to the given site. */
   has(site: string): boolean {
     return this.#names.has(site);
   }
 
-  /** A pod whose site is unknown counts as one of this site. */
+  /** The site of a pod; this pod's own site if it is unknown. */
   siteOf(pod: string): string {
     return this.#pods.get(pod) ?? this.own;
   }
@@ -49,12 +49,15 @@ export class Sites {
     return this.siteOf(pod) === this.own;
   }
 
-  /** The site to which a shard returns. A shard whose site is unknown counts as one of this site. */
+  /** The site to which a shard returns. If that is unknown, it is this pod's own site. */
   homeOf(shard: string): string {
     return this.#shards.get(shard) ?? this.own;
   }
 
-  /** The site of an address that a pod sends to or hears from, if the config assigns it to none. Where a name leads is not known here. */
+  /**
+   * The site of an address that `pod` sends to or hears from, if the config assigns it to no site. A private address belongs
+   * to the site of that pod. Host names count as private, since they are not resolved here.
+   */
   siteAt(address: string, pod: string): string {
     if (!this.exist || address === 'localhost') return NO_SITE;
     return isName(address) || scopeOf(address) === 'private' ? this.siteOf(pod) : NO_SITE;
@@ -71,7 +74,7 @@ export class Sites {
     return isSharedAddress(address, this.#reachable);
   }
 
-  /** The site of an address that this pod sends to, and that the config assigns to none: its own, unless all sites reach it. */
+  /** The site of a destination that the config assigns to no site: this pod's site, unless all sites reach the address. */
   impliedBy(address: string): string {
     return this.siteAt(address, '') === NO_SITE || this.#reachable.has(address) ? NO_SITE : this.own;
   }

@@ -12,9 +12,9 @@ const CAPACITY = Math.min(MAX_SOURCES, Math.floor(MEMORY_SHARES.sourceTable / SO
  */
 const STEP = 500;
 
-/** A state for each source; all addresses of an IPv6 subscriber are one. If there are too many, the least recently used are forgotten. */
+/** A state for each source; all addresses of an IPv6 subscriber are one source. The least recently used are evicted. */
 export class SourceTable<State> {
-  /** `place` grows in the order of the entries. */
+  /** The least recently used entry comes first. `place` is a serial number that grows in that order. */
   readonly #entries = new Map<string, { state: State; place: number }>();
   #lastPlace = 0;
 

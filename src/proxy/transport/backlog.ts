@@ -12,7 +12,7 @@ export const URGENT_IN_A_ROW = 8;
 interface Task {
   readonly run: () => void;
   readonly key: string;
-  /** Its share of {@link MAX_BACKLOG_BYTES}. */
+  /** What the task counts against {@link MAX_BACKLOG_BYTES}. */
   readonly bytes: number;
 }
 
@@ -23,9 +23,9 @@ interface Task {
 export class Backlog {
   readonly #runtime: Runtime;
   readonly #tasks: Task[] = [];
-  /** The turns of held requests, which run before `#tasks`. */
+  /** The tasks of requests that were held and now go on. They run before `#tasks`. */
   readonly #resumed: Task[] = [];
-  /** Tasks that run before both. */
+  /** Tasks that run before `#resumed` and `#tasks`. */
   readonly #urgent: Task[] = [];
   readonly #keys = new Set<string>();
   #urgentInARow = 0;
@@ -103,7 +103,7 @@ export class Backlog {
   }
 
   #runUntil(endsAtMs: number): void {
-    // A task may add others.
+    // A running task may add tasks, which must not start a nested loop.
     if (this.#isRunning) return;
     this.#isRunning = true;
     while (this.#bytes > MAX_BACKLOG_BYTES || this.#runtime.monotonicMs() < endsAtMs) {

@@ -1,12 +1,15 @@
 import { sortedBy } from '../../common/order.ts';
 import type { MessageConnection } from './tcp-connection.ts';
 
-/** Above this share of the limit, a count closes connections. The next count is then at least a quarter of the limit away. */
+/**
+ * When the limit seems exceeded, all buffers are measured again, and connections are closed if they hold more than this
+ * share of it. So the buffers have to grow by at least a quarter of the limit before they are all measured again.
+ */
 const CLOSE_ABOVE = 0.75;
 
 type Buffering = Pick<MessageConnection, 'bufferedBytes' | 'close'>;
 
-/** Whose connection it is. */
+/** The far end of a connection, and whether a call or a registration may depend on the connection. */
 interface Holder {
   readonly address: string;
   readonly isInUse: boolean;
@@ -48,7 +51,10 @@ export class BufferLimit {
     this.#held.set(connection, { holder, bytes });
   }
 
-  /** Closes those that hold most: connections that are not in use until half of the limit is free, then others until a quarter is. */
+  /**
+   * Closes the connections with the largest buffers: first unused ones until half of the limit is free, then those in use
+   * until a quarter is free.
+   */
   #makeRoom(): void {
     for (const [connection, { holder }] of this.#held) this.#measure(connection, holder);
     if (this.#total <= CLOSE_ABOVE * this.#maxBytes) return;

@@ -18,10 +18,10 @@ export interface CertificateAndKey {
   readonly certificate: X509Certificate;
 }
 
-/** What valid files have. */
+/** The parsed content of a directory whose files are valid. */
 export interface Opened<Value> {
   readonly value: Value;
-  /** Why peers will be refused, or refuse it, although it can be used: it has expired, for example. */
+  /** Why handshakes may fail although the files can be used, for example because the certificate has expired. */
   readonly flaw: string | undefined;
 }
 
@@ -40,7 +40,7 @@ export const IDENTITY_DIRECTORY: DirectoryKind<IdentityFiles, CertificateAndKey>
   parse: parseIdentity,
 };
 
-/** A directory with CA certificates, which it gives as PEM. */
+/** A directory with CA certificates. Its parsed value is their PEM text. */
 export const AUTHORITY_DIRECTORY: DirectoryKind<TextFile, string> = {
   read: (directory) => readTextFile(join(directory, 'ca.crt')),
   parse: parseAuthorities,
@@ -52,7 +52,7 @@ async function readIdentity(directory: string): Promise<IdentityFiles> {
 }
 
 async function namesIn(directory: string): Promise<readonly [string, string]> {
-  // Reading the first file tells what is wrong with the directory.
+  // If the directory cannot be listed, the default names are used: reading the first file then reports the error.
   const present = await readdir(directory).catch((): string[] => [...SECRET_NAMES]);
   const pairs = [SECRET_NAMES, CERTBOT_NAMES];
   const names =
@@ -92,7 +92,7 @@ function parseIdentity([ofCertificate, ofKey]: IdentityFiles, nowMs: number): Op
   return { value, flaw };
 }
 
-/** OpenSSL has rules of its own, such as the shortest key. */
+/** Throws FileError if OpenSSL refuses the certificate by a rule of its own, such as the minimum key length. */
 function checkUsable({ cert, key }: CertificateAndKey, path: string): void {
   try {
     createSecureContext({ ...TLS_SETTINGS, cert, key });
@@ -121,7 +121,7 @@ function damageOf(path: string, found: readonly unknown[]): string {
   return `${which} in ${path} is damaged or cut off`;
 }
 
-/** Undefined if one of the certificates is valid now, or if there is none. */
+/** A message that the certificates have expired or are not yet valid. Undefined if one is valid now, or there is none. */
 function outdated(what: string, certificates: readonly X509Certificate[], nowMs: number): string | undefined {
   const causes = certificates.map(({ validFrom, validTo }) => {
     const [from, to] = [new Date(validFrom), new Date(validTo)];

@@ -9,7 +9,10 @@ const LONG_LENGTH = 0x80;
 /** Object identifiers, as their encoding in hex. */
 const BASIC_CONSTRAINTS = '551d13';
 const KEY_USAGE = '551d0f';
-/** What a certificate may mark as critical: besides those two, subjectAltName, nameConstraints, certificatePolicies and extKeyUsage. */
+/**
+ * The extensions that a certificate may mark as critical: basicConstraints, keyUsage, subjectAltName, nameConstraints,
+ * certificatePolicies and extKeyUsage.
+ */
 const UNDERSTOOD: readonly string[] = [BASIC_CONSTRAINTS, KEY_USAGE, '551d11', '551d1e', '551d20', '551d25'];
 
 /** The bit of digitalSignature in the first byte of keyUsage. */
@@ -17,7 +20,7 @@ const DIGITAL_SIGNATURE = 0x80;
 
 /** What the extensions of a certificate say, as far as Node.js does not tell. */
 export interface CertificateExtensions {
-  /** RFC 5280 §4.2: such a certificate must be refused. */
+  /** A certificate with an unknown critical extension must be refused (RFC 5280 §4.2). */
   readonly hasUnknownCritical: boolean;
   /** Whether its key may sign a handshake (RFC 5280 §4.2.1.3). */
   readonly maySign: boolean;

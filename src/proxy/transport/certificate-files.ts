@@ -13,10 +13,10 @@ import {
 /** A directory whose files were never valid, and why. */
 export type MissingCertificate = NonNullable<ControlReport['certificateProblems']>[number];
 
-/** How many follow each directory. The expiry of a certificate that nobody uses any more must not raise an alert. */
+/** The number of watchers of each directory. The last one removes the expiry metric, so an unused certificate raises no alert. */
 const followers = new Tally();
 
-/** What was read from the files of a directory. It follows them; the last valid version stays in force. */
+/** Reads and watches the certificate files of a directory. The last valid version stays in force. */
 export class CertificateFiles<Value> {
   #value: Value | undefined;
   #isFollowed = false;
@@ -57,7 +57,7 @@ export class CertificateFiles<Value> {
     return this.#value;
   }
 
-  /** Undefined if the files were valid once. */
+  /** The directory and what is wrong with it, as long as its files have never been valid. */
   get missing(): MissingCertificate | undefined {
     return this.#value === undefined ? { directory: this.#directory, why: this.#problem } : undefined;
   }

@@ -16,15 +16,16 @@ const MIN_RSA_BITS = 2_048;
 const NO_CHAIN = 'no valid chain leads from the certificate to a trusted CA';
 
 /**
- * Judges the clients for which OpenSSL reports INVALID_PURPOSE. It reports only the last error of a chain, so that one hides the result of all
- * earlier checks: the way to a trusted root, the size of the client's key, and the extensions. They are repeated here. The later checks have
- * passed: dates, name constraints and the strength of signatures. They count only for the chain that OpenSSL has built, which Node.js does
- * not show. So this class never chooses between issuers, and accepts a client only if OpenSSL can have built no other chain than a good one.
+ * Verifies the client certificates for which OpenSSL reports INVALID_PURPOSE. OpenSSL reports only the last error of a
+ * chain, so this error hides the results of all earlier checks: the path to a trusted root, the size of the client's key,
+ * and the extensions. Those checks are repeated here. OpenSSL's later checks have passed: dates, name constraints and the
+ * strength of signatures. But they hold only for the chain that OpenSSL has built, which Node.js does not show. So this
+ * class never chooses between issuers, and accepts a client only if every chain that OpenSSL can have built is good.
  */
 export class ClientPurposes {
   readonly #purposes: readonly string[];
   readonly #authorities: readonly X509Certificate[];
-  /** Those in OpenSSL's own format, which may restrict a CA in ways that are not visible here. */
+  /** The CA certificates in OpenSSL's TRUSTED format, which may restrict a CA in ways that are not visible here. */
   readonly #restricted: readonly X509Certificate[];
 
   /** `authorities`: the trusted CA certificates, as PEM. */
@@ -37,12 +38,12 @@ export class ClientPurposes {
       .map(({ certificate }) => certificate);
   }
 
-  /** What is wrong with the certificate of a client, which comes with those that it has sent along; undefined if it is accepted. */
+  /** What is wrong with a client's certificate, or with the chain that the client has sent; undefined if it is accepted. */
   problemOf(client: X509Certificate): string | undefined {
     const sent = sentBy(client);
     if (sent.length > MAX_CHAIN) return 'the client has sent too many certificates';
     const shown = sent.filter((each) => !isAmong([client, ...this.#authorities], each));
-    // OpenSSL may take such a certificate for an issuer, while `checkIssued` does not.
+    // OpenSSL may take a certificate that is not a CA's for an issuer, while `checkIssued` does not.
     if (!shown.every(({ ca }) => ca))
       return 'the client has sent along a certificate that is not that of a CA';
     return this.#problemAbove(client, [], shown);
@@ -62,13 +63,13 @@ export class ClientPurposes {
     if (trusted.length === 0 && issuers.length > 1)
       return 'the client has sent more than one issuer of a certificate';
     if (issuers.length === 0 || !issuers.every(({ publicKey }) => last.verify(publicKey))) return NO_CHAIN;
-    // A trusted CA may have been renewed. OpenSSL has taken one of its certificates, so each must do.
+    // A trusted CA may have been renewed. OpenSSL has taken one of its certificates, so each of them must pass.
     return issuers
       .map((issuer) => this.#problemAbove(issuer, chain, trusted.length > 0 ? [] : shown))
       .find((problem) => problem !== undefined);
   }
 
-  /** `chain` leads from the client to a trusted root. */
+  /** Checks the key size, purposes and constraints of a chain that leads from the client to a trusted root. */
   #problemIn(chain: readonly X509Certificate[]): string | undefined {
     if ((chain[0]?.publicKey.asymmetricKeyDetails?.modulusLength ?? Infinity) < MIN_RSA_BITS)
       return 'the key of the certificate is too short';
@@ -87,7 +88,7 @@ export class ClientPurposes {
   }
 }
 
-/** The certificate of a client and those that it has sent along; one more than a chain may have at most. */
+/** The certificate of a client and the issuers that it has sent along, cut off after `MAX_CHAIN` + 1 certificates. */
 function sentBy(client: X509Certificate): X509Certificate[] {
   const sent = [client];
   for (let next = client.issuerCertificate; next && sent.length <= MAX_CHAIN; next = next.issuerCertificate)
@@ -105,7 +106,10 @@ function isAmong(certificates: readonly X509Certificate[], { raw }: X509Certific
   return certificates.some((each) => each.raw.equals(raw));
 }
 
-/** OpenSSL may end a chain at such a certificate. It ignores case, spacing and some order in names, and this ignores no less. */
+/**
+ * Whether issuer and subject are the same, so that OpenSSL may end a chain here. OpenSSL ignores case, spacing and some
+ * order in names, and this comparison ignores at least as much.
+ */
 function isSelfIssued(certificate: X509Certificate): boolean {
   const { issuer, subject } = certificate.toLegacyObject();
   const plain = (name: object = {}): string =>
@@ -127,7 +131,7 @@ function allows(certificate: X509Certificate, purposes: readonly string[]): bool
   return named?.some((each) => purposes.includes(each)) ?? true;
 }
 
-/** RFC 5280 §6.1.4 (k) to (o). The client has the depth 0. */
+/** Whether a certificate meets RFC 5280 §6.1.4 (k) to (o) at this depth in its chain. The client's has the depth 0. */
 function keepsConstraints(certificate: X509Certificate, depth: number): boolean {
   const { hasUnknownCritical, maxPathLength, maySign } = extensionsOf(certificate);
   if (hasUnknownCritical) return false;

@@ -10,7 +10,7 @@ interface Alias {
   port: number | undefined;
 }
 
-/** Connections by which trunks that have opened them want to get requests, too (RFC 5923). */
+/** Connection reuse (RFC 5923): the TLS connections that trunks have opened, and over which they also want requests. */
 export class ConnectionAliases {
   readonly #aliases = new Map<MessageConnection, Alias>();
   readonly #certificates = new WeakMap<MessageConnection, X509Certificate>();
@@ -27,7 +27,7 @@ export class ConnectionAliases {
     return certificate !== undefined && isForDomain(certificate, domain);
   }
 
-  /** The first message of a client says whether it wants requests here (RFC 5923 §5). */
+  /** Reads from a client's first message whether it wants requests over this connection: `alias` in Via (RFC 5923 §5). */
   note(connection: MessageConnection, text: string): void {
     const alias = this.#aliases.get(connection);
     if (alias === undefined || alias.port !== undefined) return;
@@ -39,7 +39,7 @@ export class ConnectionAliases {
     else this.#aliases.delete(connection);
   }
 
-  /** The connection that stands for a new one to this port of one of the domains. */
+  /** An open connection that can be reused instead of opening a new one to this port of one of the domains. */
   find(port: number, domains: readonly string[]): MessageConnection | undefined {
     for (const [connection, alias] of this.#aliases)
       if (

@@ -7,7 +7,7 @@ const IDLE_BYTES: Readonly<Record<StreamTransport, number>> = {
   TLS: 36_000,
   WSS: 40_000,
 };
-/** What a peer can add to that by long TLS records and an unfinished one, which the pod does not see. */
+/** The memory that a peer can add to an idle connection by long or unfinished TLS records, which the pod cannot measure. */
 const TLS_RECORDS_BYTES = 50_000;
 
 /** Memory of an HTTP parser with the longest request for a WebSocket. */
@@ -23,7 +23,7 @@ const HELLO_LENGTH_AT = 6;
 const MESSAGE_HEADER_BYTES = 4;
 const HEADERS_BYTES = 9;
 
-/** Estimated memory of a connection, without unfinished messages and unread data. One that is not in use counts with the worst case. */
+/** Estimated memory of a connection, without unfinished messages and unread data. An unused connection counts with its worst case. */
 export function connectionBytes(transport: StreamTransport, isInUse: boolean): number {
   const mayGrow = !isInUse && (transport === 'TLS' || transport === 'WSS');
   return IDLE_BYTES[transport] + (mayGrow ? TLS_RECORDS_BYTES : 0);

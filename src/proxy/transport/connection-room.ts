@@ -25,20 +25,20 @@ export interface RoomParts {
   readonly isTarget?: (address: string) => boolean;
 }
 
-/** Connections that count together: those that peers have caused at one listener, or those that it has opened for requests. */
+/** Connections that share a limit: either those that peers have caused at a listener, or those that it opened for requests. */
 export class ConnectionGroup {
   size = 0;
   readonly bySource: Tally = new Tally();
   readonly unused: SourceQueue<Slot> = new SourceQueue();
 }
 
-/** The room of one connection. Only `ConnectionRoom` changes it, except for `close`. */
+/** What one connection takes of the limits. Only `ConnectionRoom` changes a slot, except for `close`. */
 export interface Slot {
   readonly group: ConnectionGroup;
   readonly address: string;
   readonly source: string;
   transport: StreamTransport;
-  /** Whether a call or a registration may depend on the connection. Others give way to new ones. */
+  /** Whether a call or a registration may depend on the connection. If not, it may be closed for a new connection. */
   isInUse: boolean;
   isFree: boolean;
   bytes: number;
@@ -47,8 +47,8 @@ export interface Slot {
 }
 
 /**
- * The room that a pod has for connections. When it is full, a new connection displaces one that is not in use, of a source that has more
- * of those. So a flood of connections keeps no phone out, and ends no call.
+ * Enforces a pod's limits on connections: their number, memory and file descriptors. At a limit, a new connection evicts an
+ * unused connection of a source that has more unused ones. So a flood of connections keeps no phone out, and ends no call.
  */
 export class ConnectionRoom {
   readonly buffers: BufferLimit;
@@ -136,7 +136,7 @@ export class ConnectionRoom {
     slot.handshakeBytes = 0;
   }
 
-  /** From now on, the connection gives way to no other. */
+  /** Protects a connection from being evicted for new ones. */
   markInUse(slot: Slot): void {
     if (slot.isInUse || slot.isFree) return;
     slot.isInUse = true;
@@ -156,7 +156,7 @@ export class ConnectionRoom {
     this.#resize(slot, 0);
   }
 
-  /** The limit on numbers that leaves no room for another connection, even if one gives way. */
+  /** The limit on the number of connections that refuses a new one, if any. A full group first evicts an unused one if it may. */
   #fullCountOf(group: ConnectionGroup, source: string): RoomReason | undefined {
     const { connections, connectionsPerSource } = this.limits;
     if (group.bySource.countOf(source) >= connectionsPerSource) return 'tcp_source_limit';
@@ -182,7 +182,7 @@ export class ConnectionRoom {
     return !slot.isFree;
   }
 
-  /** The limit on all connections of the pod that they are over. */
+  /** The pod-wide limit, on memory or on descriptors, that the connections exceed now; undefined for none. */
   #exceeded(): RoomReason | undefined {
     if (this.#bytes > this.#memory.limit()) return 'tcp_memory_limit';
     return this.#size > (this.#descriptors?.forConnections ?? Infinity) ? 'tcp_descriptor_limit' : undefined;

@@ -25,7 +25,7 @@ export function holdsFloating(
       ? undefined
       : holding.length > 0;
   } catch {
-    // Reading the interfaces takes a file descriptor.
+    // Reading the interfaces fails if the process has no file descriptor left.
     return undefined;
   }
 }

@@ -10,10 +10,10 @@ import type { UdpSocket } from './udp-socket.ts';
 
 /** How often the pod looks whether its machine has the address, in ms. */
 const LOOK_MS = 250;
-/** The endpoints that send to the machine's own address, and for how long a NAT may keep that flow, in ms. */
+/** How many endpoints that send to the machine's own address are remembered, and for how many ms: as long as a NAT may keep a flow. */
 const DIRECT = { count: 50_000, ms: 3_600_000 };
 
-/** The `contact` of a listener if that may come to this machine and reach the listener's port; otherwise undefined. */
+/** The IP address in a listener's `contact`, if it may be a floating address that leads to the listener's port. */
 export function floatingAddressOf({ bind, contact = '', port }: ListenerConfig): string | undefined {
   const { host = '', port: contactPort } = splitHostPort(contact) ?? {};
   return ['0.0.0.0', '::'].includes(bind) && contactPort === port && isIP(host) === isIP(bind)
@@ -55,8 +55,9 @@ export class FloatingSocket {
   }
 
   /**
-   * This socket if a message has to leave from it. A response leaves where its request has arrived. A target allows the addresses of the
-   * machines. Any other endpoint may be behind a NAT, which admits only the address to which the endpoint sends.
+   * The floating socket, if a message has to leave from it. A response leaves where its request has arrived. Requests to a
+   * target leave from the machine's own address, which targets allow. Any other endpoint may be behind a NAT, which admits
+   * only the address to which the endpoint sends.
    */
   senderOf(flow: Flow): UdpSocket | undefined {
     if (!this.#isHere || flow.socket === 'own') return undefined;
@@ -76,7 +77,7 @@ export class FloatingSocket {
     if (this.#isHere) this.#socket ??= this.#bind();
   }
 
-  /** The address may have left again. Meanwhile the listener's own socket takes the datagrams. */
+  /** Binding fails if the address has left again. Until a later try succeeds, the listener's own socket takes the datagrams. */
   async #bind(): Promise<UdpSocket | undefined> {
     const socket = this.#newSocket();
     try {

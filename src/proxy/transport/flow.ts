@@ -7,10 +7,13 @@ import type { Leg } from '../../dialog/record.ts';
 import type { Reach } from '../../schema/config/proxy-config.ts';
 import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 
-/** RFC 2606 §2, RFC 6762 §3. Kubernetes has its own DNS for names with more labels before `local`. */
+/** Names that DNS cannot resolve (RFC 2606 §2, RFC 6762 §3). Kubernetes resolves names with more labels before `local`. */
 const UNKNOWN_TO_DNS = /\.invalid$|^[^.]+\.local$/;
 
-/** Where a message came from and how to answer it: a listener's socket or connection, of this pod or of `via`. Messages may share this object, so do not change it. */
+/**
+ * Where a message came from and how to answer it: a listener's socket or connection, of this pod or of `via`. Messages may
+ * share this object, so do not change it.
+ */
 export interface Flow {
   listener: string;
   transport: Transport;
@@ -28,15 +31,15 @@ export interface Flow {
   socket?: 'floating' | 'own';
   /** The site that the address belongs to. If left out, a private address belongs to the site of the pod with the socket. */
   site?: string;
-  /** Name of the target whose settings hold there. Each has its own TLS connections and WebSockets. */
+  /** Name of the target whose settings apply to this flow. Each target has its own TLS connections and WebSockets. */
   target?: string;
   /** `sharedSource` of the leg. The caller who has named the far end may be another customer of that target. */
   sharedSource?: string;
-  /** Host of the URI that led there, if it was a name: a new TLS connection needs a certificate for it. */
+  /** The host name that was resolved to `address`, if any. A new TLS connection needs a certificate for that name. */
   serverName?: string;
   /** The account whose password the request on this flow has proven. */
   login?: string;
-  /** Stands for the password that a REGISTER has proven, so that its binding ends with that password. */
+  /** A fingerprint of the password that a REGISTER has proven, so that its binding ends when the password changes. */
   passwordStamp?: string;
 }
 
@@ -49,7 +52,7 @@ export type Send = (flow: Flow, text: string, failed?: () => void) => void;
  */
 export function responseFlow({ method, via }: SipMessage, flow: Flow, reach: Reach): Flow {
   if (flow.transport !== 'UDP' || !via) return flow;
-  // The address of a flow gives rights, so only a probe may choose another one.
+  // Access rights depend on the address of a flow, so only an OPTIONS may change that address by maddr.
   const address = method === 'OPTIONS' && hasUsableMaddr(via, flow) ? via.maddr : flow.address;
   const port = via.port ?? SIP_PORT;
   if (address !== flow.address) return { ...flow, address, port };
@@ -88,7 +91,7 @@ function networkOf(address: string): string {
 }
 
 /**
- * Whether a repeated datagram has come from the same host, but through another pod or port. A load balancer has then dropped the first
+ * Whether a retransmission over UDP has come from the same host, but through another pod or port. A load balancer has then dropped the first
  * flow, which may lead nowhere. Another host does not count, since a sender could direct responses to anyone.
  */
 export function isOtherWay(repeat: Flow, first: Flow): boolean {
@@ -129,7 +132,10 @@ export function sourceOf(
   return { connectedTo: staysBound ? leg.connectedTo : connectedTo, peer, receiver, transport };
 }
 
-/** A phone over UDP sends to any pod, while its NAT is kept open only for one. That one is the first to see a new port. */
+/**
+ * Whether a request over UDP leaves its leg bound to the pod `leg.connectedTo`. A phone sends to any pod, but its NAT is
+ * kept open only for that pod, which is therefore the first to see a new port.
+ */
 function isOverSameFlow({ address, port, transport }: Flow, leg: Leg, receiver: string): boolean {
   if (transport !== 'UDP' || leg.transport !== 'UDP') return false;
   return receiver === leg.connectedTo || (address === leg.peer.address && port === leg.peer.port);

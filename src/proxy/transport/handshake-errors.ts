@@ -1,13 +1,13 @@
 import type { PeerCertificate } from 'node:tls';
 import { printable } from '../../common/printable.ts';
 
-/** The peer chooses the names in its certificate, and with them the length of some messages. */
+/** Quoted text is cut off after this many characters, since the peer chooses the names in its certificate. */
 const MAX_QUOTED = 160;
 
 interface HandshakeError extends NodeJS.ErrnoException {
   /** OpenSSL's words, without its codes and source lines. */
   readonly reason?: string;
-  /** Of a certificate for another name: the expected name, and the certificate. */
+  /** Set if the certificate is for another name: the expected name, and the certificate. */
   readonly host?: string;
   readonly cert?: Partial<PeerCertificate>;
 }
@@ -43,7 +43,10 @@ function wrongNameText({ cert, host = '' }: HandshakeError): string {
   return `its certificate is for ${quoted(names)}, not for the name ${quoted(host)}`;
 }
 
-/** The error of a pending write has OpenSSL's words only in its message. To others, Node.js appends advice on its own flags. */
+/**
+ * OpenSSL's reason for an error. The error of a pending write has it only in `message`. To other errors, Node.js appends
+ * advice on its own flags, which is cut off.
+ */
 function wordsOf({ message, reason }: HandshakeError): string {
   const [words = ''] = (reason ?? /SSL routines:[^:]*:([^:]+)/.exec(message)?.[1] ?? message).split(';');
   return words;
@@ -54,7 +57,7 @@ function quoted(text: string): string {
   return shown.length > MAX_QUOTED ? `${shown.slice(0, MAX_QUOTED)}...` : shown;
 }
 
-/** Why a service was not reached. A failure at each of several addresses has only a code. */
+/** Why a service was not reached. If several addresses have all failed, the error has only a code, and no message. */
 export function connectionErrorText(error: NodeJS.ErrnoException): string {
   return handshakeErrorText(error) || (error.code ?? 'the connection failed');
 }

@@ -1,3 +1,6 @@
+// Takes an accepted TCP connection to the point where it carries SIP. All stream transports share one port, so the first
+// bytes decide between plain TCP, a TLS handshake and a WebSocket upgrade. Handshakes are limited in time, rate and memory.
+
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { TokenBucket } from '../../common/token-bucket.ts';
@@ -39,13 +42,13 @@ export interface BoundListener extends Pick<
 export interface ReadyStream {
   readonly transport: StreamTransport;
   readonly socket: Socket;
-  /** What it carries, if that is a WebSocket. */
+  /** The WebSocket on this socket, if the transport is WS or WSS. */
   readonly webSocket?: WebSocket;
 }
 
 /** An accepted connection. */
 export interface Arrival {
-  /** Its far end, or behind a load balancer the one that the balancer has named. */
+  /** The far end of the connection, or the client that a load balancer has named in its PROXY header. */
   readonly client: PeerAddress;
   readonly slot: Slot;
 }
@@ -61,7 +64,7 @@ export class Handshakes {
   readonly #rates = new SourceTable<TokenBucket>();
   readonly #events: TransportEvents;
   readonly #room: ConnectionRoom;
-  /** The connections that are not ready yet, by their ends. */
+  /** The connections that are not ready yet, by the addresses and ports of their two ends. */
   readonly #pending = new Map<string, Arrival & { deadline: NodeJS.Timeout }>();
   /** The load balancers that terminate TLS. */
   #terminators: NetworkList | undefined;
@@ -94,7 +97,7 @@ export class Handshakes {
     });
   }
 
-  /** Replaces the pages of browsers that may open WebSockets, and the load balancers that terminate TLS. */
+  /** Replaces the origins from which browsers may open WebSockets, and the load balancers that terminate TLS. */
   adjust({ origins, proxyProtocol }: Pick<BoundListener, 'origins' | 'proxyProtocol'>): void {
     this.#terminators =
       proxyProtocol?.terminatesTls === true ? new NetworkList(proxyProtocol.from) : undefined;
@@ -102,7 +105,7 @@ export class Handshakes {
   }
 
   accept(socket: Socket, arrival: Arrival): void {
-    // A phone may open its connection long before it sends anything.
+    // A listener with only TCP sets no deadline, since a phone may connect long before it sends anything.
     if (this.#transports.length === 1 && this.#transports[0] === 'TCP') {
       this.#ready({ transport: 'TCP', socket }, arrival);
       return;
@@ -111,7 +114,7 @@ export class Handshakes {
     this.#identify(socket);
   }
 
-  /** The timeouts of sockets start again with each byte, so this is a timer. */
+  /** Sets the deadline for all handshakes. It is a timer, because the timeout of a socket starts again with each byte. */
   #limitTime(socket: Socket, { client, slot }: Arrival): void {
     const key = endsOf(socket);
     const deadline = setTimeout(() => {
@@ -124,7 +127,7 @@ export class Handshakes {
     });
   }
 
-  /** Reads the first byte: of the connection itself, and again of what TLS has decrypted. */
+  /** Chooses the transport by the first byte. After a TLS handshake, it runs again on the decrypted stream. */
   #identify(socket: Socket): void {
     const stream = this.#isEncrypted(socket) ? 'TLS' : 'TCP';
     const pending = this.#pending.get(endsOf(socket));
@@ -149,7 +152,7 @@ export class Handshakes {
     socket.resume();
   }
 
-  /** A handshake takes about as much CPU time as a call, so each source has a limited rate. */
+  /** Begins the TLS handshake. That takes about as much CPU time as a call, so each source has a limited rate. */
   #secure(socket: Socket, tls: ListenerTls, first: Buffer): void {
     const nowMs = performance.now();
     const rate = this.#rates.use(

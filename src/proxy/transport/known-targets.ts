@@ -29,13 +29,13 @@ interface Routing {
 export class KnownTargets {
   readonly #hosts: Hosts;
   #byName: ReadonlyMap<string | undefined, TargetConfig> = new Map();
-  /** By each host in their addresses, in the order of the config. */
+  /** The targets by each host in their addresses, in the order of the config. */
   #byHost = new SetMap<TargetConfig>();
   /** The listeners that send to each target. */
   #senders = new SetMap<string>();
   /** The lasting Contacts of all targets. */
   contacts: ReadonlySet<string> = new Set();
-  /** By the key of their account; of several, the first. */
+  /** The targets by the key of their `account`. If several have the same account, the first one counts. */
   #byAccount: ReadonlyMap<string, TargetConfig> = new Map();
   /** The site and host of each address of the targets with `transfers: Handle`. */
   #referrers: ReadonlySet<string> = new Set();
@@ -84,8 +84,8 @@ export class KnownTargets {
   }
 
   /**
-   * That Contact for a call which a target begins; '' for none. At a listener that does not lead to the target, its address may be that of a
-   * node which forwards the calls of others.
+   * The lasting Contact for a call that a target begins; '' for none. It does not apply at a listener that does not send to
+   * the target: there, the target's address may be that of a node which forwards the calls of others.
    */
   contactOf(target: string, listener: string): string {
     const contact = this.named(target)?.contact ?? '';
@@ -137,7 +137,7 @@ export class KnownTargets {
       .map(({ port }) => port);
   }
 
-  /** Whether a server is among the addresses of a target. Where DNS chooses the port, any counts. */
+  /** Whether a server is among the addresses of a target. Where DNS chooses the port, any port matches. */
   lists(target: TargetConfig, { address, port }: PeerAddress): boolean {
     const known = this.#hosts.serversOn(address);
     if (known.some((server) => server.target === target.name && server.port === port)) return true;
@@ -171,7 +171,10 @@ export class KnownTargets {
     ]);
   }
 
-  /** A server that a target without `sources` lists is not taken for the carrier in whose network it happens to be. */
+  /**
+   * The targets that may have sent a request, by its source and the host in its Request-URI. A server that a target without
+   * `sources` lists is not taken for the carrier in whose network it happens to be.
+   */
   #tenantsAt({ target }: SipMessage, { address }: Flow, named: TargetConfig | undefined): TargetConfig[] {
     const listed = [...(named ? [named] : []), ...this.at(address)];
     const isOwnServer = !listed.every(isTenant);
@@ -191,7 +194,7 @@ export function usesTransport({ addresses, tls }: TargetConfig, transport: Trans
   return addresses.some((each) => each.byDns?.includes(transport) ?? each.transport === transport);
 }
 
-/** The first of the targets that remain if each test, in turn, rules out those that fail it, unless all do. */
+/** Narrows the targets down by each test in turn, and returns the first that remains. A test that all fail is skipped. */
 export function bestOf(
   targets: readonly TargetConfig[],
   tests: readonly ((target: TargetConfig) => boolean)[],
@@ -201,7 +204,7 @@ export function bestOf(
   return remaining[0];
 }
 
-/** The port at which the sender of a request takes those of the dialog. */
+/** The port at which the sender of a request wants in-dialog requests, from Record-Route or Contact. */
 function portOf(request: SipMessage, transport: Transport): number {
   const [next = request.get(H.Contact) ?? ''] = request.list(H.RecordRoute);
   return parseUri(uriOf(next))?.port ?? defaultPort(transport);

@@ -29,7 +29,7 @@ export class Listeners {
   readonly contacts = new Set<string>();
   readonly #random: RandomSource;
   readonly #byName = new Map<string, Listener>();
-  /** The name of each listener, by its names on other pods. */
+  /** This pod's name for each listener, by the former or later names that other pods have for it. */
   readonly #renamed = new Map<string, string>();
   /** `host:port` of each advertised address, and of each `contact`. */
   readonly #own = new Set<string>();
@@ -91,7 +91,10 @@ export class Listeners {
     return this.#byName.get(listener)?.transports.includes(transport) === true;
   }
 
-  /** Undefined if this pod has no such listener, or not on that transport. Every listener can open TLS connections. */
+  /**
+   * The addresses for Via and Contact of a listener and transport. Undefined if this pod has no such listener, or not on
+   * that transport. Every listener can open TLS connections.
+   */
   hop(listener: string, transport: Transport): LegHop | undefined {
     return this.#byName.get(listener)?.hops.get(transport);
   }
@@ -102,7 +105,7 @@ export class Listeners {
     return found?.lasting.includes(transport) === true ? (found.contact ?? '') : '';
   }
 
-  /** Notes in the record of a new call which of those its endpoints get. */
+  /** Stores in each leg of a new call the lasting Contact that its endpoint gets. */
   noteContacts({ legs }: EditableRecord): void {
     for (const leg of legs) leg.listenerContact = this.contactOf(leg.listener, leg.transport);
   }
@@ -131,7 +134,7 @@ export class Listeners {
     return this.#addresses;
   }
 
-  /** IP version of a listener, which sends to no other. */
+  /** IP version of a listener, which sends only to addresses of that version. */
   familyOf(listener: string): 4 | 6 {
     return this.#byName.get(listener)?.family ?? 4;
   }
@@ -164,7 +167,7 @@ export class Listeners {
   }
 }
 
-/** A listener that takes no TLS still opens such connections. */
+/** The hop for each transport of a listener. TLS is always included: a listener that accepts no TLS can still connect. */
 function hopsOf(
   { contact, transports, trusted }: ListenerConfig,
   lasting: readonly Transport[],
@@ -220,14 +223,14 @@ export class AddressAssignment {
     return this.#missing.length === 0 ? this.#listeners.advertised : [];
   }
 
-  /** Takes the addresses of an operator. Those of open listeners stay unless `mayChange`, because calls know them. */
+  /** Applies the addresses that an operator assigns. Open listeners keep theirs unless `mayChange`, because calls use them. */
   assign(assigned: AssignedAddresses, mayChange = false): void {
     const isComplete = missingIn(this.#configs, assigned).length === 0;
     const awaited = Object.entries(assigned).filter(([name]) =>
       this.#configs.some((each) => each.name === name && each.fromOperator),
     );
     if (this.#missing.length > 0) this.#open(Object.fromEntries(awaited));
-    // This includes an address that an earlier operator has written into the config.
+    // The change may also replace an address that an earlier operator has written into the config.
     else if (mayChange && isComplete) this.#open(assigned);
     else this.#warnOfChange(assigned);
   }

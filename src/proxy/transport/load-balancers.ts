@@ -5,7 +5,7 @@ import { MessageDeadline } from './message-deadline.ts';
 import { beginsProxyHeader, parseProxyHeader } from './proxy-header.ts';
 import type { TransportEvents } from './sockets.ts';
 
-/** Connections of one listener whose header has not arrived. Their clients are not known yet, so no other limit counts them. */
+/** The most connections of one listener that may wait for their header. No other limit counts them, as their clients are unknown. */
 const MAX_WAITING = 1_000;
 
 /** The load balancers in front of a listener, which name the client of each connection in a PROXY header. */
@@ -13,7 +13,7 @@ export class LoadBalancers {
   readonly #networks: NetworkList;
   readonly #headerMs: number;
   readonly #events: TransportEvents;
-  /** With the address of the balancer; the oldest come first. */
+  /** The sockets that wait for their header, oldest first, each with the address of its balancer. */
   readonly #waiting = new Map<Socket, string>();
 
   /** `headerMs`: how long a header may take to arrive. */

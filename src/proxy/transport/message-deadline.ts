@@ -21,7 +21,7 @@ export class MessageDeadline {
     this.#timer = undefined;
   }
 
-  /** After a pause of the process, the rest of the message may wait in the socket: it is read first. */
+  /** Reports the timeout only after sockets were read once more: after a stall, the rest of the message may wait there. */
   readonly #expire = (): void => {
     const expired = this.#timer;
     setImmediate(() => {

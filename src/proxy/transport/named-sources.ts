@@ -39,7 +39,7 @@ export class NamedSources {
     finish(this.replaceInSteps(listeners));
   }
 
-  /** The former sources apply until the last step. */
+  /** Replaces the `sources` of all listeners, in steps. The former sources apply until the last step. */
   *replaceInSteps(listeners: Listeners): Steps<void> {
     const byListener = new Map<string, Sources>();
     for (const { name, sources } of listeners) if (sources) byListener.set(name, yield* compile(sources));
@@ -52,14 +52,17 @@ export class NamedSources {
     return this.#targets.has(address) || this.lists(listener, address);
   }
 
-  /** Whether the address is in `sources` of the listener, by itself, by its network or by a name. By default, they are those of the targets that it faces. */
+  /**
+   * Whether the address is in `sources` of the listener, by itself, by its network or by a name. A listener without
+   * `sources` uses the `sources` of the targets that it faces.
+   */
   lists(listener: string, address: string): boolean {
     const sources = this.#byListener.get(listener);
     if (!sources) return this.#known.isFacedBy(listener, address);
     return sources.networks.has(address) || this.#hosts.has(listener, address);
   }
 
-  /** Undefined for a listener without `sources`. */
+  /** The catch-all entries in a listener's `sources`, such as `any`. Undefined for a listener without `sources`. */
   unnamedAt(listener: string): Readonly<Unnamed> | undefined {
     return this.#byListener.get(listener);
   }

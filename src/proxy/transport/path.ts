@@ -18,8 +18,8 @@ export type PathKind =
   | 'datagram';
 
 /**
- * `error`: the request could not be sent, or its connection has ended. `denial`: a guess has led to a host without the dialog. `doubt`: the
- * response on a guess does not show who has sent it.
+ * Why a request gives up a path. `error`: the request could not be sent, or its connection has ended. `denial`: a guessed
+ * path has led to a host without the dialog. `doubt`: the response on a guessed path does not show who has sent it.
  */
 export type PathFailure = 'error' | 'silence' | 'denial' | 'doubt';
 
@@ -46,13 +46,13 @@ export interface PathList {
   next(tried: readonly Path[], failure: PathFailure, use: (path: Path | undefined) => void): void;
   /** A request could not be sent along a path. */
   failed?(path: Path): void;
-  /** Whether a response along a guess may now be that of a stranger. */
+  /** Whether a response along a guessed path may now come from another host than the endpoint. */
   isInDoubt?(path: Path): boolean;
   /** The endpoint's own session description. */
   sdp?(): string;
   /** A path has led to a stranger. */
   denied?(path: Path): void;
-  /** A response that counts has come along one of the paths that a request has tried. `evidence` is what it says about its sender. */
+  /** The request has accepted a response along `path`, one of those tried. `evidence` is what it says about its sender. */
   answered?(path: Path, tried: readonly Path[], evidence: Evidence): void;
 }
 
@@ -61,12 +61,12 @@ export function isBound({ kind }: Path): boolean {
   return kind === 'own' || kind === 'peer';
 }
 
-/** The same for all flows that lead from one pod to one socket. `self` is the pod of a flow without `via`. */
+/** A key that is equal for all flows from one pod to one remote socket. `self` is the pod of a flow without `via`. */
 export function pathKey({ address, listener, port, transport, via }: Flow, self: string): string {
   return `${via ?? self} ${listener} ${transport} ${address} ${String(port)}`;
 }
 
-/** The first path of a list that does not change. */
+/** Returns `first` with a fixed list of the paths to try after it. */
 export function inOrder(first: Path, ...rest: readonly Path[]): Path {
   const list: PathList = {
     next: (tried, _failure, use) => {

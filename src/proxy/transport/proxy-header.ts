@@ -18,10 +18,10 @@ const COMMAND_AT = 12;
 const PROTOCOL_AT = 13;
 const LENGTH_AT = 14;
 const ADDRESSES_AT = 16;
-/** Version 2 and a command. */
+/** Values of the byte that has the version (2) and the command. */
 const LOCAL = 0x20;
 const PROXY = 0x21;
-/** Length of an address, by the bytes for TCP over IPv4 and over IPv6. */
+/** The length of an address, by the protocol byte: TCP over IPv4, and TCP over IPv6. */
 const ADDRESS_BYTES: ReadonlyMap<number, number> = new Map([
   [0x11, 4],
   [0x21, 16],
@@ -82,7 +82,7 @@ function parseBinary(bytes: Buffer): ProxyHeader | Error | undefined {
   return client instanceof Error ? client : { length, client };
 }
 
-/** The block has both addresses, then both ports, then TLVs, which the pod does not need. */
+/** Reads the client from the address block of version 2. It has both addresses, then both ports, then TLVs, which are ignored. */
 function clientIn(protocol: number, block: Buffer): PeerAddress | Error | undefined {
   if (protocol >> 4 > LAST_FAMILY || (protocol & 0xf) > LAST_PROTOCOL)
     return new Error('the PROXY header has an unknown protocol');

@@ -1,11 +1,11 @@
 import type { ClientRequest } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** All that an HTTP service sends for one request, with headers, trailers and the framing of chunks. */
+/** The limit on all that an HTTP service sends for one request, with headers, trailers and the framing of chunks. */
 const MAX_RESPONSE_BYTES = 128 * 1024;
 const MAX_INTERIM_RESPONSES = 8;
 
-/** Calls `refuse` if too much comes besides the body. */
+/** Calls `refuse` if a service sends too many bytes, headers included, or too many interim (1xx) responses. */
 export function limitResponse(request: ClientRequest, refuse: (why: string) => void): void {
   let interim = 0;
   let bytes = 0;
@@ -23,7 +23,7 @@ export function limitResponse(request: ClientRequest, refuse: (why: string) => v
   });
 }
 
-/** Bytes between two requests answer nothing. */
+/** Closes a kept-alive connection on which bytes arrive while no request is open. */
 function closeIdle(this: Socket): void {
   this.destroy();
 }

@@ -17,14 +17,14 @@ export function readAuthorities(path: string): string {
   return authoritiesIn(readTextFileSync(path));
 }
 
-/** The same for a file that was read. */
+/** The CA certificates in a file that was already read, as PEM. Throws FileError. */
 export function authoritiesIn(file: TextFile): string {
   const pems = certificatesIn(file).map((each) => each?.pem);
   if (pems.includes(undefined)) throw new FileError(`a certificate in ${file.path} is damaged or cut off`);
   return pems.join('');
 }
 
-/** Files of one kind that hooks name. Changes need no restart. */
+/** A short-lived cache of the token files or CA files of hooks, so that changes of the files need no restart. */
 export class HookFiles {
   readonly #read: (path: string) => string;
   readonly #known: BoundedMap<string, string | FileError>;

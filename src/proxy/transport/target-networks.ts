@@ -11,7 +11,7 @@ interface Tenants {
 
 /** The `sources` of all targets. Other customers of a carrier share them, so an address in them proves less than one in `addresses`. */
 export class TargetNetworks {
-  /** Spares the sources of all other peers the search. */
+  /** The networks of all targets together, so that one lookup rules out the address of any other peer. */
   readonly #all = new NetworkList();
   readonly #tenants: readonly Tenants[];
 
@@ -53,7 +53,10 @@ export function tenantsFor(targets: readonly TargetConfig[], calledHost: string)
   return hasTenants ? open.filter(({ contact, sources }) => !sources || contact === undefined) : open;
 }
 
-/** Without `sources`, the host of a `contact` says nothing: PBXs that share an address dial any name of the cluster. */
+/**
+ * The Request-URI hosts that identify a target: its `calledDomains`, or else the host of its `contact`. The `contact` counts
+ * only with `sources`, because PBXs that share an address dial any name of the cluster.
+ */
 function calledHostsOf({ calledDomains, contact = '', sources }: TargetConfig): string[] {
   const ofContact = sources && splitHostPort(contact)?.host;
   return (calledDomains ?? (ofContact ? [ofContact] : [])).map(comparableHost);

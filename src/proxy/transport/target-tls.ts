@@ -1,3 +1,6 @@
+// Opens the pod's outgoing TLS connections. For each server, it finds the target whose `tls` applies, and from that the
+// CAs to trust, the client certificate to show, and the domains that the server's certificate must have.
+
 import {
   checkServerIdentity,
   connect,
@@ -50,7 +53,7 @@ class TargetCertificates {
   get options(): ConnectionOptions {
     const { cert, key } = this.#identity?.value ?? {};
     return {
-      // Without any, no server is trusted: those of the system must not stand in for a file that cannot be read.
+      // An empty list trusts no server: the system's CAs must not stand in for a CA file that cannot be read.
       ...(this.#authorities && { ca: this.#authorities.value ?? [] }),
       ...(cert !== undefined && { cert, key }),
     };
@@ -108,7 +111,7 @@ export class TargetTls {
     await Promise.all(added.map(([, certificates]) => certificates.start()));
   }
 
-  /** The far end with the target and the name that count for it. Requests share a connection only if both are the same. */
+  /** Adds to a far end the target and server name that apply to it. Requests share a connection only if both are the same. */
   identify(to: FarEnd): FarEnd {
     const { address, port, transport } = to;
     const target = to.target ?? this.#targetOf(to)?.name;
@@ -122,7 +125,7 @@ export class TargetTls {
     };
   }
 
-  /** The certificate of a server must be for one of these domains. The pod asks for the first. */
+  /** The certificate of a server must be for one of these domains. The pod sends the first as SNI. */
   domainsOf(server: Server): [string, ...string[]] {
     const target = this.#targetOf(server);
     const name = this.#nameOf(server);
@@ -139,7 +142,10 @@ export class TargetTls {
     );
   }
 
-  /** The target for a response to a caller whose connection has closed, if only `sources` have its address, and agree on the certificates. */
+  /**
+   * The target whose `tls` applies to a response to a caller whose connection has closed. Defined only if the address is in
+   * the `addresses` of no target, and all targets that have it in `sources` have the same `tls`.
+   */
   callerAt(address: string): string | undefined {
     const [first, ...others] = this.#targets.callingFrom(address);
     const isClear = others.every(({ tls }) => isDeepStrictEqual(tls, first?.tls));
@@ -176,8 +182,9 @@ export class TargetTls {
   }
 
   /**
-   * The target that a flow names. The address decides if it names none, as that of a response whose connection has closed, or if
-   * the config says nothing of that target and this server.
+   * The target whose `tls` applies to a server: as a rule the target that the flow names. The address decides if the flow
+   * names none, as for a response whose connection has closed, or if the named target has neither `tls` nor `sources` and
+   * does not list the server.
    */
   #targetOf(server: Server): TargetConfig | undefined {
     const targets = this.#targets;
@@ -198,7 +205,10 @@ export class TargetTls {
   }
 }
 
-/** The domains for a server that a dialog names, and its target does not. `name` is the host in its URI, unless that is its address. */
+/**
+ * The domains that are accepted in the certificate of a server which a dialog names, but its target does not list. `name` is
+ * the host in the server's URI, unless that is an IP address.
+ */
 function furtherDomains(
   { addresses, tls }: TargetConfig,
   address: string,

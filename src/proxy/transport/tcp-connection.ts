@@ -10,7 +10,7 @@ export interface FarEnd {
   readonly transport: StreamTransport;
   readonly address: string;
   readonly port: number;
-  /** Both as in `Flow`. */
+  /** `target` and `serverName` mean the same as in `Flow`. */
   readonly target?: string;
   readonly serverName?: string;
 }
@@ -61,7 +61,7 @@ export class TcpConnection implements MessageConnection {
       this.#read(bytes);
       events.read();
     });
-    // What could not be written is reported to whoever wrote it; 'close' follows.
+    // Errors need no handling here: a failed write is reported to its callback, and 'close' follows.
     socket.on('error', () => undefined);
     socket.on('close', () => {
       this.#deadline.stop();
@@ -79,7 +79,7 @@ export class TcpConnection implements MessageConnection {
 
   send(text: string, done?: SendResult): void {
     if (this.#exceedsLimit(text)) {
-      // Data that waits for the end of this turn does not mean that the peer reads nothing.
+      // Corked data is flushed first, since it does not mean that the peer reads nothing.
       this.#uncork();
       if (this.#exceedsLimit(text)) this.#giveUp('tcp_unsent_limit');
     }
@@ -120,7 +120,7 @@ export class TcpConnection implements MessageConnection {
       if (event.type === 'message') this.#events.message(event.text);
       else if (event.type === 'error') this.#giveUp(event.code);
     }
-    // One for all: a peer that sends nothing but line ends must not cost a write for each.
+    // One pong answers all pings of a read: a peer that sends nothing but line ends must not cost a write for each.
     if (events.some(({ type }) => type === 'ping')) this.#pong.send(this.send.bind(this, CRLF));
   }
 

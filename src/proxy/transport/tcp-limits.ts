@@ -23,13 +23,13 @@ export interface TcpLimits {
   bufferedBytes: number;
   /** How long the far end may send nothing after an INVITE, in ms. */
   inviteMs: number;
-  /** The same for other requests, and for the first INVITE of a connection. */
+  /** How long the far end may send nothing after another request, or after the first INVITE of a connection. */
   requestMs: number;
   /** How long a connection may take to be made. */
   connectMs: number;
   /** How long a connection may carry nothing. */
   idleMs: number;
-  /** The same if a call or a registration may depend on it. 0 means no limit. */
+  /** How long a connection may carry nothing if a call or a registration may depend on it. 0 means no limit. */
   idleInUseMs: number;
 }
 

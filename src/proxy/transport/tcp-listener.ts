@@ -1,3 +1,6 @@
+// All connections of one listener, over TCP, TLS and WebSocket, whether it has accepted or opened them. It picks the
+// connection for each message. If a connection that it opened closes or falls silent, it resends the unanswered requests.
+
 import type { WebSocket } from 'ws';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
@@ -30,7 +33,7 @@ const KEEP_ALIVE_MS = 30_000;
 const ACCEPTING = /^SIP\/2\.0 (?:18|2)/;
 const OPEN_TO_ALL: ReadonlySet<string> = new Set(['CANCEL', 'OPTIONS']);
 
-/** The connections from one address, and to its TCP port if that is bound; a connection is known by its far end. */
+/** The connections that a listener opens, and those that it accepts if its TCP port is bound, looked up by far end. */
 export class TcpListener {
   readonly #binding: BoundListener;
   readonly #events: TransportEvents;
@@ -39,14 +42,14 @@ export class TcpListener {
   readonly #handshakes: Handshakes;
   #balancers: LoadBalancers | undefined;
   readonly #room: ConnectionRoom;
-  /** Anybody can make the pod connect, by closing a connection before its response. So those connections count as accepted ones. */
+  /** Accepted connections, and those opened to send a response: anybody can cause one by closing a connection too early. */
   readonly #ofPeers = new ConnectionGroup();
   readonly #forRequests = new ConnectionGroup();
   /** Accepted sockets, also those that carry no messages yet. */
   readonly #sockets = new Set<Socket>();
   readonly #all = new Map<MessageConnection, Slot>();
   readonly #accepted = new WeakSet<MessageConnection>();
-  /** By `endOf`, the last connection to each far end; by `keyOf`, that of each target there. */
+  /** Under `endOf`, the last connection to each far end. Under `keyOf`, the connection of each target at that far end. */
   readonly #byFarEnd = new Map<string, MessageConnection>();
   /** Connections that were replaced by others to the same far end, one for each, and may still bring late responses. */
   readonly #replaced = new Map<string, MessageConnection>();
@@ -148,14 +151,17 @@ export class TcpListener {
     return this.#open(this.#serverAt(target === undefined ? to : { ...to, target }), this.#ofPeers);
   }
 
-  /** What a connection of the pod's own is known by. Over plain TCP, no setting of a target matters, so all share one. */
+  /** What identifies a connection that the pod opens. Over plain TCP, no setting of a target matters, so targets share one. */
   #serverAt(to: FarEnd): FarEnd {
     const { address, port, transport } = to;
     const identified = transport === 'TCP' ? undefined : this.#binding.targetTls?.identify(to);
     return identified ?? { transport, address, port };
   }
 
-  /** Only its client can replace an accepted connection, so its silence is left to the sender of each request. */
+  /**
+   * The list of a connection's unanswered requests. If an accepted connection is silent, its list is just dropped: only the
+   * client can replace the connection, so the sender of each request has to deal with the timeout.
+   */
   #watch(connection: MessageConnection): UnansweredRequests | undefined {
     if (this.#accepted.has(connection) && !this.#unanswered.has(connection)) {
       const forget = this.#heard.bind(this, connection);
@@ -169,7 +175,7 @@ export class TcpListener {
     if (this.#accepted.has(connection)) this.#unanswered.delete(connection);
   }
 
-  /** A firewall or the far end has forgotten the connection without closing it, so the next request opens another one. */
+  /** Stops using a connection that a firewall or the far end has dropped without closing it, and resends its requests. */
   #replaceSilent(connection: MessageConnection, to: FarEnd): void {
     this.#events.drop('tcp_silent');
     const key = keyOf(to);
@@ -260,7 +266,7 @@ export class TcpListener {
     if (socket.destroyed) return;
     const connection = this.#adopt(stream, { transport, ...client }, slot);
     this.#accepted.add(connection);
-    // A client is asked for a certificate only where it has to pass the check.
+    // Any certificate here has been verified: only listeners that check client certificates ask for one.
     const certificate =
       transport === 'TLS' && 'encrypted' in socket
         ? (socket as TLSSocket).getPeerX509Certificate()
@@ -273,7 +279,7 @@ export class TcpListener {
     socket.resume();
   }
 
-  /** Undefined if there is no room for another connection. */
+  /** Opens a connection to a far end. Undefined if the limits leave no room for it. */
   #open(to: FarEnd, group: ConnectionGroup): MessageConnection | undefined {
     const { transport, address, port } = to;
     const slot = this.#room.take(group, address, transport);
@@ -303,7 +309,7 @@ export class TcpListener {
     return connection;
   }
 
-  /** What is written waits for the handshake. */
+  /** Opens a TLS connection. Writes are buffered until the handshake has succeeded. */
   #openTls(to: FarEnd): TLSSocket {
     const { bind, targetTls } = this.#binding;
     const where = { host: to.address, port: to.port, localAddress: bind };
@@ -346,7 +352,7 @@ export class TcpListener {
         this.#room.buffers.forget(connection);
         this.#unlist(connection, to);
         if (this.#replaced.get(key) === connection) this.#replaced.delete(key);
-        // What could not be sent is reported first.
+        // Deferred, so that the callbacks of failed writes run first.
         setImmediate(() => {
           this.#repeatUnanswered(connection);
         });

@@ -1,7 +1,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import { constants, type X509Certificate } from 'node:crypto';
 
-/** A peer that negotiates again within a connection would cost a handshake each time. */
+/** The settings of all TLS connections. Renegotiation is off, because a peer could make the pod repeat handshakes. */
 export const TLS_SETTINGS: SecureContextOptions = {
   minVersion: 'TLSv1.2',
   secureOptions: constants.SSL_OP_NO_RENEGOTIATION,

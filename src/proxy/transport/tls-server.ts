@@ -24,7 +24,7 @@ import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 
 type TlsConfig = NonNullable<ListenerConfig['tls']>;
 
-/** A resumed session has only the certificate of the client, and `ClientPurposes` needs its chain. */
+/** Settings for `ClientPurposes`, which needs the client's chain. A resumed session has only the client's certificate. */
 const WITHOUT_RESUMPTION: SecureContextOptions = {
   ...TLS_SETTINGS,
   secureOptions: (TLS_SETTINGS.secureOptions ?? 0) | constants.SSL_OP_NO_TICKET,
@@ -69,7 +69,7 @@ export class TlsServer {
     this.#server = createServer({
       ...TLS_SETTINGS,
       requestCert: this.#authorities !== undefined,
-      // Checked below, where the client is still known.
+      // The certificate is checked in 'secureConnection' below, where the client's address is still known.
       rejectUnauthorized: false,
       SNICallback: (name, use) => {
         use(null, this.#contextFor(name));
@@ -85,7 +85,7 @@ export class TlsServer {
       socket.destroy();
     });
     this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
-      // Closed by either side, as by a health check, which is not a fault.
+      // ECONNRESET means that either side has closed the connection, as a health check does. That is not a fault.
       if (error.code !== 'ECONNRESET') events.refused('tls_handshake', socket, error);
     });
     await Promise.all(this.#files.map((files) => files.start()));
@@ -106,7 +106,7 @@ export class TlsServer {
 
   #renew(): void {
     const ca = this.#authorities?.value;
-    // Nobody can be verified yet.
+    // Without the CA certificates no client can be verified, so TLS stays unready.
     if (this.#authorities && ca === undefined) return;
     const others = this.#clients?.otherPurposes;
     this.#purposes = others && ca !== undefined ? new ClientPurposes(others, ca) : undefined;
@@ -120,7 +120,7 @@ export class TlsServer {
       identity,
       context: createSecureContext(each),
     }));
-    // For clients that name no server.
+    // The first certificate is the default, for clients that send no SNI.
     if (options[0]) this.#server?.setSecureContext(options[0]);
   }
 

@@ -1,3 +1,6 @@
+// The real sockets behind the `Sockets` interface: for each listener a UDP socket, its stream connections, and perhaps a
+// socket at a floating address. All share one queue of received messages and one set of connection limits.
+
 import { isIPv6 } from 'node:net';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -35,7 +38,7 @@ export class Transports implements Sockets {
   readonly #tcp = new Map<string, TcpListener>();
   /** Names of the listeners without a TCP port. They still open TLS connections. */
   readonly #unbound = new Set<string>();
-  /** One queue for all: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1). */
+  /** One queue for all sockets keeps the order: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1). */
   readonly #batches: MessageBatches;
   #receive: Receive = () => undefined;
 
@@ -74,7 +77,7 @@ export class Transports implements Sockets {
     return this.#room.descriptorRefusals;
   }
 
-  /** Open connections stay, even if there are more than the limits allow. */
+  /** Changes the limits. Open connections stay, even if there are more than the new limits allow. */
   setLimits(limits: TcpLimits): void {
     Object.assign(this.#room.limits, limits);
   }
@@ -137,7 +140,7 @@ export class Transports implements Sockets {
     return new NetworkList(ownInterfaces().flatMap(({ cidr }) => cidr ?? [])).has(address);
   }
 
-  /** A listener that expects PROXY headers is behind a load balancer. */
+  /** The `contact` of a listener that expects PROXY headers is a load balancer, so it does not count as floating. */
   holdsFloating(address: string): boolean | undefined {
     const isFloating = this.#bindings.some((each) => each.floating === address && !each.proxyProtocol);
     return isFloating ? holdsFloating(address) : undefined;
@@ -175,7 +178,7 @@ export class Transports implements Sockets {
   #sendUdp(flow: Flow, text: string, failed: (() => void) | undefined): boolean {
     const socket = this.#udp.get(flow.listener);
     const floating = this.#floating.get(flow.listener)?.senderOf(flow);
-    // The floating address may just have left this machine.
+    // If sending fails, the listener's own socket is used: the floating address may just have left this machine.
     if (floating) floating.send(text, flow, () => socket?.send(text, flow, failed));
     else socket?.send(text, flow, failed);
     return socket !== undefined;
@@ -192,7 +195,7 @@ export class Transports implements Sockets {
   async #openUdp(binding: BoundListener): Promise<void> {
     const { bind, floating, name, port } = binding;
     if (floating !== undefined) {
-      // A socket that shares its port would not notice another program there.
+      // An exclusive test bind comes first, because a socket that shares its port would not notice another program there.
       const trial = this.#newUdp(binding, undefined);
       await trial.bind(bind, port);
       await trial.close();

@@ -3,14 +3,14 @@ import { AddressLookup, type FindAddresses } from '../../runtime/address-lookup.
 import { bindAt } from '../../runtime/listen.ts';
 import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 
-/** A pause of some hundred milliseconds must not lose what came in meanwhile. */
+/** Large enough for the datagrams that arrive while the process stalls for some hundred milliseconds. */
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
 const MAX_DATAGRAM = 65_536;
 
 /** What a UDP socket reports. */
 export interface UdpEvents {
   message(text: string, address: string, port: number): void;
-  /** The kernel refused something that nobody waits for. */
+  /** A socket error that no `failed` callback has taken. */
   error(error: Error): void;
 }
 

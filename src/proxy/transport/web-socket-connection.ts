@@ -11,9 +11,9 @@ import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
 
 const PING = '\r\n\r\n';
 
-/** How often the peer is asked for a sign of life, in ms: browsers cannot ask, and proxies close what is silent for a minute. */
+/** How often the peer is pinged, in ms. Browsers cannot send pings, and HTTP proxies close connections after an idle minute. */
 const PING_MS = 25_000;
-/** Keep-alives, pings and pongs that a peer may send in that time. Each has a few bytes, and costs nearly as much as a message. */
+/** Keep-alives, pings and pongs that a peer may send per `PING_MS`. Each has a few bytes, and costs nearly as much as a message. */
 const MAX_KEEP_ALIVES = 1_000;
 
 /** Memory of a piece of a message besides its bytes. */
@@ -123,7 +123,7 @@ export class WebSocketConnection implements MessageConnection {
     for (const write of waiting) write();
   }
 
-  /** Some phones send the keep-alives of RFC 5626 §3.5.1 here, too. */
+  /** Passes a message on, unless it is a CRLF keep-alive (RFC 5626 §3.5.1), which some phones send over WebSockets, too. */
   #read(text: string): void {
     if (text !== PING && text !== CRLF && text !== '') {
       this.#events.message(text);
@@ -174,7 +174,7 @@ interface WebSocketServer extends FarEnd {
   readonly host: string;
 }
 
-/** Asks the server at the other end of a new connection for a WebSocket. Asterisk takes them at this path only, others at any. */
+/** Upgrades a new outgoing connection to a WebSocket. The path is `/ws`, which Asterisk requires; others accept any. */
 export function openWebSocket(socket: Socket, server: WebSocketServer, handshakeTimeout: number): WebSocket {
   const { address, host, port, transport } = server;
   // RFC 6455 §4.1: Host leaves out the default port.

@@ -31,7 +31,7 @@ export interface UpgradeEvents {
 
 /** Turns HTTP connections into WebSockets (RFC 6455 §4.2). */
 export class WebSocketUpgrades {
-  /** Whose pages may connect; undefined for any. */
+  /** The origins from which browsers may connect; undefined for any. */
   origins: readonly string[] | undefined;
   readonly #http = createHttpServer({ maxHeaderSize: MAX_HEADER_BYTES });
   readonly #events: UpgradeEvents;
@@ -64,7 +64,7 @@ export class WebSocketUpgrades {
     });
     upgrades.on('wsClientError', this.#refuse);
     this.#http.on('clientError', this.#refuse);
-    // Health checks of load balancers, and people who try the address in a browser.
+    // Plain HTTP requests come from health checks of load balancers, and from people who try the address in a browser.
     this.#http.on('request', (_request, response) => {
       response
         .writeHead(426, { Upgrade: 'websocket', Connection: 'close' })
@@ -72,7 +72,10 @@ export class WebSocketUpgrades {
     });
   }
 
-  /** Reads the request of a connection whose bytes have not been read. The parser gets only one: thousands in a read would stall the pod. */
+  /**
+   * Reads the HTTP request of a connection whose bytes have not been read. The parser gets only one request, because
+   * thousands of pipelined requests in one read would stall the pod.
+   */
   accept(socket: Socket): void {
     let head = '';
     const read = (bytes: Buffer): void => {

@@ -25,7 +25,7 @@ export function numberKeysFor(user: string, dialing: Dialing | undefined): strin
   return [...spellings, ...covering.flat()].map(numberKey);
 }
 
-/** A table may have a number in E.164, or as the endpoints of the listener dial it. */
+/** The spellings in which a table may have a public number: E.164, or as the endpoints of the listener dial it. */
 function publicSpellings(plain: string, dialing: Dialing | undefined): string[] {
   const e164 = dialing && e164Of(plain, dialing);
   return dialing && e164

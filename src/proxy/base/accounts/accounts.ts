@@ -10,20 +10,20 @@ import type { LiveConfig } from '../live-config.ts';
 export interface Account {
   readonly name: string;
   readonly password: string;
-  /** MD5 of `name:realm:password`, the same with `name@domain`, and SHA-256 of the former. */
+  /** MD5 of `name:realm:password`, the same with `name@domain`, and SHA-256 of `name:realm:password`. */
   readonly ha1: string;
   readonly ha1b: string;
   readonly sha256: string;
   readonly maxCalls: number | undefined;
   /** The numbers and prefixes that it may register and present, from `numberKey`. */
   readonly numbers?: readonly string[];
-  /** Such an account has no password. It keeps its name and numbers from being used by others. */
+  /** A disabled account has no password. It keeps its name and numbers from being used by others. */
   readonly isDisabled?: true;
 }
 
 /** Accounts by their names in lower case. */
 export class AccountTable extends Map<string, Account> {
-  /** Of several accounts with one number, the first. */
+  /** Accounts by the keys of their numbers. If several accounts have the same number, the first one gets it. */
   readonly byNumber: Map<string, Account> = new Map();
 
   /** The account with this name, or else with this number. */
@@ -33,7 +33,10 @@ export class AccountTable extends Map<string, Account> {
     return this.byNumber.get(numberKeysFor(user, dialing).find((key) => this.byNumber.has(key)) ?? '');
   }
 
-  /** An account with numbers may show only those in From. Any other may show all but the names and public numbers of others. */
+  /**
+   * Whether an account may show this user in From. An account with numbers may show only its name, its numbers and
+   * `anonymous`. An account without numbers may show anything but the names and public numbers of other accounts.
+   */
   mayPresent(account: Account, user: string, dialing: Dialing | undefined): boolean {
     if (isOwnUser(account, user, dialing)) return true;
     if (this.has(user)) return false;
@@ -98,7 +101,7 @@ export class Accounts {
   }
 }
 
-/** The realm as messages have it. */
+/** The digest realm with one character for each byte, as in parsed messages. */
 export function realmOf({ realm = DEFAULT_REALM }: AccountSettings): string {
   return asBytes(realm);
 }

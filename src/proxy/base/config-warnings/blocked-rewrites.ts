@@ -15,9 +15,9 @@ interface Block {
 
 /** A pod does this check at each reload, so a huge config is checked only in part. */
 const MAX_COMPARISONS = 200_000;
-/** A rule that removes fewer digits is about an outside line or a country code. */
+/** A rewrite that removes fewer digits only strips an outside-line prefix or a country code, and gets no warning. */
 const MIN_REMOVED_DIGITS = 3;
-/** Blocks of such numbers are meant to hold after a rewrite. */
+/** The beginning of an external number. Blocks of external numbers are meant to apply after a rewrite, too. */
 const OUTSIDE = /^(?:\+|0\d)/;
 
 /** One line for each route that turns public numbers into extensions which an earlier route rejects. Release 0.4 connected such calls. */

@@ -32,7 +32,10 @@ export function mistakeLines({ mistakes = [] }: ProxyConfig): string[] {
   );
 }
 
-/** A routed address is one host, so the requests for a server of another site would reach the local one. */
+/**
+ * One line for each target that lists an address of `sites.reachable` in several sites. Such an address counts as one
+ * host, so the requests for the server of another site would reach the local server.
+ */
 function repeatedAddresses({ sites, targets }: ProxyConfig): string[] {
   const routed = new NetworkList(sites?.reachable);
   return targets.flatMap(({ addresses, name }) => {

@@ -24,7 +24,7 @@ export function sourceWarnings(routing: Routing): string[] {
   });
 }
 
-/** A host name or `any` may stand for every address. */
+/** The network prefix of a source as bits. It is empty for a host name or `any`, which may stand for every address. */
 function bitsOf(source: string): string {
   return isIP(source.replace(/\/.*/, '')) === 0 ? '' : networkBits(source);
 }

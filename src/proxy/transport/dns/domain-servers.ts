@@ -17,7 +17,7 @@ export interface ServerBounds {
   readonly addresses: number;
 }
 
-/** What a request is tried at. */
+/** How many servers of a domain, and addresses of each, one request may try. */
 export const MAX_TRIED: ServerBounds = { servers: MAX_TRIED_SERVERS, addresses: MAX_TRIED_ADDRESSES };
 
 /** The NAPTR service of each transport, and what its SRV records are called by default (RFC 3263 §4.1). */
@@ -41,7 +41,7 @@ export type DomainServers = ReadonlyMap<Transport, readonly DomainServer[]>;
 
 /** What is looked for in a domain. */
 export interface ServerSearch {
-  /** Gets the failures. */
+  /** Runs the queries, and collects their failures. */
   readonly lookup: Lookup;
   /** The transport, if a URI has named it. */
   readonly only: Transport | undefined;
@@ -142,7 +142,7 @@ async function serversOf(dns: Dns, name: string, search: ServerSearch): Promise<
   return undefined;
 }
 
-/** A domain must not direct requests to services of this machine. */
+/** The addresses of a server, without local ones: a domain must not direct requests to services of this machine. */
 async function addressesOf(dns: Dns, host: string, { bounds, lookup }: ServerSearch): Promise<string[]> {
   const found = await Promise.all([
     lookup.ask(`${host} A`, () => dns.resolve4(host, { ttl: true })),

@@ -14,9 +14,12 @@ import type { Dns } from './name-servers.ts';
 
 /** How long an answer counts before the name server is asked again, in ms. "No address" is an answer, too. */
 const TTL_MS = 30_000;
-/** How long an older answer is used while the name server is asked again, in ms: a slow one must not delay the requests of calls. An answer that is older still is used only while the name servers fail. */
+/**
+ * How long a stale answer is used while it is refreshed, in ms: a slow name server must not delay the requests of calls. An
+ * answer that is older still is used only while the name servers fail.
+ */
 const SERVES_MS = 300_000;
-/** Endpoints choose the names, so the numbers of known and open ones, and of their servers, are bounded. */
+/** Endpoints choose the names, so the numbers of cached answers, of open queries, and of addresses per name are bounded. */
 const MAX_KNOWN = 1000;
 const MAX_OPEN = 100;
 const MAX_ADDRESSES = 8;
@@ -38,7 +41,7 @@ interface Known<T> {
   readonly servesUntilMs: number;
 }
 
-/** Queries to name servers, with their answers. Callers with the same question share one query. */
+/** A cache of DNS answers. Callers with the same question share one query. */
 class Questions<T> {
   readonly #nowMs: () => number;
   readonly #failed: () => void;
@@ -86,12 +89,12 @@ class Questions<T> {
     this.#known.set(key, { answer, askAgainMs: this.#nowMs() + TTL_MS, servesUntilMs });
     const waiting = this.#open.get(key) ?? [];
     this.#open.delete(key);
-    // Each in a turn of its own, so that an error of one does not reach the others.
+    // Each callback runs in a tick of its own, so that an exception in one does not stop the others.
     for (const use of waiting) process.nextTick(use, answer);
   }
 }
 
-/** The names that endpoints write into Contact and Record-Route. */
+/** Resolves and caches the host names that endpoints write into Contact and Record-Route. */
 export class EndpointNames {
   readonly #dns: Dns;
   readonly #addresses: Questions<readonly string[]>;
@@ -134,7 +137,7 @@ export class EndpointNames {
     });
   }
 
-  /** Rejects if a failure may be why there are none, so that those of before stay. */
+  /** Looks up the SRV servers of a host. Rejects if it finds none and a query has failed, so that the cached ones stay. */
   async #findServers(host: string, only: Transport): Promise<DomainServers> {
     const lookup = new Lookup();
     const servers = await findServers(this.#dns, host, { lookup, only, bounds: MAX_TRIED });

@@ -9,7 +9,7 @@ import { parseHosts, parseSearchRules, SystemFile, type SearchRules } from './sy
 /** Names that a machine may know in other ways than by DNS, such as multicast DNS (RFC 6762) or as its own host name. */
 const LOCAL_NAME = /^[^.]+(?:\.local|\.localhost)?$/i;
 
-/** What goes with the question for the addresses of a name. */
+/** The options of a lookup of a name's addresses. */
 export interface AddressQuestion {
   /** The last answer. Its addresses of one IP version stay if only the query for that version fails. */
   readonly former?: readonly string[];

@@ -1,7 +1,7 @@
 /** Errors by which a name server says that there is no such record. */
 const NO_RECORD: ReadonlySet<string | undefined> = new Set(['ENODATA', 'ENOTFOUND']);
 
-/** The questions that find the servers of a domain. One that fails keeps its answer of the lookup before, and harms no other. */
+/** The DNS queries that find a domain's servers. A failed query keeps its answer from the last lookup, and affects no other. */
 export class Lookup {
   /** Why each question has failed. */
   readonly failures: Map<string, string> = new Map();
@@ -28,7 +28,7 @@ export class Lookup {
     return this.#ttlSeconds;
   }
 
-  /** Why former records have had to stay; undefined if none has. A question that has never had records may fail without harm. */
+  /** The error for which stale records were kept; undefined if none were. A query that never had records does not count. */
   get whyOutdated(): string | undefined {
     return this.#whyOutdated;
   }

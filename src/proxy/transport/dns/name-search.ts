@@ -46,7 +46,7 @@ export class NameSearch {
     return undefined;
   }
 
-  /** The remaining names are asked at once, so that their timeouts do not add up. */
+  /** Goes on after a failure. The remaining names are queried in parallel, so that their timeouts do not add up. */
   async #afterFailure(candidates: readonly string[]): Promise<FoundName | undefined> {
     for (const [candidate, asked] of candidates.map((each) => [each, this.#ask(each)] as const)) {
       const answer = await asked;

@@ -6,7 +6,7 @@ const TIMEOUT_MS = { first: 1_000, second: 3_000 };
 /** The list of name servers is read again after this time, in ms. */
 const REREAD_MS = 5_000;
 
-/** The questions to name servers. */
+/** The DNS queries that a pod needs. */
 export type Dns = Pick<Resolver, 'resolve4' | 'resolve6' | 'resolveNaptr' | 'resolveSrv'>;
 
 /**

@@ -7,7 +7,7 @@ export class SourceHosts {
   readonly #names: WatchedNames;
   #listenersOf = new SetMap<string>();
   readonly #namesAt = new SetMap<string>();
-  /** The addresses under which each name is listed there. */
+  /** The addresses under which each name is listed in `#namesAt`. */
   readonly #listed = new Map<string, readonly string[]>();
 
   constructor(names: WatchedNames) {
@@ -23,7 +23,7 @@ export class SourceHosts {
     return false;
   }
 
-  /** Takes the names by listener. Those that stay keep their addresses. */
+  /** Replaces the host names of all listeners. Names that stay keep their addresses. */
   replace(byListener: ReadonlyMap<string, readonly string[]>): void {
     this.#listenersOf = new SetMap();
     for (const [listener, names] of byListener)

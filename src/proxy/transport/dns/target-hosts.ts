@@ -1,3 +1,6 @@
+// Maps between the hosts in the config's targets and IP addresses, in both directions: which target a message comes from,
+// and to which servers a request goes (RFC 3263). It reads only cached DNS answers, so neither direction waits.
+
 import { isIP, type LookupFunction } from 'node:net';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { canonicalHost } from '../../../common/ip-address.ts';
@@ -49,7 +52,7 @@ type ReachedSites = Pick<Sites, 'own' | 'reaches'>;
 
 /** The addresses of all targets that this pod reaches. Names count by what they resolve to. */
 export class TargetHosts {
-  /** For a socket that is given a name: one that had no address yet, or comes from the record of an older pod. */
+  /** Resolves a name that reaches a socket, because it had no address yet, or comes from the record of an older pod. */
   readonly find: FindAddresses;
   readonly #watched: WatchedNames;
   #literals: ReadonlySet<string> = new Set();
@@ -69,7 +72,7 @@ export class TargetHosts {
     });
   }
 
-  /** The same as the `lookup` option of connections from this local address. */
+  /** `find` in the form of Node's `lookup` option, for connections from this local address. */
   lookupFrom(bind: string): LookupFunction {
     return new AddressLookup(bind, this.find).all;
   }
@@ -94,7 +97,7 @@ export class TargetHosts {
     return site === NO_SITE || isIP(address) === 0 || this.#sites.reaches(site, address);
   }
 
-  /** Sets the function that finds the servers at an IP address. They count as their targets for as long as it does. */
+  /** Sets the function that finds the servers at an IP address. An address counts as a target's while it finds one. */
   followServers(serversOn: (address: string) => readonly KnownServer[]): void {
     this.#serversOn = serversOn;
   }
@@ -117,7 +120,7 @@ export class TargetHosts {
     return this.#addressesOf(name).length > 0;
   }
 
-  /** Whether a message comes from a target. A connection that was made to a name is known by it. */
+  /** Whether an address is that of a target. It may be a host name, if a connection was opened to that name. */
   has(address: string): boolean {
     if (this.#literals.has(address) || this.#names.has(address)) return true;
     return this.#namesAt(address).size > 0 || this.#serversOn(address).length > 0;
@@ -147,14 +150,14 @@ export class TargetHosts {
 
   /**
    * Where requests to an address of a target are sent, in this order: for a domain, its servers as DNS ranks them, and for any other
-   * name, its addresses (RFC 3263 §4.2), of which each call has its own first.
+   * name, its addresses (RFC 3263 §4.2), in an order that depends on the call.
    */
   serversAt(target: TargetAddress, choice: ServerChoice): readonly TargetServer[] {
     const servers = this.allServersAt(target, choice);
     return target.site === undefined ? servers : servers.filter((server) => this.reaches(server));
   }
 
-  /** As {@link serversAt}, with those that the pod does not reach. A name of another site has none until it is resolved. */
+  /** As {@link serversAt}, but includes unreachable servers. A name of another site has none until it is resolved. */
   allServersAt(target: TargetAddress, choice: ServerChoice): readonly TargetServer[] {
     const { site } = target;
     const servers = this.#resolved(target, choice);
@@ -218,12 +221,12 @@ function namedTransport({ byDns = [] }: TargetAddress): Transport | undefined {
   return byDns.length === 1 ? byDns[0] : undefined;
 }
 
-/** A name with a port has none (RFC 3263 §4.2). */
+/** The SRV servers of a target's address. A name with a port has none (RFC 3263 §4.2). */
 function serversOfDomain(target: TargetAddress, known: WatchedName): DomainServers {
   return (target.byDns && known.serversFor(namedTransport(target))) ?? NO_SERVERS;
 }
 
-/** The host of that name itself, if it has a port or no SRV records (RFC 3263 §4.2). */
+/** The named host itself as the server, for a name that has a port or no SRV records (RFC 3263 §4.2). */
 export function withoutServers(
   { address, byDns, port, transport }: TargetAddress,
   [first = transport]: readonly Transport[],

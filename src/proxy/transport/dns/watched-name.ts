@@ -1,3 +1,6 @@
+// The cached DNS state of one host name: its own addresses, its SRV servers, and all addresses that it has had in the last
+// hour, from which its host may still send. `WatchedNames` decides when it is looked up again.
+
 import { isDeepStrictEqual } from 'node:util';
 import { SECOND_MS } from '../../../common/time-units.ts';
 import type { Transport } from '../../../common/transport.ts';
@@ -8,10 +11,10 @@ import { isNoRecord, Lookup, whyFailed } from './lookup.ts';
 
 /** How long an address counts after its last answer, in ms: a name server may return only some addresses at a time. */
 const REMEMBERED_MS = 3_600_000;
-/** Servers of a domain, and addresses of each: far more than a request is tried at, since all of them may send calls. */
+/** The limit on a domain's servers, and on the addresses of each. A request tries far fewer, but all may send calls. */
 const MAX_KNOWN = 64;
 const KNOWN = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
-/** How many may wait for the first address of a name. Each may keep a datagram in memory. */
+/** How many callers may wait for the first address of a name. Each may keep a datagram in memory. */
 const MAX_WAITING = 1000;
 
 /** Resolves to all addresses of a name, or rejects. */
@@ -31,7 +34,7 @@ export interface NameChange {
   readonly areOthersRemembered: boolean;
 }
 
-/** The two questions about a name, and who hears of their results. */
+/** The functions that look up a name's addresses and servers, and the callbacks for their results. */
 export interface NameParts {
   readonly resolve: ResolveAll;
   readonly findServers: FindServers;
@@ -43,7 +46,7 @@ export interface NameParts {
 
 interface Domain {
   servers: DomainServers;
-  /** The lookup that has found them. */
+  /** The lookup that has found `servers`. */
   lookup: Lookup;
 }
 
@@ -121,7 +124,7 @@ export class WatchedName {
     if (domains.length === 0) this.#seen.servers.clear();
   }
 
-  /** Its own addresses, or a rejection. A name without any waits for the lookup in progress. */
+  /** Resolves to the name's own addresses. If it has none, it waits for the lookup in progress, and rejects if that finds none. */
   async addresses(): Promise<readonly string[]> {
     if (this.#own.length === 0 && this.#isAsked && this.#waiting.length < MAX_WAITING)
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -129,7 +132,7 @@ export class WatchedName {
     return this.#own;
   }
 
-  /** Asks all its questions once. It never rejects. */
+  /** Looks up the name's addresses and servers once. It never rejects. */
   async lookUp(): Promise<void> {
     this.#isAsked = true;
     this.#askedMs = this.#parts.nowMs();
@@ -197,7 +200,7 @@ export class WatchedName {
     });
   }
 
-  /** Returns whether an address has come or gone. */
+  /** Adds the addresses of an answer to `seen`, and drops expired ones. Returns whether an address has come or gone. */
   #remember(seen: Map<string, number>, addresses: readonly string[]): boolean {
     const nowMs = this.#parts.nowMs();
     let hasChanged = addresses.some((address) => !seen.has(address));

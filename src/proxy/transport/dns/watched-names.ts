@@ -1,3 +1,6 @@
+// The DNS cache for all host names except those of endpoints. It refreshes each name in the background, so that no call
+// waits for DNS. Each use, such as targets or relays, has its own queue of lookups.
+
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { BoundedMap } from '../../../common/bounded-map.ts';
@@ -18,9 +21,9 @@ import {
 
 /** A name is looked up again after its TTL, within these limits, in ms. */
 const REFRESH_MS = { least: 2_000, most: 30_000 };
-/** The same for a name that has no address yet, after its addresses have fallen silent, and while sockets ask for it. */
+/** The refresh interval of a name that has no address yet, whose addresses have fallen silent, or that sockets ask for. */
 const RETRY_MS = 5_000;
-/** The same while sockets ask for a name that has no address, such as that of a member that is about to start. */
+/** The refresh interval while sockets ask for a name without an address, such as that of a member that is about to start. */
 const URGENT_MS = 1_000;
 /** So many names of one use are looked up at once. A config may have thousands, which must not delay those of other uses. */
 const MAX_QUERIES = 32;
@@ -31,7 +34,7 @@ const UNWATCHED = { count: 1_000, ms: 300_000 };
 export type NameUse =
   'collector' | 'contact' | 'hook' | 'member' | 'receiver' | 'relay' | 'source' | 'target';
 
-/** Earlier releases left these names to the system, which may know them from other sources than DNS. */
+/** The uses whose names fall back to the system's resolver. Earlier releases used it, and it has other sources than DNS. */
 const OF_SYSTEM: readonly NameUse[] = ['collector', 'hook', 'member', 'receiver'];
 
 /** A name whose last lookup has failed. */
@@ -51,7 +54,7 @@ interface Entry {
 /** The names of one use. */
 interface Watch {
   wanted: ReadonlyMap<string, WantedDomains>;
-  /** Those that wait for a lookup, in order, and the number of lookups in progress. */
+  /** The names that wait for a lookup, in order, and the number of lookups in progress. */
   due: Set<Entry>;
   queries: number;
   answered: (name: string, change: NameChange) => void;
@@ -111,7 +114,7 @@ export class WatchedNames {
     return { keep, find: this.find };
   }
 
-  /** Replaces the names of a use, and looks them up. Those that stay keep their answers, and new ones come first. */
+  /** Replaces the names of a use, and looks them up. Names that stay keep their answers; new ones are asked first. */
   replace(use: NameUse, wanted: ReadonlyMap<string, WantedDomains>): void {
     const watch = this.#watchFor(use);
     const former = watch.wanted;
@@ -173,7 +176,7 @@ export class WatchedNames {
     this.#entries.delete(name);
   }
 
-  /** The interval counts from the start of the last lookup. */
+  /** Schedules the next lookup of a name. The interval counts from the start of the last lookup. */
   #askAgain(entry: Entry, intervalMs: number): void {
     const { wheel } = this.#runtime;
     const waitMs = intervalMs - entry.known.ageMs;
@@ -194,7 +197,7 @@ export class WatchedNames {
       }
   }
 
-  /** `watch` is the use in whose turn the name is asked. A name that a socket needs does not wait for a turn. */
+  /** Looks a name up now. It counts against the `MAX_QUERIES` of `watch`, which is left out if a socket needs the name. */
   async #ask(entry: Entry, watch?: Watch): Promise<void> {
     const { known } = entry;
     for (const { due } of this.#watches.values()) due.delete(entry);
