@@ -47,7 +47,7 @@ export class ClusterAddresses {
   readonly #repeatOthers: (() => void) | undefined;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
-  /** The same for private addresses that may mean any other host here. */
+  /** Like `#heard`, for the private addresses of pods in other sites, which may belong to any other host in this site. */
   readonly #remote = new Map<string, number>();
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
@@ -77,7 +77,7 @@ export class ClusterAddresses {
     const nowMs = this.#parts.monotonicMs();
     // Rounded up, so that no address lives longer by being passed on.
     const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
-    // Pods of other sites have other ones. No single pod is at such an address.
+    // Lasting Contacts are sent because other sites have different ones. They go into `others`, as no single pod has them.
     for (const address of this.#parts.listeners.contacts) others.push({ address, ageMs: 0 });
     const clock = this.#parts.runtime.clock.read();
     this.#parts.messenger.broadcast({
@@ -123,7 +123,7 @@ export class ClusterAddresses {
     this.#pods.set(address, pod);
   }
 
-  /** Whether several pods may put this address into their Via, or one that is only known by its site. */
+  /** Whether this address in a Via identifies no single pod: several announce it, or it is private to another site. */
   isAmbiguous(host: string, port: number): boolean {
     const address = hostPortKey(host, port);
     const sharedMs = this.#sharedMs.get(address) ?? -Infinity;
@@ -170,8 +170,8 @@ export class ClusterAddresses {
   }
 
   /**
-   * Brings a call to the listeners of this pod, which the former owner may have known by other names. Legs whose endpoint is another call of this
-   * cluster are directed to this pod: the one they name may be gone.
+   * Adapts a call that was taken over to this pod's listeners, which the former owner may have known by other names. A leg
+   * whose endpoint is another call of this cluster is directed to this pod, since the pod that it names may be gone.
    */
   redirect({ id, legs }: EditableRecord): void {
     const { listeners } = this.#parts;
@@ -188,7 +188,7 @@ export class ClusterAddresses {
   #isRemote(address: string, from: string): boolean {
     const { siteReach } = this.#parts;
     const host = splitHostPort(address)?.host ?? '';
-    // The name of a pod is meant to be the same everywhere.
+    // Only private IP addresses can be remote. A pod's host name is meant to be the same in all sites.
     return scopeOf(host) === 'private' && !siteReach.isSameHost(host, from);
   }
 
@@ -196,7 +196,7 @@ export class ClusterAddresses {
     return [...this.#parts.listeners.addresses];
   }
 
-  /** How long ago a pod said that it is at this address, in ms; Infinity if none has. A stable Contact always leads to one. */
+  /** How long ago a pod said that it is at this address, in ms; Infinity if none has. It is 0 for a lasting Contact. */
   #ageOf(host: string, port: number): number {
     const address = hostPortKey(host, port);
     const { knownTargets, listeners } = this.#parts;

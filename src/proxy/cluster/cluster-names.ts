@@ -27,7 +27,7 @@ export class ClusterNames {
     this.#services = new Set(serviceNames);
   }
 
-  /** Undefined for the host of anybody else. */
+  /** In which way a host is a name of the cluster; undefined if it is none. */
   kindOf(host: string): NameKind | undefined {
     if (this.#kinds.size === 0) return undefined;
     const name = comparableHost(host);

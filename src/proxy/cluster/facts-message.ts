@@ -16,7 +16,7 @@ const stepFacts = shape({
   part: [3, ownText],
   isOfStrangers: [4, flag],
   counts: [5, list(shape({ diagnosis: [1, ownText], calls: [2, uint] }))],
-  /** Whether a call has lately passed the step, if only before those that are counted. */
+  /** Whether a call has lately passed the step, even if it is too old to be in `counts`. */
   isWorking: [6, flag],
   /** The time of the last fault by the system clock, the number of passes since, and the times of the first ones. */
   failedMs: [7, uint],

@@ -5,7 +5,7 @@ const LEAVING_TTL_MS = 5_000;
 
 /** A pod that has stopped as announced is usually back or replaced within this time, in ms, even if its machine reboots. */
 export const REPLACEMENT_MS = 180_000;
-/** Pods get new names, so most that have left never return. */
+/** How many pods that have left are remembered. Their replacements get new names, so most never return. */
 const MAX_LEFT = 256;
 
 /** The other pods that are shutting down, as they announced it themselves. */
@@ -48,7 +48,7 @@ export class LeavingPods {
     return this.#haveCalls.size > 0 && [...this.#haveCalls].length > 0;
   }
 
-  /** Whether any of them still has calls. */
+  /** Whether any leaving pod still has calls. */
   haveCalls(): boolean {
     return [...this.#haveCalls].some(([, hasCalls]) => hasCalls);
   }

@@ -29,11 +29,14 @@ export type ViewedMesh = Pick<
   | 'report'
 >;
 
-/** The mesh as calls see it: shards, their owners and the other pods. Effects keep it current, so that no message needs a report. */
+/**
+ * The mesh as calls see it: shards, their owners and the other pods. The effects of the mesh keep this view current, so that
+ * handling a SIP message never needs the costly `report()`.
+ */
 export class MeshView {
   /** This pod. */
   readonly pod: string;
-  /** For the records of calls, whose keys have no prefix. */
+  /** Direct write access to the mesh for the records of calls, whose keys have no prefix. */
   readonly [EDIT]: Pick<ViewedMesh, 'end' | 'put'>;
   readonly #mesh: ViewedMesh;
   readonly #ready = new Set<string>();
@@ -102,7 +105,7 @@ export class MeshView {
     }
   }
 
-  /** This pod has taken over the calls of a shard that it owns. */
+  /** Marks a shard that this pod owns as ready, once the pod has taken over its calls. */
   setReady(shard: string): void {
     this.#ready.add(shard);
   }
@@ -127,7 +130,7 @@ export class MeshView {
     this.#mesh.renewRoster();
   }
 
-  /** False if that pod cannot be reached now. */
+  /** Sends a payload to another pod. Returns false if that pod cannot be reached now. */
   send(pod: string, payload: Uint8Array): boolean {
     return this.#mesh.send(pod, payload);
   }
@@ -181,7 +184,7 @@ export class MeshView {
     return this.#standbys.get(shard) ?? 0;
   }
 
-  /** Those standbys in sync that are in other sites; undefined if there has been none. */
+  /** A shard's standbys in other sites that are in sync; undefined if there has been none. */
   remoteCopies(shard: string): RemoteCopies | undefined {
     return this.#remoteCopies.get(shard);
   }
@@ -191,12 +194,12 @@ export class MeshView {
     return [...this.#alive];
   }
 
-  /** Calls `listener` whenever a pod has joined the living ones. */
+  /** Calls `listener` whenever another pod is reported alive. */
   onAlive(listener: () => void): void {
     this.#aliveListeners.push(listener);
   }
 
-  /** Calls `listener` whenever a pod has gone from the living ones. */
+  /** Calls `listener` whenever a pod that was alive is reported dead. */
   onDeath(listener: (pod: string) => void): void {
     this.#deathListeners.push(listener);
   }
@@ -220,7 +223,7 @@ export class MeshView {
     return pod === this.pod || this.isAlive(pod);
   }
 
-  /** False if this pod may be the one that is partitioned. */
+  /** Whether this pod hears a majority of the voters. If not, it may be the one that is partitioned. */
   hearsMajority(): boolean {
     return this.#mesh.report().majorityAlive;
   }
@@ -265,12 +268,12 @@ export class MeshView {
     return this.#mesh.hasEnded(shard, key);
   }
 
-  /** A pod that is about to leave lets other standbys claim the shards of a dead owner first. */
+  /** Tells the mesh whether this pod is about to leave. If so, it lets other standbys claim the shards of a dead owner first. */
   setLeaving(isLeaving: boolean): void {
     this.#mesh.setLeaving(isLeaving);
   }
 
-  /** A pod that has resigned claims nothing, and its shards go to other pods without a handover. */
+  /** Tells the mesh whether this pod has resigned. If so, it claims nothing, and loses its shards without a handover. */
   setResigned(hasResigned: boolean): void {
     this.#mesh.setResigned(hasResigned);
   }
@@ -280,7 +283,7 @@ export class MeshView {
     return this.standbysInSync(shard).find((pod) => this.#alive.has(pod) && accepts(pod));
   }
 
-  /** Known for the shards of this pod only. */
+  /** The standbys of a shard that are in sync. They are known only for the shards of this pod. */
   standbysInSync(shard: string): readonly string[] {
     return this.#mesh.report(shard).shards.find((each) => each.shard === shard)?.standbysInSync ?? [];
   }
@@ -295,12 +298,12 @@ export class MeshView {
     return this.#mesh.handOver(shard, pod);
   }
 
-  /** Whether a pod has been among the living ones. */
+  /** Whether this process has ever seen a pod alive. */
   wasAlive(pod: string): boolean {
     return this.#everAlive.has(pod);
   }
 
-  /** How often a pod has gone from the living ones. */
+  /** How often this process has seen a pod die. */
   deathsOf(pod: string): number {
     return this.#deaths.get(pod) ?? 0;
   }

@@ -7,7 +7,7 @@ import type { PodMessenger } from './pod-messenger.ts';
 const ANNOUNCE_INTERVAL_MS = 250;
 /** How long an announcement is valid, in ms: as long as its pod may stall. */
 const TTL_MS = 5_000;
-/** A new pod may have its copies before its first announcement arrives. In ms. */
+/** How long a new pod counts as lacking tables, in ms: it may have its replicas before its first announcement arrives. */
 const NEW_POD_MS = 1_000;
 
 export interface MissingTablesParts {
@@ -20,7 +20,7 @@ export interface MissingTablesParts {
 export class MissingTables {
   readonly #parts: MissingTablesParts;
   readonly #announcements: RepeatedTask;
-  /** Until when each of the other ones counts as waiting. */
+  /** Until when each other pod counts as waiting for a table. */
   readonly #untilMs = new Map<string, number>();
   #areUsed = false;
   #areMissingHere = false;
@@ -33,7 +33,7 @@ export class MissingTables {
     });
   }
 
-  /** These routes are in force on this pod. */
+  /** Checks whether the routes now in force lack a table, and tells the other pods. */
   follow(routes: readonly RouteConfig[]): void {
     const wereMissing = this.#areMissingHere;
     this.#areUsed = routes.some(({ numbers }) => numbers !== undefined);
@@ -46,7 +46,7 @@ export class MissingTables {
     this.#parts.messenger.broadcast({ kind: 'tables', areMissing: this.#areMissingHere });
   }
 
-  /** Another pod has announced this. */
+  /** Stores another pod's announcement of whether it lacks a table. */
   learn(pod: string, areMissing: boolean): void {
     if (areMissing) this.#untilMs.set(pod, this.#parts.monotonicMs() + TTL_MS);
     else this.#untilMs.delete(pod);
@@ -58,7 +58,7 @@ export class MissingTables {
     else this.#untilMs.delete(pod);
   }
 
-  /** Whether another pod is one of them. */
+  /** Whether another pod waits for a number table. */
   at(pod: string): boolean {
     const untilMs = this.#untilMs.get(pod);
     return untilMs !== undefined && this.#parts.monotonicMs() < untilMs;

@@ -1,5 +1,5 @@
 import { text, type FieldType } from '../../common/codec.ts';
 import { flat } from '../../common/flat.ts';
 
-/** Records keep the strings of a flow, which must not keep the SIP message that came with them. */
+/** A text field that is copied when decoded. Records keep such strings, and a slice would keep the whole message in memory. */
 export const ownText: FieldType<string> = { ...text, read: (reader, kind) => flat(text.read(reader, kind)) };

@@ -1,3 +1,6 @@
+// Decides which pod and shard take a new call. A call stays at the pod that receives it, unless that pod has no shard
+// of the call's group, is being drained, or has only shards of another site.
+
 import { shardHash } from '../../dialog/token.ts';
 import type { Owner } from '../../mesh/protocol/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -22,7 +25,7 @@ export interface GroupedShard {
 
 /** The shards of the cluster, by group and by their hash in tokens. */
 export class ShardTable {
-  /** Removed shards stay, because their last calls still have tokens with the hash. */
+  /** Shards by their hash. Removed shards stay, because their last calls still have tokens with the hash. */
   readonly #byHash = new Map<string, string>();
   #groups: ReadonlyMap<string, string> = new Map();
 
@@ -73,7 +76,7 @@ export interface PlacementParts {
 
 /** Chooses the pod and the shard of each new call. */
 export class NewCallPlacement {
-  /** Refuses all new calls: no pod could continue them. */
+  /** If set, all new calls are refused, because no pod could continue them. */
   isClosed = false;
   readonly #shards: ShardTable;
   readonly #mesh: MeshView;
@@ -106,13 +109,13 @@ export class NewCallPlacement {
     this.#followCordon();
   }
 
-  /** While it has somewhere to drain to, a pod acts as a cordoned one, and prefers the pods there; '' for any. */
+  /** While a destination is set, the pod acts as if cordoned, and prefers the pods there for new calls; '' for any pod. */
   set drainsTo(destination: string | undefined) {
     this.#drainsTo = destination;
     this.#followCordon();
   }
 
-  /** Such a pod acts as a cordoned one, too. */
+  /** A pod that has stepped back acts as if cordoned. */
   set hasSteppedBack(hasSteppedBack: boolean) {
     this.#hasSteppedBack = hasSteppedBack;
     this.#followCordon();
@@ -151,12 +154,12 @@ export class NewCallPlacement {
     return this.isClosed || this.#siteReach.isCutOff;
   }
 
-  /** Chooses the pod for a call of this group, the same one for a repeated INVITE. `isForwarded`: another pod chose this one. */
+  /** Chooses the pod for a call of this group, the same one for a retransmitted INVITE. `isForwarded`: another pod chose this one. */
   place(group: string, callId: string, isForwarded: boolean): Placement {
     if (this.#refusesAll()) return { kind: 'nowhere' };
     const shards = this.#mesh.takenOverShards();
     const owns = shards.some((shard) => this.#isOwned(shard, group));
-    // Pods that are all still fetching copies would pass the call around, and its wait would never end.
+    // A forwarded call stays even if the shard is not ready. Otherwise pods that all fetch copies would pass it around.
     const stays = isForwarded && (owns || this.#shards.all.some((shard) => this.#isOwned(shard, group)));
     const other = stays ? undefined : this.#betterOwner(group, callId, owns);
     if (other) return { kind: 'pod', ...other };
@@ -171,7 +174,7 @@ export class NewCallPlacement {
     return other && (!mayStay || this.#siteReach.rankOf(other, this.#drainsTo) === 0) ? other : undefined;
   }
 
-  /** Another pod that can take a call of this group, the same one for a repeated INVITE. */
+  /** Another pod that can take a call of this group, the same one for a retransmitted INVITE. */
   otherOwner(group: string, callId: string): { pod: string; shard: string } | undefined {
     const others = this.#withoutBusy(this.#nearest(this.#othersWith(group)));
     return others[parseInt(shardHash(callId), 16) % others.length];
@@ -230,14 +233,14 @@ export class NewCallPlacement {
     });
   }
 
-  /** A pod that has restarted does not have the shards of its former process, and would pass the call on or back. */
+  /** Whether an owner can take new calls. After a restart it lacks its former shards, and would pass a call on or back. */
   #takesCalls({ boot, pod }: Owner): boolean {
     const isReached = this.#mesh.isAlive(pod) && !this.#mesh.isStuck(pod);
     return isReached && this.#mesh.bootOf(pod) === boot && !this.#missingTables.at(pod);
   }
 
   /**
-   * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the caller would repeat its
+   * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the caller would retransmit its
    * INVITE, and the Service, which no longer leads here, would start a second call at another pod.
    */
   #withoutBusy<T extends { pod: string }>(owners: T[]): T[] {

@@ -22,13 +22,13 @@ export class PodInbox {
     return [...this.#handlers.keys()];
   }
 
-  /** Throws Error if the kind has a handler already. */
+  /** Registers the handler for a kind of message. Throws Error if the kind has one already. */
   on<Kind extends PodMessage['kind']>(kind: Kind, handler: Handler<Kind>): void {
     if (this.#handlers.has(kind)) throw new Error(`pod messages of kind ${kind} have two handlers`);
     this.#handlers.set(kind, handler as Handler<PodMessage['kind']>);
   }
 
-  /** Takes what the mesh has brought. */
+  /** Decodes and delivers a payload that has arrived over the mesh. */
   receive(from: string, payload: Uint8Array, isExpired = false): void {
     const message = decodePodMessage(payload);
     if (message === undefined) this.#runtime.metrics.drops.inc({ reason: 'pod_message' });

@@ -1,3 +1,6 @@
+// The wire format of all messages that the proxies of two pods exchange over the mesh. Each pod announces a level, which
+// tells the others which messages it understands, so that pods of different releases can share a mesh.
+
 import { clockReading } from '../../common/clock-reading.ts';
 import {
   bytes,
@@ -44,7 +47,7 @@ export const REACH_LEVEL = 5;
 export const TRUNK_FLOWS_LEVEL = 5;
 /** Pods of a lower level neither send nor take `outcomes`. */
 export const OUTCOME_LEVEL = 5;
-/** The same for `relayOutcomes`. */
+/** Pods of a lower level neither send nor take `relayOutcomes`. */
 export const RELAY_OUTCOME_LEVEL = 6;
 /** Pods of a lower level neither send nor take `facts`. */
 export const FACTS_LEVEL = 5;
@@ -104,7 +107,10 @@ const dependency = shape({
 });
 export type Dependency = Decoded<typeof dependency>;
 
-/** `repair`: the asker only watches its own path, so a server needs no OPTIONS from the others. `drill`: even a pod that is refused tries. */
+/**
+ * Why a pod asks others to try a path. `repair`: the asker only watches its own path, so the others need not send the server
+ * an OPTIONS. `drill`: even a pod that the server refuses tries the path.
+ */
 const surveyPurpose = oneOf('proof', 'repair', 'drill');
 export type SurveyPurpose = Decoded<typeof surveyPurpose>;
 
@@ -167,7 +173,7 @@ export type RelayNote = Decoded<typeof relayNote>;
 /** What has become of the INVITE to the party of a transfer. */
 const partyReport = shape({
   dialling: [1, diallingType],
-  /** 0 while it rings. */
+  /** The final status of the INVITE; 0 while the party rings. */
   status: [2, uint],
   /** After this failure, the pod would have sent another INVITE. */
   mayGoOn: [3, flag],
@@ -177,14 +183,15 @@ export type PartyReport = Decoded<typeof partyReport>;
 /**
  * Messages between the proxies of two pods.
  *
- * - `handle`: the receiver owns the dialog of this request, or has sent the request that this response answers. The sender adds its record of the dialog if it has one. For a registered phone,
- *   the owner of the registration sends it, with the binding, to the pod with the phone's flow, which sends both back if that flow has ended.
+ * - `handle`: the receiver owns the dialog of this request, or has sent the request that this response answers. The sender adds its
+ *   record of the dialog if it has one. For a registered phone, the owner of the registration sends the request, with the binding, to
+ *   the pod with the phone's flow, which sends both back if that flow has ended.
  *   `isResumed`: the callee may have had this INVITE from a pod that died; within a call, the request may not have been carried out.
- *   `isLate`: the caller may have repeated this INVITE to another pod. `waitedMs`: how long ago this BYE may have reached its first pod.
- * - `offer`: the sender has nothing that matches a SIP request. `text` is a short one that belongs to the same transaction and dialog. The
+ *   `isLate`: the caller may have retransmitted this INVITE to another pod. `waitedMs`: how long ago this BYE may have reached its first pod.
+ * - `offer`: the sender has nothing that matches a SIP request. `text` is a short request of the same transaction and dialog. The
  *   receiver answers `accept`, and gets the request by `handle`, or `decline`.
- * - `find`: the sender looks for the call that a Replaces value names. The receiver answers `accept`, with the value as the endpoint that it is
- *   for knows the call, or `decline`.
+ * - `find`: the sender looks for the call that a Replaces value names. The receiver answers `accept`, with the value translated to
+ *   the dialog that the request's recipient knows, or `decline`.
  * - `party`: the INVITE of a transfer replaces a call, or names a registered phone. The receiver answers `accept`, with the record of that call
  *   or the binding, or `decline`.
  * - `partyQuestion`: the receiver has dialled the party with this record for a call that the sender has now. It answers `partyReport`, without a
@@ -192,8 +199,8 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `joined`: a transfer has taken the endpoint of this leg. The receiver ends its call and answers `accept`, or `decline`.
  * - `needed`: the sender is stopping, and asks whether the receiver still has to re-home legs that send to it. The receiver answers `accept` if
  *   so, or `decline`.
- * - `emit`: the receiver sends this SIP message along a flow of its own. With `gateway`, the sender does not reach that address: it puts its own
- *   `host:port` in place of `written`, and opens a connection if it `mayConnect`.
+ * - `emit`: the receiver sends this SIP message along a flow of its own. With `gateway`, the sender does not reach that address:
+ *   the receiver puts its own `host:port` in place of `written`, and opens a connection if `mayConnect` is set.
  * - `unsent`: the sender could not emit a request of the receiver, because the connection has ended. `key` is that of its client transaction.
  * - `connected`: an endpoint has opened the connection again that had ended when the sender was to emit a request of the receiver.
  * - `copied`: standbys have a copy of a ringing call, whose INVITE the receiver forwarded. `key` is that of its client transaction. If the call's
@@ -228,22 +235,22 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `trunkFlows`: flows that trunks have opened to the sender, each with the name of its server. The sender repeats them while they live.
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
- * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with those that it has. `isOwner`: it acts for `shard`.
+ * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with the bindings that it has. `isOwner`: it acts for `shard`.
  *   With `neighbour`, the answer has one binding of such an account, and `isOwner` says that no shard is changing its owner.
  * - `digestUsed`: the sender has accepted this digest response, in the request with this transaction `key`, over this `flow`.
  * - `reachQuestion`: the receiver tries a path, and answers `reach`.
  * - `reachEntries`: what the sender reaches. With `wantsAll`, the receiver answers with all its own entries.
- * - `standing`: whether the sender has stepped back or wants to. It is repeated while the fault of the sender lasts.
+ * - `standing`: the sender's service state: whether it has stepped back or wants to. It is repeated while the sender's fault lasts.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `outcomes`: how endpoints have followed re-homes. A pod sends its own as they change, and all that it knows to a new pod.
- * - `relayOutcomes`: the same for planned moves between media relays.
+ * - `relayOutcomes`: like `outcomes`, for planned moves between media relays.
  * - `facts`: counts and digests of the sender, and its system clock, from which problems of the cluster follow.
  * - `connectionsQuestion`: the receiver answers `connectionsEnded`, with the positions of those `flows` that it no longer has.
  * - `giveBack`: an endpoint of this call has not followed it from the sender to the receiver, which moves the call back.
  * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  *   `ageMs` is the time since its REGISTER was accepted; pods before 0.8 leave it out.
- * - `status`: in static mode, each second. A receiver with other orders answers `orders`.
- * - `siteStatus`: in a cluster with sites, each second and after a change.
+ * - `status`: the sender's `AnnouncedStatus`, sent each second in static mode. A receiver with other orders answers `orders`.
+ * - `siteStatus`: the sender's status in a cluster with sites, sent each second and after a change.
  * - `orders`: all orders that the sender knows.
  * - `cannotVote`: the sender cannot write its voter file.
  * - `tables`: whether the sender waits for a number table. It repeats this while it does.

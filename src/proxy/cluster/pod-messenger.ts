@@ -8,7 +8,7 @@ import { Questions, type Question } from './questions.ts';
 
 /** How long to wait until a pod takes an offered request, or all decline it, in ms. */
 const OFFER_TIMEOUT_MS = 500;
-/** Anyone can send requests that no pod knows. */
+/** Limits the questions to all pods, since anyone can cause one by sending a request that no pod knows. */
 const MAX_OFFERS_PER_SECOND = 500;
 /** Longest outline of an offered request, in bytes. */
 const MAX_OUTLINE = 2_000;
@@ -22,9 +22,9 @@ interface Finder {
 
 /** Called if no pod takes an offered request. */
 export interface OfferUser {
-  /** No pod knows it. */
+  /** No pod knows the request. */
   declined(): void;
-  /** A pod has not answered in time, and may know it. */
+  /** A pod has not answered in time, and may know the request. */
   unanswered(): void;
 }
 
@@ -58,7 +58,7 @@ export class PodMessenger {
     });
   }
 
-  /** False if that pod cannot be reached now. */
+  /** Sends a message to one pod. Returns false if that pod cannot be reached now. */
   send(pod: string, message: PodMessage): boolean {
     return this.#mesh.send(pod, encodePodMessage(message));
   }
@@ -76,7 +76,7 @@ export class PodMessenger {
     this.#outdatedListeners.push(listener);
   }
 
-  /** A pod that may take a call over, and whose level is lower. */
+  /** Any pod below this message level that may take a call over: one that is alive, or only silent. */
   podBelow(level: number): string | undefined {
     return [...this.#mesh.alivePods(), ...this.#mesh.silentPods()].find((pod) => this.isOutdated(pod, level));
   }
@@ -104,7 +104,7 @@ export class PodMessenger {
     return this.send(pod, { kind: 'emit', flow: localFlow(flow), text, ...(gateway && { gateway }) });
   }
 
-  /** Offers a request to every other pod. False if there are too many offers, or this is too long. */
+  /** Offers a request to every other pod. False if there are too many offers, or the request's outline is too long. */
   offer(request: SipMessage, flow: Flow, user: OfferUser): boolean {
     const text = outlineOf(request);
     const question = (offerId: number): PodMessage => ({ kind: 'offer', offerId, flow, text });
@@ -114,7 +114,7 @@ export class PodMessenger {
     });
   }
 
-  /** Finds the pod with the call that a Replaces value names. There is none if too much is asked, or the value is too long. */
+  /** Finds the pod with the call that a Replaces value names. Finds none if the rate limit is reached, or the value is too long. */
   findReplaced(replaces: string, use: (finder?: Finder) => void): void {
     const question = (offerId: number): PodMessage => ({ kind: 'find', offerId, replaces });
     const settle = (outcome: Outcome): void => {
@@ -147,18 +147,18 @@ export class PodMessenger {
     if (!this.#ask(0, (offerId) => ({ kind: 'needed', offerId }), settle)) use(true);
   }
 
-  /** A pod has what was asked for. The first one counts. */
+  /** Handles a pod's `accept`: it has what was asked for. The first pod that accepts settles the question. */
   accepted(pod: string, offerId: number, replaces = '', record?: Uint8Array): void {
     this.#settle(offerId, { pod, replaces, record });
   }
 
-  /** A pod has nothing that was asked for. */
+  /** Handles a pod's `decline`. The question is settled when all pods have declined. */
   declined(pod: string, offerId: number): void {
     const question = this.#questions.get(offerId);
     if (question?.waitsFor.delete(pod) && question.waitsFor.size === 0) this.#settle(offerId, 'declined');
   }
 
-  /** Asks every other pod; false if there are too many questions, or this is too long. */
+  /** Asks every other pod; false if there are too many questions, or `length` is too great. */
   #ask(length: number, messageOf: (offerId: number) => PodMessage, settle: OpenOffer['settle']): boolean {
     // This includes pods whose stream is not open yet, as after a restart: they may have what is asked for.
     const waitsFor = new Set(this.#mesh.alivePods());

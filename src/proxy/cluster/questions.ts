@@ -3,9 +3,9 @@ import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
 
 /** What waits for the answer of another pod. */
 export interface Question {
-  /** After this time it is given up. */
+  /** The timeout of the question. */
   readonly limitMs: number;
-  /** The age of one that is repeated. It is counted in rounds, so that a stall of this pod does not count. */
+  /** The age of a question that is repeated. It is counted in rounds, so that a stall of this pod does not count. */
   ageMs?: number;
 }
 
@@ -13,7 +13,7 @@ export interface Question {
 export interface QuestionRules<Open extends Question> {
   /** Without it, a question is asked only once. */
   readonly repeat?: { readonly everyMs: number; readonly ask: (question: Open) => void };
-  /** Gets a question that has been closed for its age. */
+  /** Called with a question that has timed out. */
   readonly expired: (question: Open) => void;
 }
 
@@ -35,7 +35,7 @@ export class Questions<Id, Open extends Question> {
     return this.#open.size;
   }
 
-  /** A question has been asked. */
+  /** Starts the timeout, and any repeats, of a question that has just been sent. */
   open(id: Id, question: Open): void {
     this.close(id);
     this.#open.set(id, question);
@@ -47,7 +47,7 @@ export class Questions<Id, Open extends Question> {
     return this.#open.get(id);
   }
 
-  /** Returns the question that needs no further answer; undefined if it is not open. */
+  /** Stops waiting for the answer to a question, and returns the question; undefined if it is not open. */
   close(id: Id): Open | undefined {
     const question = this.#open.get(id);
     this.#open.delete(id);
@@ -56,7 +56,7 @@ export class Questions<Id, Open extends Question> {
     return question;
   }
 
-  /** Returns all that were open. */
+  /** Closes and returns all open questions. */
   closeAll(): Open[] {
     return [...this.#open.keys()].flatMap((id) => this.close(id) ?? []);
   }
@@ -66,7 +66,7 @@ export class Questions<Id, Open extends Question> {
     if (question) this.#expired(question);
   }
 
-  /** Returns whether questions are left. */
+  /** Repeats or expires each open question. Returns whether any are left. */
   #round({ ask, everyMs }: NonNullable<QuestionRules<Open>['repeat']>): boolean {
     for (const [id, question] of [...this.#open]) {
       if (this.#open.get(id) !== question) continue;

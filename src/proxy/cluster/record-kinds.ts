@@ -1,14 +1,14 @@
 import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
 
-/** The key of any record but a call, which only its writer replicates and only its closer ends. */
+/** The key of any record but a call. The type excludes calls, which only `CallWriter` replicates and only `CallCloser` ends. */
 export type KindKey = `${string}:${string}`;
 
-/** The copy of such a record. */
+/** The replica of any record but a call. */
 export type KindRecord = ReplicatedRecord & { readonly key: KindKey };
 
 /** One kind of the records that the mesh copies to standbys, such as calls or bindings, and what a change of owner means for it. */
 export interface RecordKind {
-  /** How its keys start. One kind has '', and gets the keys that no other has. */
+  /** The prefix of this kind's keys. One kind has '', and gets the keys that match no other kind. */
   readonly keyPrefix: string;
   /** The bytes of a record of this pod, for the mesh to send. */
   read(shard: string, key: string): Uint8Array | undefined;

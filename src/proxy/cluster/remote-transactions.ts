@@ -2,11 +2,11 @@ import { BoundedMap } from '../../common/bounded-map.ts';
 import { flat } from '../../common/flat.ts';
 import type { MeshView } from './mesh-view.ts';
 
-/** A sender repeats its request for this long, in ms (64*T1). */
+/** A sender retransmits its request for this long, in ms (64*T1). */
 const KEEP_MS = 32_000;
 /** The oldest entries are forgotten beyond this number. */
 const MAX_ENTRIES = 20_000;
-/** Longer keys are not remembered. Those of real endpoints have less than half of that. */
+/** Longer keys are not remembered. The keys of real endpoints are less than half as long. */
 export const MAX_KEY_LENGTH = 256;
 
 /** The pods that have or had the transaction of a request, by its key. A retransmission goes there, whoever owns the call by now. */
@@ -31,7 +31,7 @@ export class RemoteTransactions {
     this.#pods.delete(key);
   }
 
-  /** A pod that has restarted knows nothing of the request, and would only send it back. */
+  /** The pod with a transaction. Undefined if that pod has restarted since, because it would only send the request back. */
   podOf(key: string): string | undefined {
     const known = this.#pods.get(key);
     if (!known) return undefined;

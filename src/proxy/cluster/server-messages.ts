@@ -2,13 +2,13 @@ import { flag, list, oneOf, optional, shape, text, uint, type Decoded } from '..
 import { TRANSPORTS } from '../../common/transport.ts';
 import { ownText } from './own-text.ts';
 
-/** A pod's request for a turn, with the keys of the calls that wait for it. */
+/** A pod's request for its turn to choose servers, with the balancing keys of the calls that wait for that turn. */
 export interface TurnQuestion {
   turn: number;
   keys: string[];
 }
 
-/** Where a pod has those keys, and the shards whose calls it knows. */
+/** The answer to a `TurnQuestion`: the servers at which a pod has calls with the keys, and the shards whose calls it knows. */
 export interface TurnAnswer {
   turn: number;
   places: KeyPlace[];
@@ -38,11 +38,11 @@ export const serverNote = shape({
   calls: [7, uint],
   /** Whether the last probe of the pod has had no answer. */
   isUnanswered: [8, flag],
-  /** Whether it has ever answered one. */
+  /** Whether the server has ever answered a probe. */
   hasAnswered: [9, flag],
-  /** '' if it has none. */
+  /** The site of the server; '' if it has none. */
   site: [10, ownText],
-  /** For other sites, of a server in the site of the pod: whether it is lost, and why it drains; '' if it does not. */
+  /** Tells other sites about a server in the pod's own site: whether it is lost, and why it drains ('' if it does not). */
   isLost: [11, flag],
   drainCause: [12, ownText],
   /** Whether the pod probes it, and has had an answer to the last probe. Pods before 0.4 never say so. */
@@ -54,20 +54,20 @@ export type ServerNote = Decoded<typeof serverNote>;
 export const serverSelector = shape({
   target: [1, text],
   host: [2, text],
-  /** 0 for all. */
+  /** 0 for all ports. */
   port: [3, uint],
-  /** Whether they are to drain because of the request. */
+  /** Whether the request makes the selected servers drain. */
   drains: [4, flag],
 });
 export type ServerSelector = Decoded<typeof serverSelector>;
 
 /** What one pod says about the selectors of a question. */
 export const drainAnswer = shape({
-  /** Indexes of those with calls on that pod, or which may still get some. */
+  /** Indexes of the selectors whose servers have calls on the answering pod, or may still get some. */
   busy: [1, list(uint)],
-  /** The shards for which it acts. */
+  /** The shards for which the pod acts. */
   shards: [2, list(text)],
-  /** Whether it waits for a silent pod, which may have ringing calls. */
+  /** Whether the pod waits for a silent pod, which may have ringing calls. */
   isUnconfirmed: [3, flag],
 });
 export type DrainAnswer = Decoded<typeof drainAnswer>;
@@ -78,9 +78,9 @@ export const keyPlace = shape({
   target: [2, ownText],
   address: [3, ownText],
   port: [4, uint],
-  /** 0 if it only remembers one. */
+  /** 0 if the pod only remembers an earlier call with this key. */
   calls: [5, uint],
-  /** '' if the server has none. */
+  /** The site of the server; '' if it has none. */
   site: [6, ownText],
 });
 export type KeyPlace = Decoded<typeof keyPlace>;

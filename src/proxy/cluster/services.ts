@@ -97,7 +97,7 @@ export function buildCluster(given: Given, mesh: MeshView): ClusterServices {
   return services;
 }
 
-/** What tells how this pod reaches a server. */
+/** Builds the services that decide whether this pod reaches a server directly, or through which gateway. */
 function buildWays(
   given: Given,
   { leaving, mesh, messenger }: Pick<ClusterServices, 'leaving' | 'mesh' | 'messenger'>,

@@ -7,7 +7,7 @@ import type { PodMessenger } from './pod-messenger.ts';
 
 /** How long a living pod may take to catch up, in ms. */
 const CATCH_UP_LIMIT_MS = 16_000;
-/** All times here are counted in rounds, so that a stall of this pod does not count. */
+/** The interval of the checks. Timeouts are counted in these rounds, so that a stall of this pod does not count. */
 const ROUND_MS = 100;
 
 /** Is told whether the pod has caught up. If not, its process has ended or has been silent for too long. */
@@ -105,7 +105,7 @@ export class StalledPods {
     this.#rounds.wake();
   }
 
-  /** Another pod waits for this one. */
+  /** Answers another pod's `catchUp`, once this pod has handled all that waits in its sockets. */
   asked(from: string, question: number): void {
     this.#parts.runtime.lag.afterInput(() =>
       this.#parts.messenger.send(from, { kind: 'caughtUp', question }),
@@ -117,7 +117,7 @@ export class StalledPods {
       if (waiter.pod === pod && waiter.question <= question) this.#finish(waiter, this.isThere(waiter));
   }
 
-  /** Returns whether another round is needed. */
+  /** Counts down the timeouts, and sends `catchUp` to the awaited pods. Returns whether another round is needed. */
   #round(): boolean {
     const { mesh, messenger } = this.#parts;
     this.#countSilence();
@@ -130,7 +130,7 @@ export class StalledPods {
         this.#finish(waiter, true);
       else if (isAlive) asked.add(waiter.pod);
     }
-    // A question is lost if its stream breaks.
+    // The question is repeated in each round, since it is lost if its stream breaks.
     const question = ++this.#questions;
     for (const pod of asked) messenger.send(pod, { kind: 'catchUp', question });
     return this.#silent.size > 0 || this.#waiters.size > 0;

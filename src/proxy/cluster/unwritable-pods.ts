@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 
-/** How long the announcement of such a pod is valid, in ms; the pod repeats it every second. */
+/** How long a pod's `cannotVote` announcement is valid, in ms; the pod repeats it every second. */
 const TTL_MS = 5_000;
 
 /** The other pods that cannot write their votes, as they announced it themselves. */

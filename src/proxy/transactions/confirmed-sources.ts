@@ -27,7 +27,7 @@ export class ConfirmedSources {
     if (!this.has(flow)) this.#answeredAtMs.set(flow.address, this.#nowMs());
   }
 
-  /** An ACK counts if it has the To tag of the response, unless that is the pod's own, which follows from the request. */
+  /** Confirms the source of an ACK that has the response's To tag. Not if the pod derived that tag from the request, as a forger could. */
   noteAck(flow: Flow, ack: SipMessage, response: string): void {
     if (this.has(flow) || ack.toTag === '' || ack.toTag === requestHash(ack)) return;
     const sent = parseMessage(response);

@@ -7,12 +7,15 @@ import type { Evidence } from '../transport/path.ts';
 /** The Warning with which a pod refuses a request of its own cluster. */
 export const OWN_REQUEST = '399 proxy "The request has returned to its sender"';
 
-/** A host says this if it lacks the dialog or the user, or does not serve the sender. */
+/** The status codes with which a host answers if it lacks the dialog or the user, or does not serve the sender. */
 const DENIALS: ReadonlySet<number> = new Set([
   403, 404, 408, 410, 480, 481, 482, 483, 484, 485, 502, 503, 504, 604,
 ]);
 
-/** Many servers answer any OPTIONS with 200, and send a provisional response before they look for the dialog. */
+/**
+ * Whether a response shows that its sender knows the dialog. A 1xx, or a 200 to OPTIONS, shows nothing: many servers answer
+ * any OPTIONS with 200, and send a provisional response before they look for the dialog.
+ */
 export function evidenceOf({ method, status }: SipMessage): Evidence {
   if (status < 300) return method === 'OPTIONS' || status < 200 ? 'unclear' : 'knows';
   if (status === 491) return 'knows';

@@ -17,7 +17,7 @@ export interface ClientUser {
   unusable?(success: SipMessage): void;
 }
 
-/** The transaction of a received request, as the repeats of the request, its ACK and its CANCEL find it. */
+/** The transaction of a received request, as retransmissions of the request, its ACK and its CANCEL find it. */
 export interface ServerEntry {
   readonly tx: Pick<ServerTransaction, 'response' | 'state'>;
   readonly key: string;

@@ -40,7 +40,7 @@ export class LargeRequests {
     this.#tcpProbes = new TcpProbes(parts.runtime, parts.connections);
   }
 
-  /** What sends the request of a new transaction; undefined if it simply takes its flow. */
+  /** The transmitter that tries TCP for a large request; undefined if the request is simply sent along its flow. */
   transmitterOf(running: Running, handle: ClientHandle): Transmitter | undefined {
     const { flow, tx } = handle;
     if (flow.transport !== 'UDP' || !(isLarge(tx.request) || cancelsOverTcp(tx.request))) return undefined;
@@ -82,7 +82,7 @@ export class LargeRequests {
     return ack instanceof SipMessage && this.#accepted.has(inviteKey(ack, flow));
   }
 
-  /** The same way over TCP; undefined unless it leads to a server. The port of a phone behind NAT is open only for its datagrams. */
+  /** The TCP path to the same address and port, for servers only: the port of a phone behind NAT is open only for UDP. */
   #tcpBeside(given: Path): Path | undefined {
     const { gateways, knownTargets, listeners } = this.#parts;
     if (gateways.avoids(given)) return undefined;
@@ -107,15 +107,16 @@ interface Detour {
   readonly tcp: Flow;
   readonly tcpProbes: TcpProbes;
   readonly send: Send;
-  /** The request takes a flow for the first time. */
+  /** Called when the request is sent along a flow for the first time. */
   readonly taken: (request: string, flow: Flow) => void;
   /** A response has come to the request as it was sent over TCP. */
   readonly answered: (response: SipMessage) => void;
 }
 
 /**
- * The request of a transaction over UDP that tries TCP once. The transaction keeps its timers: a retransmission is the moment to give up on
- * a silent connection, or to take one that has opened late. Its flow and request follow, and with them a CANCEL and the ACK of a rejection.
+ * The request of a transaction over UDP that tries TCP once. The transaction keeps its UDP timers: each retransmission is the
+ * moment to give up on a silent connection, or to use one that has opened late. The transaction's flow and Via are updated to
+ * the transport in use, so a CANCEL and the ACK of a rejection go the same way.
  */
 class LargeRequest implements Transmitter {
   readonly #running: Running;
@@ -153,7 +154,7 @@ class LargeRequest implements Transmitter {
     answered(response);
   }
 
-  /** The datagram leaves by itself, as the next path of the flow over TCP. */
+  /** Falls back to UDP when a gateway could not send over TCP. It sends nothing: UDP is the next path in the TCP flow's list. */
   unsent(): boolean {
     const { tcp, tcpProbes } = this.#detour;
     if (this.#handle.flow === tcp) {
@@ -170,14 +171,14 @@ class LargeRequest implements Transmitter {
     tcpProbes.ask(tcp, (hasTcp) => {
       this.#isWaiting = false;
       if (hasWaited && !this.#isStillDue) return;
-      // A connection that breaks is silent, too.
+      // Over TCP, no `failed` is passed: a broken connection looks silent, so the next retransmission uses UDP.
       if (hasTcp) this.#take(tcp, undefined);
       else this.#take(this.#udp, failed);
     });
     hasWaited = true;
   }
 
-  /** Without the lease, nothing is sent (protocol §4): the next retransmission asks again. */
+  /** Whether to send after waiting for TCP. Not without the lease (protocol §4); the next retransmission then asks again. */
   get #isStillDue(): boolean {
     const { handle, isOver, mayRetransmit, transmitter } = this.#running;
     return !isOver && transmitter === this && isWithoutResponse(handle) && mayRetransmit?.() !== false;
@@ -202,7 +203,7 @@ export function isLarge(request: string): boolean {
   return request.length > MAX_DATAGRAM_BYTES;
 }
 
-/** The next owner of a ringing call has only the text of its CANCEL to tell which way the INVITE took. */
+/** Whether this is a CANCEL with TCP in its Via. After a takeover, only that Via tells which transport the INVITE took. */
 function cancelsOverTcp(request: string): boolean {
   return request.startsWith('CANCEL ') && request.includes('\r\nVia: SIP/2.0/TCP ');
 }

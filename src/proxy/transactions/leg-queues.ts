@@ -14,13 +14,13 @@ import type { Flow } from '../transport/flow.ts';
 import { pathKey } from '../transport/path.ts';
 import { isWithoutResponse, type Running } from './running.ts';
 
-/** In ms. By then, an earlier request has left a stalled pod or a silent connection. */
+/** How long a request waits at most, in ms. By then, an earlier request has left a stalled pod or a silent connection. */
 const LONGEST_WAIT_MS = 12_000;
 
 interface Queue {
   /** The requests without a response, oldest first. */
   readonly sent: Set<Running>;
-  /** The newest of those, if it is known. It is the last to leave a path. */
+  /** The newest request in `sent`, if it is known. It is the last to leave a path. */
   newest: Running | undefined;
   readonly waiting: Set<{ readonly flow: Flow; readonly send: () => void }>;
   limit: TimerEntry | undefined;
@@ -73,7 +73,7 @@ export class LegQueues {
     return sent.slice(0, Math.max(0, sent.indexOf(running)));
   }
 
-  /** A request may have got a response, ended, or taken another path. */
+  /** Sends the waiting requests that may go now, after an earlier one has got a response, ended, or taken another path. */
   review(leg: Leg, running: Running): void {
     const queue = this.#queues.get(leg);
     if (!queue) return;

@@ -10,7 +10,7 @@ import { MAX_PATHS } from './path-walk.ts';
 /** How long another pod may take to report a failure, in ms. */
 const REPORT_MS = 6_000;
 const MAX_BYTES = 2 * 1024 * 1024;
-/** The list of paths keeps the record of a call in memory. */
+/** Estimated memory of a request's list of paths, which keeps the record of its call alive. */
 const LIST_BYTES = 2_000;
 
 /** Sends requests whose failure no transaction waits for, such as ACKs. Nothing answers them, so only an error leads to the next path. */
@@ -30,7 +30,7 @@ export class LoneRequests {
     this.#expiry = new RepeatedTask(wheel, REPORT_MS, () => this.#emitted.size > 0);
   }
 
-  /** Sends any message. A sender that passes `failed` walks the paths itself, and a response must keep its Via. */
+  /** Sends any message. Other paths are not tried if the sender passes `failed`, nor for a response, which must keep its Via. */
   readonly send = (path: Path, text: string, failed?: () => void): void => {
     if (failed || !path.list || text.startsWith('SIP/')) this.#send(path, text, failed);
     else this.#try(path.list, [path], path, text);

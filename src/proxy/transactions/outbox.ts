@@ -31,7 +31,7 @@ export class Outbox {
     else run();
   }
 
-  /** The same for a message of which an endpoint can send any number. False if it is dropped, because too many wait. */
+  /** Like `add`, for a message of which an endpoint can send any number. False if it is dropped, because too many wait. */
   admit(run: () => void): boolean {
     const hasRoom = (this.#steps?.length ?? 0) < MAX_WAITING;
     if (hasRoom) this.add(run);
@@ -58,7 +58,7 @@ export class Outbox {
     }
   }
 
-  /** An error in one step leaves those behind it. */
+  /** Runs the first step on an empty queue, so that what it adds comes first. Its error does not stop the later steps. */
   #runFirst(run: () => void): void {
     this.#steps = undefined;
     try {

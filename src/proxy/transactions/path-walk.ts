@@ -18,8 +18,8 @@ import { evidenceOf, hasOtherSession, isOwnRefusal } from './guessed-answers.ts'
 /** How long a server may stay silent before the next one is tried, in ms. */
 export const SILENCE_LIMIT_MS = 4_000;
 /**
- * The same for a request other than INVITE over a connection. No 100 is due for it, and its receiver recognises no retransmission once it
- * has responded (RFC 3261 §17.2.2).
+ * The longer silence limit for a request other than INVITE over a connection, in ms. No 100 is due for such a request, and its
+ * receiver recognises no retransmission once it has responded (RFC 3261 §17.2.2).
  */
 const CONNECTION_SILENCE_MS = 10_000;
 /** Endpoints choose their next hops, so the paths of one request are bounded. */
@@ -53,7 +53,7 @@ export class PathWalk {
   #unclear: { readonly path: Path; readonly response: SipMessage } | undefined;
   #isSearching = false;
   #isOver = false;
-  /** The walk has ended with a provisional response, which a server may send without the dialog. */
+  /** The walk has ended with a provisional response, which a server may send without knowing the dialog. */
   #isUnproven = false;
 
   constructor(runtime: Runtime, first: Path, list: PathList, request: WalkedRequest) {
@@ -76,7 +76,7 @@ export class PathWalk {
     return this.#tried.length > 1 && (this.#isUnproven || this.#tried.some(mayBeStranger));
   }
 
-  /** The transaction retransmits its request. */
+  /** Called when the transaction retransmits its request: sends the copies over UDP again, too. */
   repeat(): void {
     for (const path of this.#inUse.slice(1)) if (path.transport === 'UDP') this.#request.sendCopy(path);
   }
@@ -109,7 +109,10 @@ export class PathWalk {
     this.#silence?.stop();
   }
 
-  /** The transaction is over. An earlier CANCEL could have hit the endpoint itself, if two paths lead there. */
+  /**
+   * Called when the transaction is over. Only now is the INVITE cancelled where a provisional response was withheld: an earlier
+   * CANCEL could have hit the endpoint itself, if two paths lead there.
+   */
   end(): void {
     this.#stop();
     for (const [path, response] of this.#withheld ?? [])
@@ -140,7 +143,10 @@ export class PathWalk {
     this.#leave(path, evidence === 'denies' ? 'denial' : 'doubt');
   }
 
-  /** Some servers take a re-INVITE of an unknown dialog for a new call: they ring, and then answer with a session of their own. */
+  /**
+   * What a final response says about its sender. Ringing followed by another session's SDP is a denial: some servers take a
+   * re-INVITE of an unknown dialog for a new call.
+   */
   #evidenceOf(response: SipMessage, path: Path): Evidence {
     const hasRung = this.#request.isInvite && this.#withheld?.has(path) === true;
     return hasRung && hasOtherSession(response, this.#list.sdp?.() ?? '') ? 'denies' : evidenceOf(response);
@@ -156,7 +162,10 @@ export class PathWalk {
     this.#list.answered?.(path, this.#tried, evidenceOf(response));
   }
 
-  /** A server may respond from another of its addresses. The earlier paths have been silent for long, so later requests take the last one. */
+  /**
+   * Credits the last path with a response that matches no path, as a server may respond from another of its addresses. The
+   * earlier paths have been silent for long, so later requests should take the last one.
+   */
   #reportForLastPath(response: SipMessage): void {
     const last = this.#inUse.at(-1);
     if (!this.#isOver && last && last.kind !== 'peer') this.#report(response, last);
@@ -216,7 +225,7 @@ export class PathWalk {
     if (!path) {
       if (this.#unclear && (!first || failure === 'silence'))
         this.#accept(this.#unclear.response, this.#unclear.path);
-      // The peer may yet open another flow.
+      // Search again after the next silence, since the peer may yet open another flow.
       else if (first) this.#watch(first);
       else this.#request.fail();
       return;

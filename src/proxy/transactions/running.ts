@@ -27,12 +27,12 @@ export interface Running {
   mayRetransmit: (() => boolean) | undefined;
   /** Until the final response, for a request that may leave its flow. */
   transmitter: Transmitter | undefined;
-  /** No more than two timers run at a time: one that repeats a message, and one that ends a state. */
+  /** No more than two timers run at a time: one that retransmits a message, and one that ends a state. */
   repeats: TimerEntry | undefined;
   ends: TimerEntry | undefined;
   /** The name of the timer in `ends`; undefined before the first one. */
   endTimer: TimerName | undefined;
-  /** When it fires, by the monotonic clock. */
+  /** When the timer in `ends` fires, by the monotonic clock. */
   endsAtMs: number;
   /** Estimated memory. */
   bytes: number;
@@ -42,7 +42,7 @@ export interface Running {
   isOver: boolean;
   /** Set if the sender of a received request has another flow by now. */
   newFlow?: Flow;
-  /** For a request with several paths: until its receiver responds, or for good if a stranger may respond, too. */
+  /** Set for a request with several paths until its receiver responds, or for good if a stranger may respond, too. */
   walk?: PathWalk | undefined;
   /** The leg in whose queue the request is. */
   leg?: Leg | undefined;

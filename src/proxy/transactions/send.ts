@@ -42,7 +42,7 @@ export function newSend(parts: SendParts): Send {
   };
 }
 
-/** False if no other pod of this site has sent the message. */
+/** Hands a message to another pod if its flow needs one. Returns false if no other pod has taken it. */
 function sendWithinSite(parts: SendParts, flow: Flow, text: string): boolean {
   const { gateways, reach } = parts;
   const { via, way } = flow;
@@ -59,8 +59,9 @@ function isBoundElsewhere(flow: Flow, self: string): boolean {
 }
 
 /**
- * Sends through a pod of this site that has registered at the server or has a better path to it, if need be with the Contact of that pod. The Via stays, so a transaction can
- * change its way at any retransmission. False if the message takes its usual way.
+ * Sends through a pod of this site that has registered at the server or has a better path to it, if need be with the Contact
+ * of that pod. The Via stays, so a transaction can change its way at any retransmission. False if the message takes its usual
+ * way.
  */
 function sendThroughSitePod(
   { gateways, listeners, localGateways, mesh, messenger }: SendParts,
@@ -86,7 +87,7 @@ function sendThroughSitePod(
   });
 }
 
-/** False if this pod has to send the message itself. A datagram need not wait for a pod that has stalled. */
+/** Hands a message to the pod `via`. False if this pod has to send it itself, as it does with a datagram if `via` has stalled. */
 function sendThroughPod(
   { mesh, messenger, stalled }: SendParts,
   via: string,
@@ -95,12 +96,15 @@ function sendThroughPod(
 ): boolean {
   if (via === mesh.pod) return false;
   if (flow.transport !== 'UDP' || !stalled.has(via)) return messenger.emit(via, flow, text);
-  // That pod would handle its request again unless it sees the final response.
+  // The stalled pod still gets a final response, or it would handle the request again when it wakes up.
   if (/^SIP\/2.0 [2-6]/.test(text)) messenger.emit(via, flow, text);
   return false;
 }
 
-/** The same address may be that of a stranger in this site, so no socket of this pod will do (protocol §11). False if sending has failed. */
+/**
+ * Sends to a private address of another site through a pod of that site. No socket of this pod will do, since the same address
+ * may be a stranger's here (protocol §11). False if sending has failed.
+ */
 function sendThroughGateway(
   { gateways, listeners, mesh, messenger, runtime }: SendParts,
   flow: Flow,
@@ -113,7 +117,7 @@ function sendThroughGateway(
   const isAlive = mesh.isAlive(via);
   if (isAlive && messenger.emit(via, flow, forGateway(text, hop), { written, mayConnect })) return true;
   if (!isBound(flow)) runtime.metrics.drops.inc({ reason: 'other_site' });
-  // A datagram is repeated, and the stream to that pod may be back by then.
+  // Over UDP this is no failure: the message is retransmitted, and the stream to the gateway may be back by then.
   return isAlive && transport === 'UDP' && !isBound(flow);
 }
 

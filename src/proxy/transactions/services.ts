@@ -11,10 +11,10 @@ import { PausedServers } from './paused-servers.ts';
 import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
 
-/** Sends messages, and repeats them until they are answered (RFC 3261 §17). */
+/** Sends messages, and retransmits them until they are answered (RFC 3261 §17). */
 export interface TransactionsServices {
   readonly paused: PausedServers;
-  /** For what has no transaction: a stateless response, or the ACK of a 2xx. */
+  /** Sends a message that has no transaction: a stateless response, or the ACK of a 2xx. */
   readonly send: Send;
   readonly transactions: Transactions;
 }

@@ -20,7 +20,7 @@ export class SilentRequests {
   readonly #listeners: ((flow: Flow) => void)[] = [];
   readonly #probes = new WeakSet<Running>();
   readonly #rounds: RepeatedTask;
-  /** Those without a response in the last round. */
+  /** The requests that had no response in the last round. */
   #waiting = new WeakSet<Running>();
 
   constructor(wheel: TimingWheel, clients: Running['table']) {
@@ -43,7 +43,7 @@ export class SilentRequests {
     else this.#rounds.wake();
   }
 
-  /** A request that has taken several paths may get its response from another host. */
+  /** Tells the watcher of a response, unless the request has taken several paths and another host has responded. */
   responded(running: Running, response: SipMessage, from: Flow | undefined): void {
     const handle = running.handle as ClientHandle;
     if (this.#probes.has(running) || (running.walk && from?.address !== handle.flow.address)) return;

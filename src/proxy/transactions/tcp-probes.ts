@@ -8,7 +8,7 @@ import type { SipConnections } from '../transport/sockets.ts';
 const PATIENCE_MS = 100;
 /** How long a peer that has refused a connection or was silent gets datagrams at once, in ms. */
 const REMEMBERED_MS = 60_000;
-/** Endpoints choose their next hops, so the number of those that are remembered is bounded. */
+/** Endpoints choose their next hops, so the number of remembered peers is bounded. */
 const MAX_PEERS = 10_000;
 
 type Use = (hasTcp: boolean) => void;
@@ -31,7 +31,10 @@ export class TcpProbes {
     this.#connections = connections;
   }
 
-  /** Tells `use` whether a request can take this flow over TCP: at once, unless a connection has to be tried first. A gateway tries with the request itself. */
+  /**
+   * Tells `use` whether a request can take this flow over TCP: at once, unless a connection has to be tried first. A flow
+   * through a gateway is not probed, since the gateway tries TCP with the request itself.
+   */
   ask(flow: Flow, use: Use): void {
     const probe = this.#tcpProbes.get(keyOf(flow));
     if (probe?.waiting) probe.waiting.push(use);

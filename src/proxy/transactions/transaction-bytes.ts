@@ -3,11 +3,11 @@ import type { Transaction } from '../../sip/index.ts';
 /** Estimated memory without strings: of a transaction, and of the call of an unanswered INVITE. */
 const TRANSACTION_BYTES = 1000;
 const RINGING_CALL_BYTES = 8000;
-/** The same for what is left of a finished transaction, and for a user that stays with it. */
+/** Estimated memory of what is left of a finished transaction, and of a `ClientUser` that stays with it. */
 export const FINISHED_BYTES = 250;
 export const LATE_USER_BYTES = 750;
 
-/** The transactions of one call. They outlive it, so they refer to this instead of keeping the call in memory. */
+/** Counts the memory of one call's transactions. They outlive the call, so they refer to this and not to the call itself. */
 export interface TransactionAccount {
   /** Their estimated memory. */
   bytes: number;

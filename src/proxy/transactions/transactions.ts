@@ -1,3 +1,6 @@
+// The transaction layer (RFC 3261 §17). The state machines themselves have no I/O; this file feeds them messages and timers,
+// and performs their effects. It also moves a request between paths, and handles failures of pods that send for this one.
+
 import { TransientMap } from '../../common/transient-map.ts';
 import { viaOver } from '../../dialog/hop.ts';
 import {
@@ -49,12 +52,12 @@ export interface TransactionParts extends LegQueuesParts {
   readonly timers: TimerConfig;
 }
 
-/** Shared by all transactions, of which there are many. */
+/** The three sets of options, which all transactions share to save memory. */
 type SharedOptions = Readonly<Record<'fromStrangers' | 'overDatagrams' | 'overStreams', TransactionOptions>>;
 
-/** An INVITE that is `accepted` absorbs its retransmissions. Any other request gets its response again. */
+/** A finished server transaction. An `accepted` INVITE absorbs retransmissions; any other request gets its response again. */
 type FinishedServer = Finished & ServerEntry['tx'] & Pick<ServerEntry, 'flow'>;
-/** Only an INVITE has a user, for each further 2xx. */
+/** A finished client transaction. Only that of an INVITE keeps its user, which gets each further 2xx. */
 type FinishedClient = Finished & Pick<Running, 'user' | 'walk'>;
 
 /** All transactions of the pod: matches messages to them and performs their effects. */
@@ -142,7 +145,7 @@ export class Transactions {
     const mayBeForged =
       request.method === 'INVITE' && account === undefined && !this.#parts.confirmed.has(flow);
     const options = mayBeForged ? this.#options.fromStrangers : this.#optionsFor(flow);
-    // A pod repeats what it has forwarded, whatever the transport of the sender.
+    // A forwarded request gets the UDP timers: its pod may forward it again, whatever the transport of the sender.
     const ofNonInvite = flow.via === undefined ? options : this.#options.overDatagrams;
     const tx =
       request.method === 'INVITE' ? createInviteServer(options) : createNonInviteServer(request, ofNonInvite);
@@ -158,13 +161,13 @@ export class Transactions {
     const running = this.#runningOf(server);
     if (!running) return;
     this.#apply(running, { type: 'respond', status, text });
-    // Repeats need the response only. More 2xx may follow to an INVITE, and are made from the request.
+    // The request is freed, as retransmissions need only the response. An accepted INVITE stays: more 2xx are made from it.
     if (status < 200 || running.isOver || server.tx.state === 'accepted') return;
     running.handle = { tx: server.tx, key: server.key, flow: server.flow };
     this.#measure(running);
   }
 
-  /** Repeats a 2xx to an INVITE; false if its transaction is not found. */
+  /** Retransmits a 2xx to an INVITE; false if its transaction is not found. */
   respondAgain(text: string): boolean {
     const response = parseMessage(text);
     const running = response instanceof SipMessage ? this.#servers.get(serverKey(response) ?? '') : undefined;
@@ -179,7 +182,7 @@ export class Transactions {
     this.#parts.send(flow, last);
   }
 
-  /** Drops an INVITE that has got its 2xx and needs no other response, and what its CANCEL would have called. */
+  /** Frees the request and the CANCEL handler of an INVITE that has got its 2xx and needs no other response. */
   release(server: ServerHandle): void {
     const running = this.#runningOf(server);
     if (running) this.#finish(running, running.endsAtMs);
@@ -204,7 +207,7 @@ export class Transactions {
     return running !== undefined && isRepeated(running);
   }
 
-  /** Sends an INVITE no more, but still takes its responses. */
+  /** Stops retransmitting an INVITE, but still takes its responses. */
   stopRepeats({ key }: Pick<ClientHandle, 'key'>): void {
     const running = this.#clients.get(key);
     if (running) this.#timers.stop(running, 'A');
@@ -230,7 +233,7 @@ export class Transactions {
   podDied(pod: string, untilMs = Infinity): void {
     for (const { handle } of this.#servers.values()) {
       const { flow, tx } = handle as ServerEntry;
-      // Over a connection, no timer repeats the refusal of an INVITE.
+      // The dead pod may not have sent the refusal of an INVITE, and over a connection no timer retransmits it.
       if (flow.via === pod && tx.state === 'completed')
         this.#parts.send(this.#parts.withoutPod(flow), tx.response);
     }
@@ -309,7 +312,7 @@ export class Transactions {
         else if (acceptsInvite(response)) report(response, running.user);
       },
       dismiss: (path, response) => {
-        // With a handler for its failure, a request takes no other path.
+        // The empty `failed` callback keeps `send` from trying other paths for these requests.
         if (isInvite)
           for (const text of dismissals(request, path.transport, response)) send(path, text, () => undefined);
       },
@@ -317,7 +320,7 @@ export class Transactions {
     };
   }
 
-  /** A CANCEL, and the ACK of a rejection, take the path of the response. */
+  /** Moves the transaction to the path that has responded, so that a CANCEL and the ACK of a rejection take that path. */
   #endWalk(running: Running, path: Path | undefined): void {
     const { handle, walk } = running;
     if (!walk?.awaitsMore) running.walk = undefined;
@@ -407,7 +410,7 @@ export class Transactions {
     }
   }
 
-  /** After the final response, nothing is left to report, and whatever the user refers to can go. */
+  /** Gives a response to the user. A completed transaction then drops its user, so that the user's memory can be freed. */
   #deliver(running: Running, response: SipMessage): void {
     const { handle, user } = running;
     if (handle.tx.state === 'completed') running.user = undefined;
@@ -434,7 +437,10 @@ export class Transactions {
     walk?.repeat();
   }
 
-  /** Sends a repeated final response to the port of the Via, too. After a provisional response, nothing tells the pod that `rport` is stale. */
+  /**
+   * Sends a retransmitted final response to the port of the Via, too. After a provisional response, the caller no longer
+   * retransmits, so nothing tells the pod that `rport` is stale.
+   */
   #repeatToSentBy(running: Running, response: string): void {
     const { flow, tx } = running.handle;
     const sentBy = running.isAnswered ? sentByFlow(response, flow) : undefined;
@@ -450,7 +456,8 @@ export class Transactions {
 
   #notSent(running: Running, path: Path): void {
     const { transport, via } = path;
-    // Datagrams go around a stalled pod at their next retransmission, which may come first for a later request.
+    // Earlier requests of the leg through the same pod fail first, to keep the order. Datagrams go around a stalled pod at
+    // their next retransmission, and that of a later request may come first.
     const earlier = transport === 'UDP' && via !== undefined ? this.legs.before(running).at(-1) : undefined;
     if (earlier && via !== undefined && earlier.handle.flow.via === via) this.#notSentBy(via, earlier);
     this.silent.report(running);

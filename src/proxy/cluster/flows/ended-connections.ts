@@ -7,7 +7,7 @@ import type { PodMessenger } from '../pod-messenger.ts';
 import { CONNECTIONS_LEVEL } from '../pod-message.ts';
 import { Questions, type Question } from '../questions.ts';
 
-/** A list of calls waits no longer for another pod, in ms. */
+/** How long a listing of calls waits for the answer of another pod, in ms. */
 const LIMIT_MS = 300;
 /** One question has at most so many flows. */
 const MAX_ASKED = 1_000;
@@ -39,7 +39,7 @@ export class EndedConnections {
     });
   }
 
-  /** Those of these flows of which their pods say that they have ended. */
+  /** Asks the pod of each flow, and returns the flows whose connections have ended. */
   async among(flows: readonly Flow[]): Promise<Set<Flow>> {
     const byPod = groupBy(flows, ({ via = this.#parts.mesh.pod }) => via);
     const ended = await Promise.all(

@@ -10,7 +10,10 @@ import type { MeshView } from '../mesh-view.ts';
 import { deviceNamesOf, serverNamesOf } from './peer-names.ts';
 
 const MAX_FLOWS_OF_PEER = 3;
-/** The pod with the flow of a trunk repeats it every 5 s. A device's flow is announced once, and then asked for. */
+/**
+ * How many peers are remembered, and for how long. The pod that has a trunk's flow announces it again every 5 s. A device's
+ * flow is announced once, and later only on request.
+ */
 const BOUNDS = { trunk: { count: 10_000, ms: 12_000 }, device: { count: 20_000, ms: 600_000 } } as const;
 
 type PeerKind = keyof typeof BOUNDS;
@@ -48,7 +51,7 @@ export class PeerFlows {
   learn(kind: PeerKind, name: string, { address, listener, port, transport, via = '' }: Flow): void {
     const { mesh, monotonicMs } = this.#parts;
     const flow: Path = { listener, transport, address, port, via };
-    // Several servers of a trunk may call themselves by one name.
+    // A trunk's flow is only a guessed path, since several of its servers may call themselves by one name.
     if (kind === 'trunk') flow.guess = 'open';
     const untilMs = monotonicMs() + BOUNDS[kind].ms;
     // A device that has registered over a new flow has given up the former one.
@@ -60,7 +63,10 @@ export class PeerFlows {
     this.#known[kind].set(name, flows.slice(0, MAX_FLOWS_OF_PEER));
   }
 
-  /** The flows of a leg's peer, other than that of the leg itself. A flow that has denied the leg is no sign that its endpoint is back. */
+  /**
+   * The flows of a leg's peer, other than that of the leg itself. Unless `withDenied`, flows on which the leg's dialog was
+   * denied are left out: they are no sign that its endpoint is back.
+   */
   of(leg: Leg, { withDenied = false } = {}): Path[] {
     const isUsable = (flow: Flow): boolean =>
       !this.#isSame(flow, flowTo(leg)) && (isSecure(flow.transport) || !isSecure(leg.transport));
@@ -70,7 +76,7 @@ export class PeerFlows {
       .filter(isUsable);
   }
 
-  /** A request could not be sent over one of those flows. */
+  /** Forgets a flow of a leg's peer, because a request could not be sent over it. */
   forget(leg: Leg, flow: Flow): void {
     for (const known of this.#entriesOf(leg)) if (this.#isSame(known.flow, flow)) known.untilMs = 0;
   }

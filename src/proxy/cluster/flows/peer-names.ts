@@ -36,12 +36,12 @@ export function tenantAt(address: string, target: string): string {
   return `${address}/${target}`;
 }
 
-/** `proof` is the source address, {@link CERTIFIED}, or the result of {@link tenantAt}. */
+/** The name of a trunk's server. `proof` is the source address, {@link CERTIFIED}, or the result of {@link tenantAt}. */
 export function serverName({ listener, transport }: Channel, proof: string, place: ServerPlace): string {
   return [listener, transport, proof, place.address, place.port, place.hasTls].join(' ');
 }
 
-/** `device` is an instance, or a former flow from {@link flowMark}. */
+/** The name of a registered device. `device` is its `+sip.instance`, or a former flow from {@link flowMark}. */
 export function deviceName(listener: string, aor: string, device: string): string {
   return [listener, aor, device].join('\n');
 }
@@ -50,7 +50,7 @@ export function flowMark({ address, port }: PeerAddress): string {
   return `${address} ${String(port)}`;
 }
 
-/** What the sender of a request calls itself: in its Via, and in its Record-Route or Contact. Behind a proxy, the Contact is another's. */
+/** What the sender of a request calls itself: in its Via, and in its Record-Route or Contact. A proxied request's Contact is ignored. */
 export function placesIn(request: SipMessage, flow: Flow): ServerPlace[] {
   const { contact, via, vias } = request;
   if (!via) return [];

@@ -38,7 +38,7 @@ export interface ReconnectionsParts {
 export class Reconnections {
   readonly #parts: ReconnectionsParts;
   readonly #gateways: Gateways;
-  /** By the old connection; the oldest come first. */
+  /** The reconnections by the key of the old connection; the oldest come first. */
   readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
@@ -54,7 +54,10 @@ export class Reconnections {
     this.#parts.messenger.broadcast({ kind: 'reconnected', ...reconnection });
   }
 
-  /** A phone has another connection, to whichever pod. For its legs on further connections, that is another flow of their peer. */
+  /**
+   * Stores a phone's new connection, at whichever pod it is. It also goes into `PeerFlows`, for the phone's legs that use
+   * other connections than the replaced one.
+   */
   learn({ aor, from, instance, to }: Reconnection): void {
     for (const device of to.transport === 'UDP' ? [] : [instance, flowMark(from)])
       if (device !== undefined)

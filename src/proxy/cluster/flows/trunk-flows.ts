@@ -14,7 +14,7 @@ import { TRUNK_FLOWS_LEVEL } from '../pod-message.ts';
 import type { SiteReach } from '../reach/site-reach.ts';
 
 const MAX_FLOWS = 500;
-/** Further new flows wait for the next repeat. */
+/** How many new flows are announced at once, per second. Further ones wait for the next periodic announcement. */
 const ANNOUNCED_PER_SECOND = 50;
 /** Load balancers forget an idle flow over UDP within about this time, in ms. */
 const UDP_IDLE_MS = 120_000;
@@ -43,7 +43,7 @@ export interface TrunkFlowsParts {
 export class TrunkFlows {
   readonly #parts: TrunkFlowsParts;
   readonly #here: OpenFlows = new BoundedMap({ count: MAX_FLOWS });
-  /** Apart, so that the other customers of a carrier cannot displace the flows of listed servers. */
+  /** The flows from the `sources` of targets. They are kept apart, so that the other customers of a carrier cannot displace the flows of listed servers. */
   readonly #fromSources: OpenFlows = new BoundedMap({ count: MAX_FLOWS });
   readonly #announcements: TokenBucket;
 
@@ -69,7 +69,7 @@ export class TrunkFlows {
     }
   }
 
-  /** Another pod has told its flows. */
+  /** Stores the trunk flows that a pod has announced. */
   learn(pod: string, flows: readonly NamedFlow[]): void {
     for (const { flow, name } of flows) this.#parts.peerFlows.learn('trunk', name, { ...flow, via: pod });
   }
@@ -100,7 +100,10 @@ export class TrunkFlows {
       this.#add(serverName(flow, proof, place), flow, this.#fromSources);
   }
 
-  /** The ping of some servers names only the port of its connection. It stands for the server at that address, if the config has only one. */
+  /**
+   * The addresses by which the sender of a request names itself. The OPTIONS ping of some servers names only the source port
+   * of its connection. That port is replaced by the one in the config, if the config has only one for that address.
+   */
   #placesOf(request: SipMessage, flow: Flow): ServerPlace[] {
     const { knownTargets } = this.#parts;
     const places = placesIn(request, flow);

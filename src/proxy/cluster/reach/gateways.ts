@@ -41,7 +41,7 @@ export class Gateways {
     return site ?? this.#parts.sites.siteAt(address, via);
   }
 
-  /** The endpoint of a leg is at the far end of this flow. */
+  /** Sets the site of a leg whose endpoint is at the far end of this flow. */
   locate(leg: LegStart, flow: Flow): void {
     leg.site = this.#siteOf(flow);
   }
@@ -66,7 +66,7 @@ export class Gateways {
       return reach.judged.size === 0 ? near : localGateways.route(near, leg);
     }
     const site = this.#siteOf(flow);
-    // No other pod has that connection, or is let in by that NAT.
+    // A bound flow cannot change its pod: no other pod has that connection, or is let in by that NAT.
     if (isBound(flow) || this.#isIn(site, flow.via)) return flow;
     const via = this.#choose(site, leg);
     return via === undefined ? flow : { ...flow, site, via };
@@ -138,7 +138,7 @@ export class Gateways {
     return site !== NO_SITE && this.#isIn(site, flow.via) ? { ...flow, site } : flow;
   }
 
-  /** The endpoint of a leg has sent a request along this flow. To be called before the leg takes its address. */
+  /** Updates the site of a leg whose endpoint has sent a request along this flow. Call it before the leg takes the new address. */
   noteRequest(leg: EditableLeg, flow: Flow): void {
     if (!this.#parts.sites.exist || flow.address === leg.peer.address) return;
     const site = this.#siteOf(flow);
@@ -147,7 +147,7 @@ export class Gateways {
     if (!isKept) leg.site = site;
   }
 
-  /** A response has come from the endpoint of a leg along this flow. */
+  /** Updates the gateway of a leg after a response from its endpoint along this flow. */
   noteResponse(leg: EditableLeg, flow: Flow, response: SipMessage): void {
     const { method, status } = response;
     if (!this.#isRegistering(flow, leg)) {
@@ -159,7 +159,7 @@ export class Gateways {
     if (refreshesTarget(response) || isSettled) leg.gateway = this.registered.afterRequest(flow, leg);
   }
 
-  /** A response goes to the endpoint of a leg along this flow. */
+  /** Updates the gateway of a leg when a response goes to its endpoint along this flow. */
   noteOwnResponse(leg: EditableLeg, flow: Flow, response: SipMessage): void {
     if (!refreshesTarget(response)) return;
     leg.gateway = this.#isRegistering(flow, leg)
@@ -176,7 +176,10 @@ export class Gateways {
     return this.registered.accounts.has(target) && !this.isBeyondReach(flow);
   }
 
-  /** A datagram that was sent before the verdict on its path has been repeated through a gateway. */
+  /**
+   * The gateway of a leg after a target refresh along this flow. A UDP flow is routed anew: a datagram that was sent before
+   * its path was found broken has been retransmitted through a gateway.
+   */
   #afterExchange(flow: Flow, leg: Leg): string {
     return this.#of(flow.transport === 'UDP' && !this.isBeyondReach(flow) ? this.route(flow) : flow, leg);
   }
@@ -201,7 +204,7 @@ export class Gateways {
     if (known !== undefined && !leaving.has(known)) return known;
     const pods = mesh.alivePods().filter((pod) => this.#isIn(site, pod));
     const staying = pods.filter((pod) => !leaving.has(pod)).sort();
-    // Each pod spreads its legs, and gets the same result for a retransmission.
+    // Choosing by the leg's secret spreads legs over the gateways, and gives a retransmission the same gateway.
     const turn = leg?.secret.charCodeAt(0) ?? 0;
     return staying[(turn || 0) % staying.length] ?? known ?? pods.sort()[0];
   }

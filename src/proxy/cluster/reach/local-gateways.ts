@@ -8,9 +8,9 @@ import type { MeshView } from '../mesh-view.ts';
 import type { ReachRow, ReachTable } from './reach-table.ts';
 import type { ServiceStates } from '../service-states.ts';
 
-/** While one call tries a silent path, no other call does, in ms. */
+/** After one call has retried a silent path, no other call does for this long, in ms. */
 const RETRY_MS = 32_000;
-/** So long after a verdict, a pod has decided whether it steps back, in ms. */
+/** The time after a verdict by which a pod has decided whether it steps back, in ms. */
 const DECIDED_MS = 1_500;
 
 export interface LocalGatewaysParts {
@@ -37,7 +37,7 @@ export class LocalGateways {
     return isChosen ? flow : this.#around(flow, leg);
   }
 
-  /** An endpoint that reaches this pod keeps its Contact. */
+  /** Routes a flow through a gateway if its path is broken. An endpoint that still reaches this pod keeps this pod's Contact. */
   #around(flow: Flow, leg: Leg | undefined): Flow {
     const { mesh, reach } = this.#parts;
     const row = reach.rowFor(flow);
@@ -46,7 +46,10 @@ export class LocalGateways {
     return { ...flow, via, way: isCut(row) && leg?.gateway !== mesh.pod ? 'detour' : 'transit' };
   }
 
-  /** The same for the INVITE of a new call. No check can show the repair of a fault that only calls have shown, so a call tries now and then. */
+  /**
+   * Like `route`, for the INVITE of a new call. If only calls have shown the fault, no OPTIONS can show its repair, so now and
+   * then a call retries the direct path.
+   */
   routeNewCall(flow: Flow): Flow {
     const { monotonicMs, reach } = this.#parts;
     const verdict = reach.listedAt(flow)?.verdict;
@@ -100,7 +103,7 @@ export class LocalGateways {
     return !isUsable && this.#hasOtherWay(leg, row);
   }
 
-  /** The calls of a pod that steps back get their re-INVITE from its heirs. */
+  /** Whether a leg without a gateway needs one now. Not if this pod steps back: its successors then send the re-INVITEs. */
   #needsFirst(row: ReachRow | undefined): boolean {
     const { monotonicMs, reach, serviceStates } = this.#parts;
     if (!row || !isCut(row) || serviceStates.reason !== undefined) return false;
@@ -119,7 +122,10 @@ export class LocalGateways {
     );
   }
 
-  /** A leg keeps its gateway. Otherwise all requests to one server take the same pod, so a retransmission or a CANCEL follows its request. */
+  /**
+   * Chooses the gateway for a broken path. A leg keeps its gateway if it can. Otherwise all requests to one server take the same
+   * pod, so a retransmission or a CANCEL follows its request.
+   */
   #choose(row: ReachRow | undefined, leg?: Leg): string | undefined {
     const { leaving, mesh, reach } = this.#parts;
     if (!row || !reach.isBroken(row)) return undefined;

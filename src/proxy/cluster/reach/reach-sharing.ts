@@ -25,7 +25,7 @@ export class ReachSharing {
   readonly #changed = new Set<string>();
   /** The pods that have announced that they take entries. */
   readonly #readers = new Set<string>();
-  /** For each of them, the stream on which it has got all entries. */
+  /** For each reader, the stream on which it has got all entries. */
   readonly #streams = new Map<string, number>();
 
   constructor(parts: ReachSharingParts) {
@@ -48,7 +48,7 @@ export class ReachSharing {
     });
   }
 
-  /** A pod has announced the level of its messages, as it does at intervals. A stream that has broken since may have lost changes. */
+  /** Called for each periodic announcement of a pod. If its stream is new, it gets all entries again, as changes may be lost. */
   heard(pod: string): void {
     const { mesh, messenger } = this.#parts;
     if (messenger.isOutdated(pod, REACH_TABLE_LEVEL)) return;

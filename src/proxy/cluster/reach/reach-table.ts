@@ -2,13 +2,14 @@
 //
 //   fill it    `AddressProber` with each probe and check, `CallResults` with real requests, and `Dependencies` and `LastingContacts` for what is no server
 //   judge      `PathComparisons` and `CallResults`, which give a row its `verdict`
-//   shares it  `ReachSharing`
+//   share it   `ReachSharing`
 //   read it    `NewCallNeeds` and `Gateways` for routing, `Successors` for moves, `StepBack` for readiness, and the status and the drill
 //
 // Invariants:
 //
 // 1. Silence or a 403 alone changes nothing for calls. A pod avoids a server only while its row has a verdict and `betterPods` names a pod.
-// 2. A verdict outlasts the death of the server and of the better pods. Only a response to this pod ends it, unless calls have shown it.
+// 2. A verdict outlasts the death of the server and of the better pods. Only a response to this pod ends it,
+//    except that a verdict `by: 'calls'` also expires.
 // 3. While a pod is the gateway of a target because it has registered there, verdicts on that target only tell which pod should register next.
 //
 // Example: a carrier admits only B. The first check of A gets no response, so its row says `silent`, while B has shared `reached`. Three
@@ -29,7 +30,7 @@ const MAX_ENTRIES = 100_000;
 /** The proof that a path is broken at this pod. */
 export type Verdict =
   | (Finding & { readonly by: 'surveys' })
-  /** The same INVITE has failed from this pod, and has got through from the `witness`. From `trialAtMs` on, a new call tries the path again. */
+  /** The same INVITE has failed from this pod, and has got through from the `witness`. From `retryAtMs` on, a new call tries the path again. */
   | (Finding & { readonly by: 'calls'; readonly witness: string; retryAtMs: number });
 
 /** What this pod knows about its own path to one dependency. */
@@ -57,7 +58,7 @@ export interface ReachTableParts {
   readonly registeredGateways: RegisteredGateways;
 }
 
-/** The same at all pods. A server has one row for each of its transports. */
+/** The key of a dependency's row, which is the same at all pods. A server has one row for each of its transports. */
 export function reachKey({ flow, kind, name }: Dependency): string {
   return flow ? `${flow.transport} ${name}` : `${kind} ${name}`;
 }
@@ -104,7 +105,7 @@ export class ReachTable {
     return this.mattersAt(dependency.flow?.target);
   }
 
-  /** The neighbours that do better than this pod. If only calls have shown the fault, the checks of other pods say nothing about it. */
+  /** The other pods of the site that do better than this pod. If only calls have shown the fault, the checks of other pods say nothing about it. */
   betterPods({ entry, key, verdict }: ReachRow): string[] {
     return this.sitePods.filter((pod) => {
       const other = this.entryOf(pod, key);
@@ -113,12 +114,12 @@ export class ReachTable {
     });
   }
 
-  /** Undefined if that pod has said nothing about it. */
+  /** A pod's entry for a row; undefined if that pod has shared none. */
   entryOf(pod: string, key: string): ReachEntry | undefined {
     return pod === this.#parts.mesh.pod ? this.#rows.get(key)?.entry : this.#ofOthers.get(pod)?.get(key);
   }
 
-  /** Whether a pod has proven that its paths to all of these are broken. */
+  /** Whether a pod has proven that its paths for all of these row keys are broken. */
   missesAll(pod: string, keys: readonly string[]): boolean {
     return keys.length > 0 && keys.every((key) => this.entryOf(pod, key)?.isBroken);
   }
@@ -160,7 +161,7 @@ export class ReachTable {
     this.#listeners.push(listener);
   }
 
-  /** Returns the row of a dependency, which is new or keeps what it knows. */
+  /** Returns the row of a dependency, and creates it if there is none. An existing row keeps its results. */
   add(dependency: Dependency): ReachRow {
     const key = reachKey(dependency);
     const known = this.#rows.get(key);
@@ -206,7 +207,7 @@ export class ReachTable {
     this.#update(row);
   }
 
-  /** Gives a row its verdict, or ends that. */
+  /** Sets or clears the verdict of a row. */
   judge(row: ReachRow, verdict: Verdict | undefined): void {
     if (this.#rows.get(row.key) !== row) return;
     row.verdict = verdict;

@@ -34,7 +34,7 @@ export class SiteReach {
   readonly #parts: SiteReachParts;
   readonly #mesh: MeshView;
   readonly #view: SiteView;
-  /** By site. */
+  /** The current outages, by site. */
   readonly #outages = new Map<string, Outage>();
   readonly #everHeard = new Set<string>();
   #isDrained: (site: string) => boolean = () => false;
@@ -57,7 +57,7 @@ export class SiteReach {
     live.follow(['placement', 'roster', 'shardGroups', 'shards', 'siteMap'], update);
   }
 
-  /** Whether new calls are better off at the majority that this pod has lost. A site carries its own calls instead. */
+  /** Whether this pod has lost the majority, and should leave new calls to it. Never with sites: a site carries its own calls. */
   get isCutOff(): boolean {
     return !this.#parts.sites.exist && this.#mesh.isCutOff();
   }
@@ -73,7 +73,10 @@ export class SiteReach {
     return sites.own === NO_SITE || sites.homeOf(shard) === sites.siteOf(pod);
   }
 
-  /** 0 for a shard that is at home in the site where new calls belong. A shard that is not at home would take the call along when it returns. */
+  /**
+   * Ranks a shard and its owner for a new call; lower is better. 0 is a shard that is at home in the `wanted` site. A shard that
+   * is not at home ranks worse, since it would take the call along when it returns.
+   */
   rankOf({ pod, shard }: { pod: string; shard: string }, wanted: string = this.#view.own): number {
     const away = Number(!this.isHome(shard, pod));
     if (this.#view.siteOf(pod) === wanted) return away;
@@ -251,7 +254,10 @@ export class SiteReach {
     return this.isAt(leg) && this.isConfined(leg);
   }
 
-  /** A pod of this site that is heard would tell of a new owner, and only through one of them can another site reach a confined endpoint. */
+  /**
+   * Whether this pod hears all pods of its site and none of another, and still has the shard. Then nobody else reaches a confined
+   * endpoint: another site needs a pod of this site for that, and such a pod would tell this one of a new owner.
+   */
   #isWholeSitePartitioned(shard: string): boolean {
     const mesh = this.#mesh;
     if (!mesh.isReady(shard) || mesh.hasJustWoken()) return false;
@@ -264,7 +270,7 @@ export class SiteReach {
     return outage ? contactIn(outage, this.#parts.monotonicMs()) : 'heard';
   }
 
-  /** A site is missed if it has had proxies or is the home of a shard, and has not left the cluster. */
+  /** Begins and ends outages. An unheard site has one if it has had proxies or is a shard's home, and is still in the cluster. */
   #update(): void {
     const { config, monotonicMs, sites } = this.#parts;
     const goneAfterMs = (config.sites?.takeoverAfterMs ?? TAKEOVER_AFTER_MS) - config.failover.suspectAfterMs;

@@ -18,7 +18,7 @@ export interface TargetAccount {
 export interface NonceUse {
   /** A hash of realm and nonce. */
   readonly key: string;
-  /** It stays, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616 §3.4.2). */
+  /** The cnonce is reused, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616 §3.4.2). */
   readonly cnonce: string;
   readonly nonceCount: number;
 }
@@ -40,7 +40,10 @@ export interface Registration extends TargetAccount, RegisteredServer {
   readonly boot: string;
   readonly acceptedMs: number;
   readonly untilMs: number;
-  /** When its pod last said that it keeps it up. A pod before 0.8 never does, since it gives a registration up with one particular shard. */
+  /**
+   * When the holder last said that it goes on refreshing the registration. A pod before 0.8 never says so, since it gives a
+   * registration up together with one particular shard.
+   */
   readonly keptMs: number;
 }
 
@@ -56,7 +59,7 @@ export interface RegisteredServersParts {
  */
 export class RegisteredServers {
   readonly #parts: RegisteredServersParts;
-  /** By target. */
+  /** The registrations by the name of their target. */
   readonly #known = new Map<string, Registration>();
   /** The targets at which this pod keeps a registration up. */
   readonly #own = new Set<string>();
@@ -66,7 +69,7 @@ export class RegisteredServers {
     this.#parts = parts;
   }
 
-  /** Undefined if the account is not registered. */
+  /** The current registration of an account; undefined if it is not registered. */
   of({ account, target }: TargetAccount): Registration | undefined {
     const known = this.#at(target);
     return known?.account === account ? known : undefined;
@@ -90,7 +93,7 @@ export class RegisteredServers {
     this.#listeners.push(listener);
   }
 
-  /** This pod has registered the account for this time. */
+  /** Stores that this pod has registered the account for `lastsMs`, and tells the other pods. */
   set(account: TargetAccount, server: RegisteredServer, lastsMs: number): void {
     const { mesh, monotonicMs } = this.#parts;
     const acceptedMs = monotonicMs();
@@ -101,7 +104,7 @@ export class RegisteredServers {
     this.#store(registration);
   }
 
-  /** The registrar has refused the account. That says nothing about the registration of another living pod. */
+  /** Ends the registration after the registrar has refused the account, unless another living pod holds it. */
   end(account: TargetAccount): void {
     const known = this.of(account);
     if (known && (known.pod === this.#parts.mesh.pod || !this.isAlive(known))) this.set(account, known, 0);

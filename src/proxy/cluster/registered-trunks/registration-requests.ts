@@ -16,8 +16,8 @@ interface Parts {
 }
 
 /**
- * A new pod needs the registrations for its first call, and the other pods answer each announcement with theirs. A pod is heard before
- * the stream to it is open, so the announcement waits for that stream.
+ * Announces this pod's addresses whenever another pod appears, because pods answer each announcement with their registrations,
+ * which a new pod needs for its first call. A pod is heard before the stream to it is open, so the announcement waits for that.
  */
 export function askForRegistrations({ addresses, mesh, registeredGateways, runtime }: Parts): void {
   let triesLeft = 0;
