@@ -21,7 +21,7 @@ export function leaveRelay(
   if (!media.isAt(record, relay) && mesh.mayAct(record.shard)) media.commands.end(record, relay);
 }
 
-/** The same, when no more media is on its way there. */
+/** Calls {@link leaveRelay} after `FORMER_MS`, when no more media is on its way to the relay. */
 export function leaveRelayLater(parts: FormerRelaysParts, call: MediaCall, relay: RelayAddress): void {
   parts.wheel.set(FORMER_MS, () => {
     leaveRelay(parts, call, relay);

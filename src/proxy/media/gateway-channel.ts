@@ -68,7 +68,7 @@ export class GatewayChannel implements RelayChannel {
     });
   }
 
-  /** Another pod has a command for a relay that it does not reach. */
+  /** Passes a command on for a pod that does not reach the relay, and sends the reply back to that pod. */
   pass(from: string, { address, port, question, ...texts }: RelayCommand): void {
     const { direct, messenger } = this.#parts;
     const reply: RelaySettled<string> = (text, wasWorking = false) => {
@@ -88,7 +88,7 @@ export class GatewayChannel implements RelayChannel {
     await this.#parts.direct.close();
   }
 
-  /** All commands take the same way while it works, so that they keep their order. */
+  /** Sends a command through the first reachable pod in the relay's site. Always using the same pod keeps commands in order. */
   #askThrough(
     relay: RelayAddress,
     command: Omit<RelayCommand, 'question'>,

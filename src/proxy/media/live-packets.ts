@@ -2,13 +2,13 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { Packets } from '../../schema/reports/packets.ts';
 import type { SessionCommands } from './session-commands.ts';
 
-/** Readers share the answers of this time, in ms, and no more calls than this are asked about in it. */
+/** How long the relays' answers are cached, in ms, and the most calls that are queried within that time. */
 const KEPT_MS = 2_000;
 const MAX_ASKED = 200;
-/** So many questions are open at once, so that their replies fit the socket. */
+/** The most queries that are open at once, so that their replies fit the socket's receive buffer. */
 const AT_ONCE = 20;
 
-/** The packets of live calls, for people who ask. A relay is not asked otherwise. */
+/** Gets the packet counts of live calls from their relays. The relays are queried only when a user asks for the counts. */
 export class LivePackets {
   readonly #commands: SessionCommands;
   readonly #nowMs: () => number;
@@ -20,7 +20,7 @@ export class LivePackets {
     this.#nowMs = nowMs;
   }
 
-  /** One entry for each call, or fewer if the relays are slow. */
+  /** The packet counts of these calls, in their order. The list is cut short if the relays are slow. */
   async of(records: readonly DialogRecord[]): Promise<(Packets | undefined)[]> {
     const beganMs = this.#nowMs();
     if (beganMs - this.#sinceMs >= KEPT_MS) {

@@ -1,3 +1,7 @@
+// Offer/answer (RFC 3264) through a media relay. Each SDP of an endpoint is given to the call's relay, and replaced by the
+// relay's version before the message goes on. Later messages of the call wait in its outbox meanwhile. If the relay fails or
+// has lost the session, the call is marked with `hasLostMedia`, so that it gets a new session.
+
 import { sortedBy } from '../../common/order.ts';
 import { descriptionFor, fittedTo } from '../../dialog/continued-session.ts';
 import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts';
@@ -40,7 +44,7 @@ export interface RelayedMedia {
   readonly quality: MediaQuality | undefined;
 }
 
-/** Gets that at the end of a session; undefined if the call had no relay. */
+/** Gets the relay and its measurements at the end of a session; undefined if the call had no relay. */
 export type Measured = (media: RelayedMedia | undefined) => void;
 
 /** An offer that is not answered yet. */
@@ -117,11 +121,11 @@ export class MediaSessions {
         use(offered);
       });
     };
-    // A session would keep some of its first offer, such as the suites for SRTP.
+    // The session is ended first, since it would keep some of its first offer, such as the suites for SRTP.
     call.outbox.after(this.commands.end.bind(this.commands, call.record, relayOf(media)), offer);
   }
 
-  /** A call that has a relay tries that relay first. */
+  /** Gives the INVITE's offer to the relays of a target in turn, until one takes it. The call's own relay, if any, is first. */
   #offer(
     call: MediaCall,
     target: string,
@@ -191,12 +195,12 @@ export class MediaSessions {
     this.#attempts.ask(call, this.#attemptsFor(call, description), ({ relay, sdps }) => {
       const sdp = sdps.at(-1);
       this.#note(call, description, message);
-      // The result of an offer that was only repeated reaches no endpoint.
+      // No endpoint gets the relay's version of a repeated offer, so new ports in it mean that the session is lost.
       if (sdps.length > 1 && movesPorts(sdps[0], record.legs[otherLeg(from)].sdpReceived))
         this.noteLost(call);
       if (!relay || !this.isAt(record, relay)) {
         this.noteLost(call);
-        // This one has only translated the description.
+        // Another relay has only translated the description, so its session is ended.
         if (relay) this.commands.end(record, relay);
       }
       // Until another relay has the call, the media stays as it is.
@@ -206,8 +210,8 @@ export class MediaSessions {
   }
 
   /**
-   * Calls `use` with a response that has an offer, because the pod has sent an INVITE without one, as the other endpoint would get it. The
-   * description in force of the other endpoint answers it: the record then has the answer as the last one sent.
+   * Handles the offer in a response to an INVITE that the pod has sent without SDP. `use` gets the response as the other
+   * endpoint would get it. The other endpoint's description in force serves as the answer, which is stored in the leg's `sdpSent`.
    */
   answerOffer(
     call: MediaCall,
@@ -243,8 +247,8 @@ export class MediaSessions {
   }
 
   /**
-   * Gives the relay of a call an offer and its answer; later messages of the call wait. `use` gets them as the other endpoint needs each, or
-   * none if the relay fails: the call then moves to another one. `at`: a relay that the call does not have yet.
+   * Gives the relay of a call an offer and its answer; later messages of the call wait. `use` gets the relay's version of each
+   * description, or none if the relay fails: the call then moves to another relay. `at`: a relay that the call does not have yet.
    */
   exchange(
     call: MediaCall,
@@ -337,8 +341,9 @@ export class MediaSessions {
   }
 
   /**
-   * Who may translate a description: the relay of the call. If that fails, another one does for an endpoint that knows nothing else of the
-   * media: it may be unable to use the description as it is. The call moves when it is up.
+   * The relays to try for a description: the call's own, and other relays only if this is its sender's first description. The
+   * receiver then has no earlier one to go on with, and may be unable to use it untranslated. The call changes its relay
+   * once it is up.
    */
   #attemptsFor(call: MediaCall, description: Description): Attempt[] {
     const { relays } = this.#parts;
@@ -356,7 +361,7 @@ export class MediaSessions {
       });
   }
 
-  /** The offer of the other endpoint that an answer belongs to, if the relay has not seen it: it is new, or the pod has repeated the offer. */
+  /** The offer of the other endpoint that an answer belongs to, if the relay has not seen it: the relay is new, or the pod made the offer. */
   #offerBefore(call: MediaCall, { from, role }: Description, isNew: boolean): Description[] {
     const far = otherLeg(from);
     const open = call.relayedOffer?.original;
@@ -385,7 +390,10 @@ function streamsIn(message: SipMessage): string {
   return sdp.includes('\nm=') ? sdp : '';
 }
 
-/** The descriptions of an endpoint that was never replaced suit all others, since each has begun with one of them. */
+/**
+ * Fits a description to the session that the other endpoint knows. The description of a caller that was never replaced needs
+ * no fitting, since every callee has begun with an offer of that caller.
+ */
 function fitted(record: DialogRecord, from: LegIndex, sdp: string): string {
   return from === 1 || record.callerReplacement ? fittedTo(record, otherLeg(from), sdp) : sdp;
 }
@@ -399,7 +407,7 @@ export function movesPorts(sdp: string | undefined, known: string): boolean {
   });
 }
 
-/** Both endpoints count their requests, so a number alone may belong to either. */
+/** Identifies a request within its call. The From tag is needed, since each endpoint has its own CSeq numbers. */
 function nameOf({ cseq, fromTag }: SipMessage): string {
   return `${cseq} ${fromTag}`;
 }

@@ -33,7 +33,7 @@ export interface NextRelay {
 export class NewServers {
   readonly #sessions: MediaSessions;
   readonly #relays: MediaRelays;
-  /** The calls whose turn to get a relay comes when others have one. */
+  /** The calls that wait to get a relay, because `MAX_OPEN` others are getting one. */
   readonly #waiting: (() => void)[] = [];
   #open = 0;
 
@@ -43,8 +43,8 @@ export class NewServers {
   }
 
   /**
-   * Finds the relay for a new server. A call keeps its own, at once, unless that is remote: it may have died there, or be
-   * out of the server's reach. The old server goes on with it until the other endpoint accepts the new one.
+   * Finds the relay for a new server. A call keeps its own relay, without waiting, unless that is in another site, where it may
+   * have died or be out of the server's reach. The old server keeps the old relay until the other endpoint accepts the new one.
    */
   prepare(
     call: MediaCall,
@@ -164,30 +164,33 @@ export class NewServers {
       this.#sessions.exchange(call, exchange.slice(1), answered, next.media);
       return;
     }
-    // If the relay fails, the other endpoint keeps what it has until another one has the call.
+    // If the relay fails, the other endpoint keeps its last description until another relay has the call.
     this.#sessions.exchange(call, exchange, ([, relayed = record.legs[otherLeg(leg)].sdpSent]) => {
       connected(flat(offer), relayed, answer);
     });
   }
 }
 
-/** What the other endpoint would itself offer to the next one of this leg. */
+/** The offer that the other endpoint would itself make to the new endpoint of this leg, before any relay changes it. */
 export function originalFor(record: DialogRecord, leg: LegIndex): string {
   const { sdpOriginal, sdpReceived } = record.legs[otherLeg(leg)];
   const formats = replacementAt(record, leg)?.otherFormats;
   const last = asWantedBy(record, otherLeg(leg), record.media ? sdpOriginal : sdpReceived);
-  // The call may have had no relay when the endpoint named them.
+  // `original` is empty if the call had no relay when the endpoint named its formats.
   return withAudioFormats(last, formats ? formats.original || formats.received : '');
 }
 
-/** What the endpoint of leg `to` has got last if that still fits; otherwise the next offer. */
+/** The description that the endpoint of leg `to` has got last, if that still fits `sdp`; otherwise `sdp` as a new offer. */
 export function descriptionAfterSwitch(record: DialogRecord, to: LegIndex, sdp: string): string {
   const known = record.legs[to].sdpSent;
   if (isSentAlike(sdp, known) && playsSourcesOf(sdp, known)) return known;
   return flat(descriptionFor(record, to, asOffer(sdp)));
 }
 
-/** A browser that has been told the sources of a stream (RFC 5576) accepts packets of others, but does not play them. */
+/**
+ * Whether an endpoint that has got `known` would play the SSRCs in `sdp`. A browser that has been told the sources of a stream
+ * (RFC 5576) accepts packets of other sources, but does not play them.
+ */
 function playsSourcesOf(sdp: string, known: string): boolean {
   const sourcesOf = (description: string): string => description.match(/^a=ssrc:\d+/gm)?.join() ?? '';
   return !/^a=fingerprint:/m.test(known) || ['', sourcesOf(sdp)].includes(sourcesOf(known));

@@ -1,4 +1,4 @@
-/** So many questions are open at once, so that their replies fit the socket. */
+/** The most questions that are open at once, so that their replies fit the socket's receive buffer. */
 const AT_ONCE = 20;
 
 /** Asks a relay, and calls `done` once. */

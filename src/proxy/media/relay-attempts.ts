@@ -33,7 +33,7 @@ export class RelayAttempts {
 
   /**
    * Gives descriptions of a call to the first relay that takes them, and holds the later messages of the call until then. `use` gets
-   * them as the other endpoint needs each, and none if all relays fail.
+   * the relay's version of each description, and none if all relays fail.
    */
   ask(call: RelayedCall, attempts: readonly Attempt[], use: (result: Translated) => void): void {
     call.outbox.after<Translated>(this.#try.bind(this, call.record, attempts), use);
@@ -50,7 +50,7 @@ export class RelayAttempts {
     }
     const { descriptions, isNew, relay } = first;
     this.#commands.describe(record, relay, descriptions, (sdps) => {
-      // The relay may take the call too late.
+      // A silent relay may still create the session later, so that session is ended.
       if (!sdps && isNew) this.#commands.end(record, relay);
       if (sdps) done({ relay, sdps });
       else this.#try(record, others, done);

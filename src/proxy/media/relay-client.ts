@@ -7,7 +7,7 @@ import type { Runtime } from '../base/runtime.ts';
 import { UdpSocket } from '../transport/udp-socket.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 
-/** A relay executes a repeated command once, so a lost one is sent again. */
+/** The interval at which an unanswered command is retransmitted, in ms. A relay executes it only once. */
 const REPEAT_MS = 250;
 const MAX_SENT = 4;
 const COOKIE_DIGITS = 16;
@@ -17,7 +17,7 @@ const AHEAD = '-ping';
 interface Open {
   readonly relay: PeerAddress;
   readonly text: string;
-  /** Takes a datagram for the reply if it is one. */
+  /** Parses a datagram with this command's cookie, and settles the command if it is a valid reply. */
   readonly receive: (text: string) => void;
   readonly giveUp: () => void;
   wasWorking: boolean;
@@ -61,7 +61,7 @@ export class RelayClient implements RelayChannel {
     this.#send(open);
   }
 
-  /** Waits for no more answers. */
+  /** Gives up all open commands, and closes the sockets. */
   async close(): Promise<void> {
     for (const open of this.#open.values()) open.giveUp();
     const sockets = [...this.#sockets.values()];
@@ -82,13 +82,13 @@ export class RelayClient implements RelayChannel {
   }
 
   #transmit(text: string, relay: PeerAddress): void {
-    // Another pod may have named the relay. Node throws for such a port, which would lose the other datagrams of the turn.
+    // The port may come from another pod. Node throws for an invalid one, which would lose the other datagrams of the turn.
     if (relay.port < 1 || relay.port > MAX_PORT) return;
     this.#socketFor(relay.address).then(
       (socket) => {
         socket.send(text, relay, undefined);
       },
-      // Like a lost datagram: the next one opens a socket again.
+      // A failure to open the socket counts as a lost datagram. The next datagram tries again.
       () => undefined,
     );
   }
@@ -118,7 +118,7 @@ export class RelayClient implements RelayChannel {
     return socket;
   }
 
-  /** Nobody but the relay knows the cookie, so nothing else is parsed. */
+  /** Matches a datagram to its command by the cookie, which only the relay knows. Other datagrams are dropped unparsed. */
   #receive(text: string): void {
     const open = this.#open.get(text.slice(0, COOKIE_DIGITS));
     if (!open) return;

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { TargetAddress } from '../../schema/config/proxy-config.ts';
 import type { WatchedNames } from '../transport/dns/watched-names.ts';
 
-/** Whoever has the name chooses its addresses, and each gets four pings a second. */
+/** The most relays of one name. The owner of the name chooses its addresses, and each gets four pings a second. */
 const MAX_OF_NAME = 64;
 
 /** A relay of a target, with the host name that has led to it. */
@@ -36,12 +36,12 @@ export class RelayNames {
     return this.#addressesOf(name).map((address) => ({ ...listed, address, name }));
   }
 
-  /** A relay of this name does not answer. */
+  /** Has a name looked up again early, because one of its relays does not answer. */
   doubt(name: string): void {
     this.#names.doubt(name);
   }
 
-  /** Addresses of both IP versions may belong to the same relays, so IPv6 counts only for a name without IPv4. */
+  /** The addresses of a name's relays. IPv6 counts only for a name without IPv4, since both may lead to the same relays. */
   #addressesOf(name: string): string[] {
     const all = this.#names.get('relay', name)?.own ?? [];
     const ipv4 = all.filter((address) => isIP(address) === 4);

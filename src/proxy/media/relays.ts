@@ -1,3 +1,6 @@
+// The pod's list of media relays: it pings each one, and ranks the working ones for each call. A relay that leaves the
+// config is "retired": it is still pinged, and keeps its calls until they have moved or ended.
+
 import { fnv1a } from '../../common/fnv.ts';
 import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/record.ts';
 import type { RelayReport } from '../../schema/reports/pod-report.ts';
@@ -24,9 +27,9 @@ const PING_EVERY_MS = 250;
 const MAX_UNANSWERED = 4;
 /** How long calls avoid a relay, in ms. */
 const AVOIDED_MS = 5_000;
-/** Higher than any hash. */
+/** What each step of distance between sites adds to a relay's rank. It is higher than any hash. */
 const SITE_RANK = 2 ** 32;
-/** Higher than the rank of any relay that is not avoided. */
+/** Added to the rank of an avoided relay. It is higher than the rank of any other relay. */
 const LAST_RANK = 4 * SITE_RANK;
 
 interface Relay {
@@ -141,12 +144,15 @@ export class MediaRelays {
     return this.#retired.length > 0 && this.#findRetired(session.target, relayOf(session)) !== undefined;
   }
 
-  /** Whether its calls are to leave it. DNS may return only some addresses at a time, so a relay that is missing there keeps its calls. */
+  /**
+   * Whether the calls of a session's relay have to move, because it was removed from the config. A relay that is only missing
+   * in DNS keeps its calls, since DNS may return only some addresses at a time.
+   */
   isToBeEmptied(session: MediaSession): boolean {
     return this.isRetired(session) && !this.names.has(session.name);
   }
 
-  /** Watches the relay of a call that has come from another pod, if it was removed before. */
+  /** Starts to ping the relay of a call that has come from another pod, if that relay is no longer in the config. */
   retain({ legs, media }: DialogRecord): void {
     if (!media || this.isUsable(media.target, relayOf(media)) || this.isRetired(media)) return;
     const [{ target }, address] = [media, relayOf(media)];

@@ -21,9 +21,9 @@ export interface RemoteRelaysParts {
 /** Which media relays of other sites work. Only the pods there can tell that from a fault of the WAN, so each site tells the others. */
 export class RemoteRelays {
   readonly #parts: RemoteRelaysParts;
-  /** By pod. */
+  /** The working relays that each pod of another site has last reported. */
   readonly #heard = new Map<string, readonly RelayNote[]>();
-  /** By site. */
+  /** The commands that wait until a silent site is heard again, by site. */
   readonly #postponed = new Map<string, (() => void)[]>();
   #sent: readonly RelayNote[] = [];
   #rounds = 0;
@@ -86,7 +86,7 @@ export class RemoteRelays {
     return [...new Map(relays.map((relay) => [`${relay.address} ${String(relay.port)}`, relay])).values()];
   }
 
-  /** The notes of a pod show that its stream is open again. */
+  /** Runs some postponed commands of each site from which notes arrive again, which shows that a stream to it is open. */
   #catchUp(): void {
     for (const [site, commands] of this.#postponed) {
       if (!this.#parts.siteReach.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;

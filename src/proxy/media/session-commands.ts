@@ -22,7 +22,7 @@ import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
 
-/** Each failure of a relay adds about one, so these last for longer than calls do. */
+/** How many suspect descriptions are remembered. Each failure of a relay adds about one, so each outlasts its call. */
 const MAX_SUSPECTS = 256;
 /** An endpoint that sends audio sends a packet within this time, in ms. */
 const LISTEN_MS = 100;
@@ -41,7 +41,7 @@ export interface KeyToPlay {
 export interface Tone {
   readonly to: LegIndex;
   readonly quietMs?: number | undefined;
-  /** Is asked once more after that time. */
+  /** Checked after `quietMs`, just before the tone is played. */
   readonly isWanted: () => boolean;
 }
 
@@ -190,7 +190,7 @@ export class SessionCommands {
     else use(undefined);
   }
 
-  /** The same at any relay that has a session of the call. */
+  /** Like `measure`, at any relay that has a session of the call. */
   measureAt(
     record: DialogRecord,
     relay: RelayAddress,
@@ -208,7 +208,7 @@ export class SessionCommands {
     return sides.some(({ needsEvents }) => needsEvents) || all.some((flag) => REWRITING.test(flag));
   }
 
-  /** Ends the session that a relay has for a call. One that is partitioned gets the command again after the network partition. */
+  /** Ends the session that a relay has for a call. A relay behind a network partition gets the command again afterwards. */
   end(
     record: DialogRecord,
     relay: RelayAddress,
@@ -244,7 +244,7 @@ export class SessionCommands {
     return this.#parts.relays.engineOf(media?.target ?? '', relay);
   }
 
-  /** The settings of a target prevail over those of the listener. */
+  /** The media settings for an endpoint. The settings of its target prevail over those of its listener. */
   #wishesOf(
     listener: string,
     target: string,
@@ -293,12 +293,15 @@ export class SessionCommands {
   }
 }
 
-/** What the relay calls the endpoint of a leg, and the other way round. */
+/** Maps a leg to its side in the relay's session, or a side to its leg. They differ if `mediaName.isTurned` is set. */
 function sideAt({ mediaName }: DialogRecord, leg: LegIndex): LegIndex {
   return mediaName?.isTurned ? otherLeg(leg) : leg;
 }
 
-/** Other calls are not affected, since the relay may have failed by chance. An endpoint repeats its description with a new version. */
+/**
+ * The key of a suspect description. It names the call, since the relay may have failed by chance, and other calls should not
+ * suffer. It ignores the `o=` line, since an endpoint repeats its description with a new version.
+ */
 function suspectKey(call: string, sdp: string): string {
   return `${call} ${fnv1a(sdp.replace(/\no=.*/, ''))}`;
 }

@@ -1,6 +1,7 @@
-// Bencode, as the ng protocol has it. Strings are bytes, as latin1 text. The npm package of that name never returns from a negative length.
+// Bencode, as the ng protocol has it. Strings are bytes, as latin1 text. The npm package `bencode` is not used,
+// because it loops forever on a negative length.
 
-/** Replies of rtpengine have nine levels. */
+/** The deepest nesting that is parsed. Replies of rtpengine have nine levels. */
 const MAX_DEPTH = 32;
 const INTEGER = /i(-?\d{1,20})e/y;
 const LENGTH = /(\d{1,9}):/y;
@@ -70,7 +71,7 @@ class Reader {
     return items;
   }
 
-  /** A repeated key gets a list of its values. rtpengine reports a deleted endpoint under the tag of its successor. */
+  /** A repeated key gets a list of its values: rtpengine reports a deleted endpoint under the same tag as its replacement. */
   #dictionary(depth: number): Record<string, Bencodable> | undefined {
     const items = this.#items(depth);
     if (!items) return undefined;

@@ -32,7 +32,7 @@ export function qualityIn(reply: unknown): MediaQuality {
   };
 }
 
-/** The same with caller and callee exchanged. */
+/** The measurements with caller and callee exchanged. */
 export function turned({ calleePackets, callerPackets, errors, mos }: MediaQuality): MediaQuality {
   return {
     callerPackets: calleePackets,
@@ -42,7 +42,7 @@ export function turned({ calleePackets, callerPackets, errors, mos }: MediaQuali
   };
 }
 
-/** After a server was lost, several endpoints have had the tag of the callee. */
+/** Sums a counter over all RTP streams of one tag. After a server was replaced, the callee's tag has several endpoints. */
 function countOf(endpoints: unknown, counter: 'errors' | 'packets'): number {
   const streams = [endpoints]
     .flat()

@@ -3,7 +3,7 @@ import type { PeerAddress } from '../../../dialog/record.ts';
 /** How the commands of a kind of relay are written, and its replies read. Both follow a cookie and a space. */
 export interface RelayProtocol<Command, Reply> {
   write(command: Command): string;
-  /** Undefined if the text is not a reply. */
+  /** Parses a reply; undefined if the text is none. */
   read(text: string): Reply | undefined;
   /** A ping to send ahead of a command that may crash the relay. */
   pingAhead?(command: Command): Command | undefined;

@@ -4,7 +4,7 @@ import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import type { KeyPress } from '../../../sip/index.ts';
 import type { MediaQuality } from './media-quality.ts';
 
-/** Names of the two endpoints of a call in commands to relays. No text that an endpoint has chosen names a session. */
+/** Names of the two endpoints of a call in commands to relays. They are fixed, so that no endpoint can choose them. */
 export const TAGS = ['caller', 'callee'] as const;
 
 /** A session description of one endpoint. */
@@ -16,7 +16,7 @@ export interface Description {
   readonly offer?: string | undefined;
   /** With an offer: the relay closes the other endpoint's ports, and opens others. The value is unique within the call. */
   readonly reopening?: string;
-  /** With the first answer of a session: the other endpoint keeps the SRTP keys that it has from an earlier one. */
+  /** With the first answer of a session: the other endpoint keeps the SRTP keys that it has from an earlier session. */
   readonly keepsKeys?: boolean;
   /** The endpoints have had other SRTP keys meanwhile, and count rollovers from 0 again, so they need streams that they do not know. */
   readonly restartsStreams?: boolean;

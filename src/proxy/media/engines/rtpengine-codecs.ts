@@ -14,8 +14,9 @@ export interface GivenFlags {
 }
 
 /**
- * The flags of the receiver's target, and what follows for the codecs of an offer from those of the sender's. They never remove the last
- * codec, since rtpengine would write a stream without any. So they remove nothing from an answer, which may have only one.
+ * The flags of the receiver's target, plus, for an offer, flags that remove the codecs which the sender's target excludes. The
+ * result never removes the last codec, since rtpengine would write a stream without any. So it removes nothing from an answer,
+ * which may have only one codec.
  */
 export function withCodecChoice(
   { ofReceiver, ofRelays, ofSender }: GivenFlags,
@@ -46,7 +47,7 @@ function forOwnOffer(flags: readonly string[]): string[] {
   });
 }
 
-/** `codec` has its clock rate, as in PCMA/8000. A flag may leave that out, or add the number of channels. */
+/** Whether the flags leave a codec in. `codec` has its clock rate, as in PCMA/8000; a flag may omit that, or add the channels. */
 function isLeft(codec: string, flags: readonly string[]): boolean {
   const names = (kind: RegExp): string[] =>
     flags.filter((flag) => kind.test(flag)).map((flag) => `${flag.replace(kind, '').toLowerCase()}/`);

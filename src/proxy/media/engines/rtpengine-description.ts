@@ -6,14 +6,14 @@ const MUX = /^a=rtcp-mux\r?\n/gm;
 const MUX_ONLY = /^a=rtcp-mux-only\r?\n/gm;
 const DTLS = /^a=(?:fingerprint|setup):.*\r?\n/gm;
 
-/** The description of such an endpoint as rtpengine has to get it. */
+/** Adapts an endpoint's description for rtpengine, depending on the endpoint's kind of media. */
 export function forRelay(endpoint: EndpointMedia, sdp: string): string {
   const adapted = endpoint === 'WebRTC' ? ofBrowser(sdp) : ofPhone(endpoint, sdp);
-  // The relay would pass it on to an endpoint to which it offers no multiplexing (RFC 8858).
+  // rtcp-mux-only is removed: the relay would pass it on to an endpoint to which it offers no multiplexing (RFC 8858).
   return withoutUnusedConnection(adapted.replace(MUX_ONLY, ''));
 }
 
-/** A description by which the relay sends nothing. */
+/** Blanks the addresses in a description, so that the relay sends no media to its endpoint. */
 export function withoutAddresses(sdp: string): string {
   return sdp
     .replace(/^c=IN IP4 .*/gm, 'c=IN IP4 0.0.0.0')
@@ -32,8 +32,9 @@ function ofBrowser(sdp: string): string {
 }
 
 /**
- * To a phone that offers keys in its description and DTLS, the relay would answer with DTLS, and not with keys. If one phone multiplexes
- * RTCP and the next one in the same call does not, the relay would refuse it to a browser, so only a phone that insists may multiplex.
+ * Removes DTLS from a phone's description that also has SDES keys, since the relay would answer with DTLS and not with keys.
+ * Also removes rtcp-mux, unless the phone insists on it: if one phone multiplexes RTCP and the next one in the same call does
+ * not, the relay would refuse multiplexing to a browser.
  */
 function ofPhone(endpoint: EndpointMedia, sdp: string): string {
   const hasKeys = endpoint === 'SRTP' && sdp.includes('\na=crypto:');
@@ -42,8 +43,8 @@ function ofPhone(endpoint: EndpointMedia, sdp: string): string {
 }
 
 /**
- * If each stream has a connection of its own, rtpengine 10.5 leaves the endpoint's address in that of the session. Current versions log a
- * warning for the flag that changes this.
+ * Removes the session's `c=` line if each stream has its own. rtpengine 10.5 would leave the endpoint's address in that line,
+ * and current versions log a warning for the flag that changes this.
  */
 function withoutUnusedConnection(sdp: string): string {
   const { session, streams } = parseStreams(sdp);

@@ -22,7 +22,10 @@ interface Profile {
   readonly protocol?: string;
 }
 
-/** What an endpoint has negotiated in this call. Its settings count only until it has sent a description. Of several streams, an encrypted one decides. */
+/**
+ * The profile that an endpoint has negotiated in this call. Its settings count only until it has sent a description. Of several
+ * streams, an encrypted one decides.
+ */
 export function profileOf({ media, sdp, sdpSent }: RelaySide): Profile {
   if (sdp === '') return { kind: media };
   const [own, sent] = [parseStreams(sdp), parseStreams(sdpSent)];

@@ -20,15 +20,18 @@ import { keptKeys } from './rtpengine-keys.ts';
 import { profileArguments } from './rtpengine-profiles.ts';
 import { RtpengineSounds } from './rtpengine-sounds.ts';
 
-/** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
+/** Sent with every description. Without it, someone who still sends to a port of an earlier call could be taken for the endpoint. */
 const LEARNING = 'endpoint-learning-heuristic';
-/** Holds until the endpoint names another address. A source that the relay has learned before that would be ignored for 3 s. */
+/**
+ * Turns off the learning of an endpoint's source until the endpoint names another address. A source that the relay has learned
+ * before that would be ignored for 3 s.
+ */
 const NO_LEARNING = 'endpoint-learning-off';
-/** By default, the relay opens other ports when an endpoint names another address. */
+/** Keeps the relay's ports when an endpoint names another address. By default, the relay opens other ports. */
 const SAME_PORTS = 'port-latching';
-/** Lets the relay play keys. It then also sends each stream with an SSRC of its own. */
+/** Lets the relay play DTMF keys. It then also sends each stream with an SSRC of its own. */
 const INJECTING = 'inject-DTMF';
-/** The result of an offer to a full relay, if the offer says that it is understood. */
+/** The result with which a full relay answers an offer that lists this result in `supports`. */
 const LOAD_LIMIT = 'load limit';
 /** Stands for the interface without a name, or else for the first one. */
 const DEFAULT_INTERFACE = 'default';
@@ -112,9 +115,10 @@ function stepsFor(session: RelaySession, description: Description): Steps {
 }
 
 /**
- * The relay forwards whatever reaches an open port, and with `strict-source`, version 10 may choose the wrong one of two senders. So the
- * call forks, the old branch is deleted, and an answer gives its tag to the new one. That answer has no address, or the old server might
- * learn the new ports. It also makes the relay drop unused keys, so the offer is repeated.
+ * The commands that close the ports of an old server, and open new ones. The relay forwards whatever reaches an open port, and
+ * with `strict-source`, version 10 may choose the wrong one of two senders. So the call forks, the old branch is deleted, and
+ * an answer gives the old tag to the new branch. That answer has no address, or the old server might learn the new ports. It
+ * also makes the relay drop unused SRTP keys, so the offer is repeated.
  */
 function reopeningSteps(session: RelaySession, offer: Description, branch: string): Steps {
   const translating = commandFor(session, offer);
@@ -138,7 +142,7 @@ function deletionOf(id: string, leg: LegIndex): NgCommand {
   return { command: 'delete', 'call-id': id, 'from-tag': TAGS[leg], 'delete-delay': 0 };
 }
 
-/** An endpoint that sends keys by INFO may not offer their events, so the relay adds them. */
+/** The flags for DTMF. An endpoint that sends DTMF by INFO may not offer telephone-event, so the relay adds it. */
 function keyFlags({ sides }: RelaySession, { from, restartsStreams, role, sdp }: Description): string[] {
   if (sides[0].needsEvents !== true && sides[1].needsEvents !== true)
     return restartsStreams ? [INJECTING] : [];
@@ -166,7 +170,7 @@ function commandFor(session: RelaySession, description: Description): NgCommand 
   };
 }
 
-/** What the relay remembers for the answer. */
+/** The arguments that only an offer has. The relay remembers them for the answer. */
 function offerArguments(from: RelaySide, to: RelaySide): Record<string, Bencodable> {
   const names = [from.interface, to.interface];
   const isNamed = names.some((name) => name !== undefined);

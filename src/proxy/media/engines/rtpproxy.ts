@@ -15,7 +15,7 @@ import { deletionOf, StreamCommands } from './rtpproxy-commands.ts';
 import { isRelayable, relayedDescription } from './rtpproxy-description.ts';
 import { CONTROL, NO_SESSION, packetsIn, portIn, type RelayPort } from './rtpproxy-protocol.ts';
 
-/** Each stream takes four ports of the relay. */
+/** The most streams of one call that are relayed. Each takes four ports of the relay. */
 const MAX_STREAMS = 16;
 /** The reply to V, in all releases. */
 const PROTOCOL_VERSION = '20040107';
@@ -71,7 +71,8 @@ export class RtpProxy implements RelayEngine {
       openNext();
       return;
     }
-    // After each update, the relay takes packets from any source for a while. It cannot close the ports of one endpoint alone.
+    // To shut out an old server, the whole session is deleted first: the relay cannot close the ports of one endpoint alone,
+    // and after each update it takes packets from any source for a while.
     this.#channel.ask(relay, CONTROL, deletionOf(session), (reply) => {
       if (reply === undefined) settled(NO_ANSWER);
       else openNext();
@@ -164,7 +165,7 @@ function shownTo(side: RelaySide, given: RelayPort, relay: PeerAddress): PeerAdd
   return { kind: 'failed', reason: 'no IP address in the reply: start the relay with -l' };
 }
 
-/** RTPProxy computes no mean opinion score. */
+/** Sums the packet counts of all streams. RTPProxy computes no mean opinion score. */
 function qualityIn(replies: readonly (string | undefined)[]): MediaQuality {
   const counts = replies.map((reply) => packetsIn(reply ?? ''));
   return {
