@@ -42,7 +42,7 @@ function withOwnNumber(requestUri: string, endpoint: CalledEndpoint): string {
   return number === '' ? endpoint.record.legs[endpoint.leg].remoteTarget : withUser(requestUri, number);
 }
 
-/** The user in From for the caller, and the dialled one for the callee. */
+/** The number of an endpoint in its call: for the caller the user in From, and for the callee the dialled user. */
 function numberOf({ leg, record }: CalledEndpoint): string {
   const [caller] = record.legs;
   return userOf(leg === 0 ? uriOf(caller.remote) : record.requestUri || uriOf(caller.local));

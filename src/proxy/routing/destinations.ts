@@ -1,3 +1,6 @@
+// Turns the addressee of a new request (a route, a registered phone, or an endpoint of a call) into a `Destination`: the
+// addresses to try in order, each with its Request-URI. Where the order depends on load, `Balancer` chooses later.
+
 import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
@@ -59,7 +62,7 @@ type Uris = Pick<CalleeStart, 'requestUri' | 'toHost'>;
 /** The servers of a target that a request may go to. */
 interface Reach {
   readonly servers: readonly RoutedServer[];
-  /** The key that it shares with other requests. */
+  /** The balancing key that the request shares with others, if it has one. */
   readonly hashKey: string | undefined;
   /** Whether a call may follow its key to a server, which may be one that drains. */
   readonly mayJoin: (server: RoutedServer) => boolean;
@@ -193,7 +196,10 @@ export class Destinations {
     return this.#parts.targets.inOrder({ addresses, hashKey, target, via }, request);
   }
 
-  /** Every address that a route leads to comes from here. */
+  /**
+   * Builds the destination from a route's servers. All routed requests pass here, so blocks and the SIPS rule always
+   * apply.
+   */
   #atServers(route: Route, request: SipMessage, reach: Reach): Destination {
     const block = route.origin.blocks && blockOf(route, reach.contact);
     if (block) return blocked(route, block);
@@ -254,7 +260,10 @@ export class Destinations {
     return { key, settings, next };
   }
 
-  /** A pause only changes the order, so that the 503 for one callee does not take the whole target away. */
+  /**
+   * Moves paused servers behind the available ones. They stay, so that the 503 for one callee does not disable the
+   * target.
+   */
   #pausedLast(target: string, servers: readonly RoutedServer[]): readonly RoutedServer[] {
     if (!servers.some((server) => this.#parts.paused.has(server))) return servers;
     return sortedBy(servers, (server) => [this.#rank(target, server)]);

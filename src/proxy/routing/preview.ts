@@ -1,3 +1,6 @@
+// A dry run of routing: shows what a pod with a given config would do with an INVITE. It runs the real route table and
+// rewriting, with stand-ins for DNS, the health of servers and their load.
+
 import { isIP } from 'node:net';
 import { startCall } from '../../dialog/call-start.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
@@ -37,18 +40,18 @@ import { RouteTable, type Route } from './routes/routes.ts';
 import { byHash, isHashed } from './targets/server-order.ts';
 import type { TargetChoice } from './routes/target-chooser.ts';
 
-/** A pod that does not exist yet. */
+/** The address that stands for the pod in previewed messages. */
 const POD = 'pod.invalid:5060';
 const WITHOUT_DNS = { hostsAt: (address: string) => [address], reaches: () => true, serversOn: () => [] };
 const ENDPOINT = { listener: '', transport: 'UDP', peer: { address: '', port: 0 } } as const;
 
 /** What would become of an INVITE. */
 export interface Preview {
-  /** '' if the route rejects or redirects the call. */
+  /** The target that gets the call; '' if the route rejects or redirects it. */
   target: string;
   /** The route, with the row or answer that decided. */
   chosenBy: string;
-  /** What becomes of its numbers, and the further targets; absent without any of that. */
+  /** Lines that say how the call's numbers are read and rewritten, and which further targets are tried; absent if none. */
   steps?: string[];
   /** What chooses the address, unless it is the first of the list. */
   addressBy?: string;

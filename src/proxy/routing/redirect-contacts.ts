@@ -22,9 +22,9 @@ import { asksForTls } from './routes/tls-demands.ts';
 
 /** A Contact of a 3xx. */
 export interface RedirectContact {
-  /** As it is written. */
+  /** The URI as the Contact has it. */
   readonly text: string;
-  /** As a Request-URI; undefined unless it is a SIP or SIPS URI that the pod may send. */
+  /** The URI as a Request-URI; undefined unless it is a SIP or SIPS URI that the pod may send. */
   readonly uri: SipUri | undefined;
 }
 
@@ -48,7 +48,7 @@ export function redirectedValues(response: SipMessage, contact: string, name: st
   return inUri.length > 0 ? inUri.map(flat) : response.allNamed(name).filter((value) => value !== '');
 }
 
-/** The same for each of these headers. */
+/** The header lines that {@link redirectedValues} finds for each of these names. */
 export function redirectedLines(
   response: SipMessage,
   contact: string,
@@ -83,7 +83,7 @@ export function serversNamedBy(uri: SipUri, servers: readonly TargetServer[]): r
       (!needsTls || isSecure(server.transport)),
   );
   const overTransport = preferring(named, (server) => server.transport === transport);
-  // DNS has chosen the ports of a name.
+  // The default port is preferred, except among the servers of a name, whose ports DNS has chosen.
   return preferring(
     overTransport,
     (server) => server.port === defaultPort(server.transport) || server.serverName?.toLowerCase() === host,
@@ -94,7 +94,7 @@ function isAtHost({ address, serverName }: TargetServer, host: string): boolean 
   return [address, serverName].some((name) => name !== undefined && isSameHost(name, host));
 }
 
-/** Those that pass the test, or all if none does. */
+/** The servers that pass the test, or all if none does. */
 function preferring(
   servers: readonly TargetServer[],
   test: (server: TargetServer) => boolean,

@@ -29,7 +29,7 @@ export function uriAtEndpoint(contact: string, requestUri: string): string {
   const user = parseUri(requestUri)?.user ?? '';
   if (user !== '' && parseUri(contact)?.user === '')
     return withParametersOf(requestUri, withUser(contact, user));
-  // That parameter describes a user part that the endpoint does not get.
+  // The parameter `user` is dropped, since it describes a user part that the endpoint does not get.
   return withParametersOf(withoutUriParam(requestUri, 'user'), contact);
 }
 

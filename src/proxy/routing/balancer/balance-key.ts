@@ -9,9 +9,9 @@ import type { Route } from '../routes/routes.ts';
 
 // Calls with the same key go to the same server. A key is a letter for its kind and a digest, so that its size is fixed.
 
-/** The key of `balance: Hash` or of a hook, which many calls may have. */
+/** The prefix of a key from `balance: Hash` or a hook, which many calls may share. */
 const SHARED = 's';
-/** The key that only the repeats of one INVITE have. */
+/** The prefix of a key that belongs to one INVITE, and to its retries. */
 const OWN = 'o';
 const DIGEST_BYTES = 9;
 
@@ -27,7 +27,7 @@ export function dependsOnCalls({ balance, maxCallsPerAddress }: BalanceSettings)
   return balance === 'LeastCalls' || balance === 'Hash' || maxCallsPerAddress !== undefined;
 }
 
-/** Undefined unless the target has `balance: Hash`, or a hook has given a key. */
+/** What a request is hashed by. Undefined unless the target has `balance: Hash`, or a hook has given a key. */
 export function hashInputOf(route: Route, request: SipMessage): HashInput | undefined {
   const { balancing, hashKey, rewrites } = route;
   if (hashKey !== undefined) return { source: 'hashKey of the hook', value: hashKey };
@@ -67,9 +67,12 @@ export function isShared(key: string): boolean {
   return key.startsWith(SHARED);
 }
 
-/** A number may have parameters, such as `;npdi` (RFC 3261 §19.1.6). */
+/**
+ * The user of a URI in a normal form for hashing, without the parameters of a number, such as `;npdi` (RFC 3261
+ * §19.1.6).
+ */
 function userIn(uri: string, { origin, rewrites }: Route, which: 'from' | 'requestUri'): string {
-  // A format has given the numbers of all senders one form.
+  // The sender's `dialing` does not apply if a rewrite with `format` has given the numbers of all senders one form.
   const dialing = rulesFor(which, rewrites).some(({ format }) => format)
     ? undefined
     : origin.request?.dialing;

@@ -6,7 +6,7 @@ import type { Route } from '../routes/routes.ts';
 
 // Why a call goes to a server, as traces and previews say it.
 
-/** A caller can make a key as long as a message. */
+/** The most characters of a key that are shown. A caller can make a key as long as a message. */
 const MAX_SHOWN = 64;
 
 function quoted(key: string): string {
@@ -22,7 +22,7 @@ function orderText(route: Route, request: SipMessage): string {
   return balance === 'Ordered' ? 'the order of the addresses' : 'the hash of the Call-ID';
 }
 
-/** `calls`: those that the chosen server has. */
+/** Says why a server was chosen. `calls` is the number of calls that the server has. */
 export function reasonText(reason: RankReason, calls: number, route: Route, request: SipMessage): string {
   switch (reason) {
     case 'fewest calls':

@@ -23,7 +23,7 @@ export interface BalancedCall {
   readonly via: string;
   readonly settings: BalanceSettings;
   readonly key: string;
-  /** Whether the call may follow its key to a server. That one need not take new calls. */
+  /** Whether the call may follow its key to a server. That server need not be open for new calls. */
   readonly mayJoin: (server: RoutedServer) => boolean;
   /** The server that is being replaced. It counts the call already, and its other calls with the key may be forgotten. */
   readonly former?: Server;
@@ -31,12 +31,12 @@ export interface BalancedCall {
 
 /** Why the first server is the first, or why there is none. */
 export type RankReason =
-  /** It has the key. */
+  /** The server has calls with the same key. */
   | 'key'
   | 'fewest calls'
   /** The order does not depend on calls. */
   | 'order'
-  /** Those before it in that order are full; all are if there is none. */
+  /** The servers before it in the fixed order are full. If the ranking is empty, all servers are. */
   | 'full'
   /** The server that has the key is full, so the call gets no other one. */
   | 'key at full server';
@@ -47,7 +47,10 @@ export interface Ranking {
   readonly reason: RankReason;
 }
 
-/** Orders servers by their calls and the keys of those. The result is exact during a turn of this pod (`BalanceTurns`). */
+/**
+ * Orders servers by their load, and by the keys of their calls. The result is exact during a turn of this pod
+ * (`BalanceTurns`).
+ */
 export class Balancer {
   readonly #parts: BalancerParts;
 
@@ -55,7 +58,7 @@ export class Balancer {
     this.#parts = parts;
   }
 
-  /** `inOrder`: the servers that take new calls, as `Targets` orders them. */
+  /** Ranks the servers for a call. `inOrder` has the servers that take new calls, as `Targets` orders them. */
   rank(call: BalancedCall, inOrder: readonly RoutedServer[]): Ranking {
     const { key, settings } = call;
     const holder = this.#holderOf(call, inOrder);
@@ -97,19 +100,25 @@ export class Balancer {
     return this.callsAt(target, server) < (settings.maxCallsPerAddress ?? Infinity);
   }
 
-  /** A server that is down is a last resort for failures. It must not keep calls from the overflow when the others are full. */
+  /**
+   * The servers below their call limit. None if all that are up are full: a server that is down must not block the
+   * overflow.
+   */
   #withRoom(call: BalancedCall, servers: readonly RoutedServer[]): readonly RoutedServer[] {
     const open = servers.filter((server) => this.#hasRoom(call, server));
     const isUp = (server: RoutedServer): boolean => !this.#parts.servers.isDown(call.target, server);
     return open.some(isUp) || !servers.some(isUp) ? open : [];
   }
 
-  /** Half a call is added so that few calls are shared fairly, too (the method of Sainte-Laguë). Equals keep their order. */
+  /**
+   * Sorts servers by their calls per weight. Half a call is added so that few calls are shared fairly, too (the method of
+   * Sainte-Laguë). Equal servers keep their order.
+   */
   #byLoad({ target }: BalancedCall, inOrder: readonly RoutedServer[]): RoutedServer[] {
     const { paused, servers, siteReach } = this.#parts;
     return sortedBy(inOrder, (server) => {
       const { weight = 1 } = server;
-      // A server that has just died soon has the fewest calls.
+      // A silent server goes last, because one that has just died soon has the fewest calls.
       const isStale = paused.has(server) || (servers.get(target, server)?.silences ?? 0) > 0;
       const trouble = servers.isDown(target, server) ? 2 : Number(isStale);
       const load = (this.callsAt(target, server) + 0.5) / Math.max(weight, 1);

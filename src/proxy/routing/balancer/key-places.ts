@@ -6,13 +6,13 @@ import type { Servers } from '../targets/servers.ts';
 
 /** How long a key is remembered for a call that may come again, in ms. */
 const REMEMBERED_MS = 10_000;
-/** Beyond this number, the oldest of those keys is forgotten. */
+/** Beyond this number of remembered keys, the oldest is forgotten. */
 const MAX_REMEMBERED = 10_000;
 
 /** The servers at which the calls with each key are (see balance-key.ts). */
 export class KeyPlaces {
   readonly #servers: Servers;
-  /** The numbers of this pod's calls. */
+  /** The number of this pod's calls, by key and server. */
   readonly #own = new Map<string, Map<Server, number>>();
   readonly #remembered: BoundedMap<string, Server>;
   #changed: (key: string) => void = () => undefined;

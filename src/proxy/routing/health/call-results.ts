@@ -1,3 +1,6 @@
+// Judges the paths to servers by real calls (protocol §12). An INVITE that fails from this pod is tried again, or copied,
+// through another pod of the site. If it gets through there, that pod is the "witness", and the path gets a verdict.
+
 import { STREAK } from '../../../policy/reach/comparison.ts';
 import { mayBeRefusal, REACHED, showsAdmission, SILENT, type Finding } from '../../../policy/reach/entry.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
@@ -17,7 +20,10 @@ import type { Surveys } from './surveys.ts';
 
 /** One INVITE is tried through so many other pods at most. */
 const MAX_WITNESSES = 4;
-/** A silent server causes copies of an INVITE, or a question to its gateway, at most this often, in ms. */
+/**
+ * How often at most an INVITE to a silent server is copied through other pods, or its gateway is asked to test it, in
+ * ms.
+ */
 const PACE_MS = { copies: 1_000, question: 10_000 };
 /** The time until a call tries a silent path again, and until a server that has refused this pod gets its next INVITE, in ms. */
 const RETRY_MS = { silent: 60_000, refused: 300_000 };
@@ -59,8 +65,9 @@ export interface CallResultsParts {
 }
 
 /**
- * Writes the results of real requests into the table. It also finds the faults that no OPTIONS shows: a path that drops only large packets, and
- * a server that treats the OPTIONS of all pods alike. Their proof is that the same INVITE fails from this pod and gets through from another one.
+ * Writes the results of real requests into the `ReachTable`. It also finds the faults that no OPTIONS shows: a path
+ * that drops only large packets, and a server that treats the OPTIONS of all pods alike. Such a fault is proven if the
+ * same INVITE fails from this pod and gets through from another one.
  */
 export class CallResults implements RequestWatcher {
   readonly #parts: CallResultsParts;
@@ -79,7 +86,7 @@ export class CallResults implements RequestWatcher {
     const row = reach.listedAt(request.flow);
     if (!row) return;
     const witness = from?.via;
-    // The calls of all pods reach a target with a registration through one of them.
+    // A call through a gateway counts, too, if all pods reach the target through the one that has registered there.
     if (!row.hasConnected && (witness === undefined || !reach.matters(row)))
       row.hasConnected = response.status === 200 && isNewCall(request);
     if (witness === undefined) this.#respondedHere(row, request, response);
@@ -93,7 +100,10 @@ export class CallResults implements RequestWatcher {
       this.#noteInvite(row, request, response);
   }
 
-  /** A survey goes to the address in the config, so no endpoint can choose what is tried. */
+  /**
+   * Has the path of an unanswered request examined. The survey goes to the address in the config, which no endpoint can
+   * choose.
+   */
   unanswered(request: ClientHandle, isRepeated: boolean): void {
     const { comparisons, gateways, mesh, reach, surveys } = this.#parts;
     const { flow } = request;
@@ -101,7 +111,8 @@ export class CallResults implements RequestWatcher {
     if (!row) return;
     const { via = mesh.pod } = flow;
     if (via !== mesh.pod) {
-      // That pod may have no calls of its own at the server, and would not notice the fault.
+      // The gateway is asked to test its path. It may have no calls of its own at the server, and would not notice the
+      // fault.
       if (this.#takeTurn(row, PACE_MS.question))
         surveys.ask({ dependency: row.dependency, purpose: 'proof' }, [via]);
       return;
@@ -111,7 +122,10 @@ export class CallResults implements RequestWatcher {
       this.#copyIfAwake(row, request);
   }
 
-  /** The INVITE of a new call has got this status along `flow`, or 0 if it could not be sent. Returns the flow of a second try, if one is due. */
+  /**
+   * The flow through another pod on which the failed INVITE of a new call is tried again, if that is due. `status` is
+   * what the INVITE has got along `flow`, or 0 if it could not be sent.
+   */
   secondTry(flow: Flow, status: number): Flow | undefined {
     const row = status === 0 || status === 403 ? this.#parts.reach.listedAt(flow) : undefined;
     const former = this.#secondTries.get(flow);
@@ -124,7 +138,10 @@ export class CallResults implements RequestWatcher {
     return next;
   }
 
-  /** A full trunk says 403 too, so a pod whose calls the server has answered takes that status as it is. */
+  /**
+   * The pods to retry an INVITE through. None after a 403 from a server that has answered this pod's calls: it may just
+   * be full.
+   */
   #podsForSecondTry(row: ReachRow, { state }: Finding): string[] {
     const { monotonicMs, reach } = this.#parts;
     if (!reach.matters(row)) return [];
@@ -181,7 +198,7 @@ export class CallResults implements RequestWatcher {
     this.#expireIn(VERDICT_MS, row, verdict);
   }
 
-  /** The requests of live calls have no second try, so a verdict lasts for as long as this pod has calls at the server. */
+  /** Ends a verdict after a delay, but not while this pod has calls at the server: in-dialog requests get no second try. */
   #expireIn(delayMs: number, row: ReachRow, verdict: Verdict): void {
     const { reach, servers, wheel } = this.#parts;
     wheel.set(delayMs, () => {
@@ -192,8 +209,9 @@ export class CallResults implements RequestWatcher {
   }
 
   /**
-   * A server that answers no OPTIONS of this pod either may only have stalled. A load balancer would then lead the copies to further servers,
-   * which would all ring. So an INVITE is repeated, and copied only if an OPTIONS overtakes that, or if the server never answers OPTIONS.
+   * Retransmits an unanswered INVITE, and copies it through other pods if the server answers a later OPTIONS but still
+   * not the INVITE, or if it never answers OPTIONS. A server that is silent to both may only have stalled. A load
+   * balancer would then lead the copies to further servers, which would all ring.
    */
   #copyIfAwake(row: ReachRow, request: ClientHandle): void {
     const { reach, servers, transactions, wheel, wire } = this.#parts;
@@ -211,13 +229,16 @@ export class CallResults implements RequestWatcher {
     });
   }
 
-  /** The copies are retransmissions, so one server is not called twice. */
+  /** Sends an INVITE through the witnesses. To the server, the copies are retransmissions, so it is not called twice. */
   #copy(row: ReachRow, request: ClientHandle): void {
     this.#copied.add(request);
     for (const pod of this.#witnesses(row)) this.#parts.messenger.emit(pod, request.flow, request.tx.request);
   }
 
-  /** The neighbours that may do better. If the server answers checks, their entries tell. */
+  /**
+   * The other pods of the site that may reach a server. If the server answers checks, pods that find it silent are left
+   * out.
+   */
   #witnesses(row: ReachRow): string[] {
     const { reach } = this.#parts;
     const mayReach = (pod: string): boolean => {
@@ -257,7 +278,10 @@ function failureOf(status: number): Finding {
   return status === 0 ? SILENT : { state: 'refused', status };
 }
 
-/** The paths of a dialog have a `kind`, which spares most re-INVITEs the parsing. */
+/**
+ * Whether a request is an initial INVITE. In-dialog paths have a `kind`, so most re-INVITEs are ruled out without
+ * parsing.
+ */
 function isNewCall({ flow, tx }: ClientHandle): boolean {
   const invite =
     tx.kind === 'invite-client' && flow.kind === undefined ? parseMessage(tx.request) : undefined;

@@ -13,7 +13,10 @@ import type { PathTests } from './path-tests.ts';
 import { SURVEY_MS } from './surveys.ts';
 
 const ROUND_MS = 1_000;
-/** The two ends of a broken link cannot agree on which steps back, so the first by name begins so much earlier, in ms. */
+/**
+ * The two pods at the ends of a broken link cannot agree on which of them steps back, so the first by name begins its
+ * surveys this much earlier, in ms.
+ */
 const HEAD_START_MS = STREAK * SURVEY_MS;
 /** For so long after its start, a pod waits to learn whether the others resolve a name that it cannot, in ms. */
 const START_MS = 15_000;
@@ -61,7 +64,7 @@ export class Dependencies {
     return targetHosts.unresolved.find((name) => !comparisons.isAlike(reachKey({ kind: 'name', name })));
   }
 
-  /** Returns whether anything is still missed. */
+  /** Updates the rows, and has the unreachable ones compared with other pods. Returns whether any is unreachable. */
   #round(): boolean {
     const { comparisons, reach, relays, pathTests } = this.#parts;
     const rows = new Set(this.#list().map((dependency) => reach.add(dependency)));
@@ -83,7 +86,10 @@ export class Dependencies {
     ];
   }
 
-  /** If the others hear a silent pod, it keeps calls to which this one can pass nothing. A pod that is really gone loses its shards. */
+  /**
+   * The pods of the site that this pod has to reach: the living ones, and silent ones that still own shards. A pod that is
+   * really gone loses its shards. If the others still hear it, it keeps calls to which this pod can forward nothing.
+   */
   #pods(): string[] {
     const { mesh, siteReach } = this.#parts;
     const silent = mesh.silentPods().filter((pod) => mesh.wasAlive(pod));

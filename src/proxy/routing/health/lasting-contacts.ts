@@ -19,10 +19,16 @@ import type { WatchedNames } from '../../transport/dns/watched-names.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 import { testContact } from './contact-test.ts';
 
-/** A failed test is repeated in the next round, until there is a streak of them. */
+/**
+ * The interval of the rounds, in ms. A failed test is repeated in the next round, until `STREAK` tests in a row have
+ * failed.
+ */
 const ROUND_MS = 3_000;
 const INTERVAL_MS = 30_000;
-/** A pod has no reason to trust the certificate of its load balancer, and opens no WebSocket to it. */
+/**
+ * The transports that are tested. A pod has no reason to trust its load balancer's certificate, and opens no WebSocket
+ * to it.
+ */
 const TESTED: readonly Transport[] = ['UDP', 'TCP'];
 
 /** A `contact` that endpoints get over one transport. */
@@ -50,7 +56,7 @@ export interface LastingContactsParts extends CheckParts {
 /** Tests whether each `contact` leads back to a pod, and writes that into the table of which pod reaches what. The result is only reported. */
 export class LastingContacts {
   readonly #parts: LastingContactsParts;
-  /** By the key of the row. */
+  /** The Contacts that are tested, by the key of their row in the `ReachTable`. */
   readonly #watches = new Map<string, Watch>();
 
   constructor(parts: LastingContactsParts) {
@@ -103,7 +109,7 @@ export class LastingContacts {
     return { state: contactReach({ own: entry, others, hasWorked, isOnLink }) };
   }
 
-  /** Returns whether any endpoint gets a lasting Contact. */
+  /** Starts the tests that are due. Returns whether the config still has a lasting Contact. */
   #round(): boolean {
     const { config, hostNames, reach, runtime } = this.#parts;
     const isOn = config.rehoming.checkTargets !== false;
@@ -152,7 +158,10 @@ export class LastingContacts {
     hostNames.find(host).then(found, found.bind(undefined, []));
   }
 
-  /** A load balancer needs a few seconds to leave a dead pod, so one failure changes nothing. */
+  /**
+   * Stores a test's result. A single failure changes nothing, since a load balancer needs a few seconds to leave a dead
+   * pod.
+   */
   #conclude(watch: Watch, finding: Finding): void {
     const { reach, runtime } = this.#parts;
     watch.failures = finding.state === 'reached' ? 0 : watch.failures + 1;

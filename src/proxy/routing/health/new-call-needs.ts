@@ -20,7 +20,10 @@ export class NewCallNeeds {
     this.#parts = parts;
   }
 
-  /** Empty if the call should stay here. It may then still reach its server through a gateway. */
+  /**
+   * The pods that should take a new call instead. Empty if it should stay here, perhaps to reach its server through a
+   * gateway.
+   */
   betterPods(route: Route, from: Flow): string[] {
     const { mesh, reach } = this.#parts;
     if (reach.judged.size === 0) return [];
@@ -30,14 +33,18 @@ export class NewCallNeeds {
     if (missed.length > 0) return able.filter((pod) => missed.every((keys) => this.#doesBetter(pod, keys)));
     const servers = reach.keysOfTarget(route.target);
     if (from.via !== undefined || !reach.missesAll(mesh.pod, servers)) return [];
-    // A trunk is sure to reach only the pod that it has called.
+    // The other pod must reach the calling trunk, too: only the pod that the trunk has called is sure to be reachable
+    // for it.
     const senders = reach.rowsAt(from.address);
     const reachesSender = (pod: string): boolean =>
       senders.length === 0 || senders.some(({ key }) => reach.entryOf(pod, key)?.state === 'reached');
     return able.filter((pod) => this.#doesBetter(pod, servers) && reachesSender(pod));
   }
 
-  /** What no gateway can stand in for. The call needs one of each list. */
+  /**
+   * The row keys of what a pod has to reach without a gateway: hook, relays and DNS names. The call needs one of each
+   * list.
+   */
   #essentialsOf({ addresses, media, origin }: Route): string[][] {
     const { hook } = origin.config;
     const relays = this.#parts.relays.reports.filter(({ target }) => target === media);
@@ -49,7 +56,10 @@ export class NewCallNeeds {
     ];
   }
 
-  /** After a verdict by calls, new calls stay, since one of them has to try the path again. */
+  /**
+   * Whether surveys show that a pod does better for any of these rows. After a verdict by calls, new calls stay to
+   * retry the path.
+   */
   #doesBetter(pod: string, keys: readonly string[]): boolean {
     const { reach } = this.#parts;
     const isBetter = (row: ReachRow | undefined): boolean =>

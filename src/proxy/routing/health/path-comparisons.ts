@@ -1,3 +1,7 @@
+// Decides whether a path is broken at this pod, or its far end is just down (protocol §12). A doubted path is surveyed
+// again and again, by all pods of the site at once, until it is found broken or settled. Pauses keep servers from being
+// flooded.
+
 import { BoundedMap } from '../../../common/bounded-map.ts';
 import {
   compared,
@@ -42,7 +46,7 @@ interface Examination extends ComparedPath {
   /** When the first survey is due, and when the last one ended. */
   dueMs: number;
   surveyedMs: number;
-  /** The responses to real requests that the row had counted by then. */
+  /** The responses to real requests that the row had counted when the last survey ended. */
   responses: number;
 }
 
@@ -64,7 +68,10 @@ export interface PathComparisonsParts {
   readonly surveys: Surveys;
 }
 
-/** Confirms by surveys that this pod is worse off than a neighbour, writes that verdict into the table, and watches for the repair. */
+/**
+ * Confirms by surveys that this pod is worse off than another of its site, stores that verdict, and watches for the
+ * repair.
+ */
 export class PathComparisons {
   readonly #parts: PathComparisonsParts;
   readonly #examined = new Map<ReachRow, Examination>();
@@ -103,7 +110,7 @@ export class PathComparisons {
     return wasAlike && this.#parts.runtime.monotonicMs() - atMs < ALIKE_MS;
   }
 
-  /** Something that calls need has failed. The entries of the other pods may be minutes old, so these pods are asked in any case. */
+  /** Starts surveys of a path that has failed, whatever the entries of the other pods say: those may be minutes old. */
   doubt(row: ReachRow): void {
     if (!this.isAlike(row.key)) this.#examine(row, 0);
   }
@@ -161,7 +168,10 @@ export class PathComparisons {
     });
   }
 
-  /** Only servers mind being asked. Asterisk logs each refusal twice, and its stock jail in fail2ban bans at ten lines in ten minutes. */
+  /**
+   * When the next survey is due. Only a broken path to a SIP server gets pauses, as servers mind being asked: Asterisk
+   * logs each refusal twice, and its stock jail in fail2ban bans at ten lines in ten minutes.
+   */
   #dueMs({ comparison, dueMs, row, sinceMs, surveyedMs }: Examination): number {
     if (comparison.state !== 'broken') return dueMs;
     const { dependency, last, verdict } = row;
@@ -214,7 +224,10 @@ export class PathComparisons {
   }
 }
 
-/** A refusal ends with the first better response, and silence with the response to a real request, which has no `status`. */
+/**
+ * Whether the last result disproves a verdict by surveys. `refused` ends with the first response that admits this pod, and
+ * `silent` with the response to a real request, which is stored with `status` 0.
+ */
 function isDisproven({ dependency, last, verdict }: ReachRow): boolean {
   if (verdict?.by !== 'surveys') return false;
   if (verdict.state === 'refused') return showsAdmission(last.status);

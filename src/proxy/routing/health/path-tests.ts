@@ -19,7 +19,7 @@ export interface PathTestsParts extends CheckParts {
   readonly targetHosts: TargetHosts;
 }
 
-/** Finds out now whether this pod reaches something, from the part that watches it. */
+/** Tests now whether this pod reaches a dependency, by asking the service that monitors that kind of dependency. */
 export class PathTests {
   /** Tries the hook with this name. The feature that asks hooks sets it. */
   tryHook: (name: string) => Outcome = () => () => SILENT;
@@ -29,7 +29,7 @@ export class PathTests {
     this.#parts = parts;
   }
 
-  /** Calls `done` after `forMs`, without the stalls of this pod. */
+  /** Tests a path, and calls `done` with the result after `forMs`. Stalls of this pod do not count towards that time. */
   try(dependency: Dependency, forMs: number, done: (finding: Finding) => void): void {
     const { reach, runtime } = this.#parts;
     const outcome = this.#begin(dependency);
@@ -41,7 +41,7 @@ export class PathTests {
     });
   }
 
-  /** Sends an OPTIONS. That to a server is sent by its prober, which writes the result into the table. */
+  /** Sends an OPTIONS along a flow. For a listed server, its prober sends it, and writes the result into the table. */
   check(flow: Flow): Outcome {
     const { reach, servers } = this.#parts;
     const prober = servers.probes.at(reach.listedAt(flow));
@@ -50,7 +50,10 @@ export class PathTests {
     return sendCheck(this.#parts, { flow, address: listed?.address ?? flow, calls: listed?.calls });
   }
 
-  /** Names, relays and pods are asked all the time. A pod that has stepped back is no reason for another one to do so. */
+  /**
+   * The current state of a name, relay or pod, which are monitored all the time and need no test. A pod that has
+   * stepped back counts as silent for all, so that missing it is no reason for another pod to step back.
+   */
   findingOf({ kind, name }: Dependency): Finding {
     const { mesh, relays, serviceStates, targetHosts } = this.#parts;
     if (kind === 'pod') return mesh.isAlive(name) && serviceStates.of(name) === 'serving' ? REACHED : SILENT;

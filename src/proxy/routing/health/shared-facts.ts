@@ -7,7 +7,7 @@ import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { FACTS_LEVEL } from '../../cluster/pod-message.ts';
 
-/** Facts are sent when they have changed, but within these intervals, in ms. */
+/** The interval at which facts are sent, in ms: `least` if they have changed, and `most` if they have not. */
 const INTERVAL_MS = { least: 1_000, most: 10_000 };
 const VALID_MS = 30_000;
 
@@ -44,7 +44,7 @@ export class SharedFacts {
     return this.#parts.mesh.alivePods().flatMap((pod) => this.#others.get(pod) ?? []);
   }
 
-  /** Returns the facts of all living pods, those of this pod first. */
+  /** Sends this pod's facts if that is due, and returns the facts of all living pods, this pod's first. */
   exchange(facts: PodFacts): [KnownFacts, ...KnownFacts[]] {
     const { mesh, messenger, runtime } = this.#parts;
     const atMs = runtime.monotonicMs();

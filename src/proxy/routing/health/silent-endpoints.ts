@@ -11,7 +11,10 @@ import { flowTo } from '../../transport/flow.ts';
 import { isBound } from '../../transport/path.ts';
 import type { Surveys } from './surveys.ts';
 
-/** A verdict is renewed when it is asked for after the first time, and holds until the second, in ms. Re-homing asks up to 92 s apart. */
+/**
+ * A verdict that is read after `FRESH_MS` is renewed, and it expires after `VALID_MS`. Re-homing reads it up to 92 s
+ * apart.
+ */
 const FRESH_MS = 10_000;
 const VALID_MS = 120_000;
 const MAX_OPEN = 200;
@@ -19,7 +22,10 @@ const MAX_VERDICTS = 20_000;
 /** So many other pods are asked. */
 const OPINIONS = 2;
 
-/** `onlyHere`: another pod reaches the endpoint. `open`: the other pods have been asked. */
+/**
+ * What an endpoint's silence means. `onlyHere`: another pod reaches it. `open`: the other pods' answers are still
+ * awaited.
+ */
 export type Silence = 'confirmed' | 'onlyHere' | 'open';
 
 export interface SilentEndpointsParts {
@@ -41,7 +47,7 @@ export class SilentEndpoints {
     this.#verdicts = new BoundedMap({ count: MAX_VERDICTS, age: { ms: VALID_MS, nowMs: parts.monotonicMs } });
   }
 
-  /** What the silence of a leg means. A pod without neighbours, or one that sends through a gateway, has nothing to compare. */
+  /** What the silence of a leg means. It is `confirmed` if this pod is alone in its site, or sends through a gateway. */
   of(record: DialogRecord, index: LegIndex): Silence {
     const { monotonicMs, reach } = this.#parts;
     const leg = record.legs[index];

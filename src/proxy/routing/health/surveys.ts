@@ -42,7 +42,10 @@ export class Surveys {
   readonly #parts: SurveysParts;
   /** The opinions so far, by the number of the question. */
   readonly #open = new Map<number, Opinion[]>();
-  /** For each path that this pod is trying for others, their questions. A dead server makes all pods ask at once. */
+  /**
+   * The questions of other pods, by the path that this pod is testing for them. They share one test, as all may ask at
+   * once.
+   */
   readonly #askers = new Map<string, Map<string, number>>();
   #lastQuestion = 0;
 

@@ -38,7 +38,10 @@ export function applyAccepted(parts: AcceptedContactsParts, accepted: AcceptedCo
   return true;
 }
 
-/** A registrar without RFC 5626 keeps the current Contact of an instance that removes a former one. */
+/**
+ * Whether an unregistration ends a known binding. Not if the phone removes a former Contact and the 2xx still lists the
+ * current one, as a registrar without RFC 5626 does.
+ */
 function removes(removal: NewBinding, known: Binding, listed: readonly string[]): boolean {
   if (removal.contact === ALL_PHONES) return true;
   if (removal.id !== known.id && !isSameBinding(removal, known)) return false;
@@ -60,7 +63,7 @@ function store(parts: AcceptedContactsParts, binding: NewBinding, accepted: Acce
   }
   // The phone has another token if two of its first requests were open at once.
   for (const each of ended) if (each.id !== binding.id) registrations.end(each);
-  // The REGISTER does not show a NAT that only a probe has found.
+  // A NAT that only a probe has found is carried over, since the REGISTER does not show it.
   const wasBehindNat = ended.some((each) => each.isBehindNat && keyOf(each.flow) === keyOf(binding.flow));
   registrations.save(wasBehindNat ? { ...binding, isBehindNat: true } : binding);
   return true;
@@ -73,7 +76,7 @@ function reconnectionsOf(phone: NewBinding, before: readonly Binding[]): Reconne
   const changes = former
     .filter((from) => keyOf(from) !== keyOf(to) || from.via !== to.via)
     .filter((from) => (from.transport === 'UDP') === (to.transport === 'UDP'));
-  // A call may outlast the binding of its phone. Over UDP, it knows the phone by its address.
+  // A new UDP binding is announced, too: a call may have outlasted the former binding, and knows the phone by its address.
   const isNew = to.transport === 'UDP' && former.length === 0;
   return (isNew ? [to] : changes).map((from) => ({ aor: phone.aor, from, to, instance: instanceOf(phone) }));
 }

@@ -6,7 +6,10 @@ import type { Flow } from '../../transport/flow.ts';
 
 const MAX_PHONES = 20_000;
 const MAX_NAME_LENGTH = 256;
-/** Enough for two attempts, each with a challenge. Anyone can put the name of a phone into To, so the number is bounded. */
+/**
+ * How many REGISTERs of an awaited phone get priority: enough for two attempts, each with a challenge. The number is
+ * bounded, since anyone can put the name of a phone into To.
+ */
 export const PASSES = 4;
 
 /**
@@ -25,7 +28,7 @@ export class AwaitedPhones {
     if (aor.length <= MAX_NAME_LENGTH) this.#passes.set(flat(aor.toLowerCase()), { left: PASSES });
   }
 
-  /** Whether a request is the REGISTER of such a phone. That uses up one of its passes. */
+  /** Whether a request is the REGISTER of an awaited phone with a pass left. If so, the pass is used up. */
   takePass({ method, to }: SipMessage, { login }: Flow): boolean {
     if (method !== 'REGISTER' || this.#passes.size === 0) return false;
     const uri = uriOf(to);

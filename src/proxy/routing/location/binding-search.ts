@@ -11,7 +11,7 @@ import { shardOfAccount } from './account-shards.ts';
 import { decodeBinding, encodeBinding, type Binding } from './binding.ts';
 import type { Registrations } from './registrations.ts';
 
-/** How often a question is repeated, and how long a takeover of the account's shard may take, in ms. */
+/** How often a question is repeated, and how long the owner is awaited, whose shard may be in a takeover, in ms. */
 const REPEAT_MS = 250;
 const OWNER_WAIT_MS = 8_000;
 
@@ -88,7 +88,10 @@ export class BindingSearch {
     else this.#begin(search);
   }
 
-  /** Asks all pods, and calls `use` with the first binding that fits, or with none. */
+  /**
+   * Asks all pods for another account behind the same NAT, and calls `use` with the first binding that fits, or with
+   * none.
+   */
   findNeighbour(neighbour: NeighbourQuestion, limitMs: number, use: Search['use']): void {
     this.#askAll({ account: '', id: ++this.#lastId, limitMs, neighbour, shard: '', use }, limitMs);
   }
@@ -125,7 +128,7 @@ export class BindingSearch {
   #ask(search: Search): void {
     const { mesh, messenger } = this.#parts;
     const { account, ageMs = 0, id, limitMs, neighbour, others, shard } = search;
-    // The bindings of a pod that has died go to pods that may have answered already.
+    // If an awaited pod has died, all are asked again: its bindings go to pods that may have answered already.
     if (neighbour && [...(others ?? [])].some((pod) => pod !== mesh.pod && !mesh.isAlive(pod))) {
       this.#askAll(search, limitMs - ageMs);
       return;
@@ -143,7 +146,10 @@ export class BindingSearch {
     else if (isOwner && !search.others) this.#askAll(search);
   }
 
-  /** The binding of a neighbour may be in a shard that is being taken over. Another pod may not know that yet, so this pod answers first. */
+  /**
+   * Whether a pod's answer about NAT neighbours counts yet: only after this pod's own answer does. The binding may be
+   * in a shard that is being taken over, which another pod may not know yet.
+   */
   #isSettled({ others }: Search, pod: string): boolean {
     const { mesh } = this.#parts;
     return pod === mesh.pod || others?.has(mesh.pod) === false;

@@ -1,3 +1,6 @@
+// The replicated record of a registered phone, its encoding, and the rules by which bindings are compared. The registrar is
+// either a target behind the pods, or the pods themselves (`own`).
+
 import { clockReading, type ClockReading } from '../../../common/clock-reading.ts';
 import {
   decode,
@@ -30,11 +33,11 @@ import { keyOf } from '../../cluster/flows/reconnections.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { instanceOf, isSameBinding, type PhoneName } from './registered-contact.ts';
 
-/** A phone may be late by the time that a REGISTER takes when its first packets are lost, in ms. */
+/** How long a binding outlasts its expiry, in ms: as long as a REGISTER may take when its first packets are lost. */
 export const GRACE_MS = 32_000;
 /** Memory of a binding on its owner, besides the strings that are counted: its objects, and its entries in the tables and the mesh. */
 const OWNED_BYTES = 1_300;
-/** Memory of a standby's copy, besides those strings. */
+/** Memory of a standby's copy of a binding, besides its strings. */
 const COPY_BYTES = 600;
 
 /** A phone that a registrar has accepted, and the way to it. */
@@ -47,7 +50,10 @@ export interface Binding extends PhoneName {
   version: number;
   /** Address of record, as user@host in lower case. */
   aor: string;
-  /** The same with the user's own case, which tells accounts apart (RFC 3261 §19.1.4); '' if a release without it wrote the binding. */
+  /**
+   * `aor` with the user's original case, which tells accounts apart (RFC 3261 §19.1.4); '' in bindings of older
+   * releases.
+   */
   account: string;
   /** Call-ID of its REGISTER. */
   callId: string;
@@ -84,16 +90,16 @@ interface OwnBinding {
 /** What a pod may know of a new binding before it is stored. */
 export type NewBinding = Omit<Binding, 'clock' | 'version'>;
 
-/** What a refresh is compared with, and answered by. */
+/** The last REGISTER that the registrar has accepted. The pod compares refreshes with it, and answers them from it. */
 export interface AcceptedRegister {
-  /** Hash of what a refresh has in common with it. */
+  /** Hash of the parts of the REGISTER that must be the same in a refresh. */
   proof: string;
   cseq: number;
   /** The response, as the phone got it. */
   response: string;
-  /** How long it lasts for the phone, in seconds. */
+  /** The expiry that the phone was told, in seconds. */
   seconds: number;
-  /** How long it lasts at the registrar, in ms since 1970. */
+  /** When the registration expires at the registrar, in ms since 1970. */
   registrarUntilMs: number;
 }
 

@@ -23,9 +23,9 @@ export interface FlowProbesParts extends PhonePingsParts {
 }
 
 /**
- * Tries whether a phone over UDP whose flow has ended can be reached from this pod, or from its spare pod: a NAT or firewall may let
- * in neither. The first one that the phone answers has its flow from then on. A phone whose connection has ended is tried at its Contact,
- * unless another account has that host and port, too.
+ * Tries whether a phone over UDP whose flow has ended can be reached from this pod, or from its spare pod: a NAT or
+ * firewall may let in neither. The first pod that the phone answers has its flow from then on. A phone whose connection
+ * has ended is tried at its Contact, unless another account has that host and port, too.
  */
 export class FlowProbes {
   readonly #parts: FlowProbesParts;

@@ -71,9 +71,9 @@ export class FlowSearch {
   answer(asker: string, sought: SoughtPhone): void {
     const { awaitedPhones, flowProbes, reconnections, registrations } = this.#parts;
     const { aor, flow } = sought;
-    // The new call of a UDP phone only asks for its first flow.
+    // A UDP flow without a pod is that of a new call, which has lost no flow. So its phone is not awaited.
     if (flow.transport !== 'UDP' || flow.via !== undefined) awaitedPhones.add(aor);
-    // A phone that has restarted may have left a binding with the same address.
+    // The latest expiry comes first, since a phone that has restarted may have left a binding with the same address.
     const bindings = registrations.ofAor(aor).sort((one, other) => other.untilMs - one.untilMs);
     const found =
       bindings.find((each) => isAt(each, flow)) ??
@@ -92,7 +92,10 @@ export class FlowSearch {
   }
 }
 
-/** A phone may use further connections in a call, besides the one over which it has registered. */
+/**
+ * Whether a binding is that of the sought phone by its instance or first flow. In a call, a phone may open further
+ * connections.
+ */
 function isSameDevice(binding: Binding, { firstFlow, flow, instance }: SoughtPhone): boolean {
   if ((binding.flow.transport === 'UDP') !== (flow.transport === 'UDP')) return false;
   if (instance !== undefined && instance === instanceOf(binding)) return true;
@@ -103,12 +106,18 @@ export function isAt({ flow }: Binding, { address, port, transport }: Flow): boo
   return flow.address === address && flow.port === port && flow.transport === transport;
 }
 
-/** A phone has another port towards each pod if it connects to them, or its NAT is symmetric. */
+/**
+ * Whether a binding matches but for the port. A phone has another port for each pod if it connects, or its NAT is
+ * symmetric.
+ */
 function hasOtherPort(binding: Binding, { contact, flow }: SoughtPhone): boolean {
   return isAt(binding, { ...flow, port: binding.flow.port }) && isSameDestination(binding.contact, contact);
 }
 
-/** RFC 5626 §3.2: a phone may keep flows to several pods. A call stays with datagrams, or with connections. */
+/**
+ * Whether two bindings are flows of one phone (RFC 5626 §3.2), both over UDP or both over connections: a call keeps its
+ * kind.
+ */
 export function isOtherFlowOf(one: Binding, other: Binding): boolean {
   const instance = instanceOf(one);
   if (instance === undefined || instance !== instanceOf(other) || one.account !== other.account) return false;

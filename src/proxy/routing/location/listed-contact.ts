@@ -3,7 +3,10 @@ import { headerParam, isSameDestination, isSameUri, uriOf } from '../../../sip/i
 
 type Comparison = (one: string, other: string) => boolean;
 
-/** From the strictest to the most lenient: registrars also add and drop default ports and parameters. */
+/**
+ * Ways to compare URIs, from the strictest to the most lenient: registrars also add and drop default ports and
+ * parameters.
+ */
 const COMPARISONS: readonly Comparison[] = [(one, other) => one === other, isSameUri, isSameDestination];
 
 /** Among the Contact values in a registrar's response, the one that is most like this URI (RFC 3261 §10.2.4). */

@@ -1,3 +1,7 @@
+// Pings each phone that is registered over UDP with OPTIONS, at a bounded rate. A phone that shows no NAT is tested
+// once from another pod. After each answer, the phone's spare pod has the NAT opened for itself, so that it can take
+// the flow over.
+
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { TimerEntry, TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
@@ -10,7 +14,7 @@ import { sparePodOf, type FlowProbes } from './flow-probes.ts';
 import { openNat, pingPhone, type PhonePingsParts } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
 
-/** Without `registrations.keepAlive`, in ms. Many NATs forget a flow over UDP after 30 s. */
+/** The interval if `registrations.keepAlive` is not set, in ms. Many NATs forget a flow over UDP after 30 s. */
 const DEFAULT_INTERVAL_MS = 20_000;
 /** When a phone with a new flow, or with a new owner of its binding, gets its first keep-alive, in ms. */
 const FIRST_MS = 2_000;
@@ -49,9 +53,9 @@ export interface NatKeepAliveParts extends PhonePingsParts {
 export class NatKeepAlive {
   readonly #parts: NatKeepAliveParts;
   #intervalMs: number;
-  /** By the id of the binding. */
+  /** The phones over UDP, by the id of their binding. */
   readonly #watched = new Map<string, Watched>();
-  /** Those that wait for their turn, in order. */
+  /** The phones whose keep-alive is due, in order. */
   readonly #due = new Set<Watched>();
   readonly #gone = new Set<string>();
   readonly #steps: RepeatedTask;
@@ -111,7 +115,7 @@ export class NatKeepAlive {
     this.#steps.wake();
   };
 
-  /** Returns whether more phones wait. */
+  /** Sends as many due keep-alives as the rate allows in one step. Returns whether more phones wait. */
   #step(): boolean {
     for (const { id } of this.#outdated.splice(-ADJUSTED_PER_STEP)) this.#restart(id);
     if (this.#intervalMs === 0) return this.#outdated.length > 0;
@@ -137,8 +141,8 @@ export class NatKeepAlive {
   }
 
   /**
-   * Many phones write the public address of their NAT into Via and Contact. So a phone that answers along its flow counts as behind NAT,
-   * unless another pod reaches it, too.
+   * Tests for a hidden NAT, since many phones write the public address of their NAT into Via and Contact. A phone counts as
+   * behind NAT if it answers along its own flow, but not to another pod.
    */
   #lookForNat(watched: Watched): void {
     const { binding } = watched;
@@ -186,7 +190,7 @@ export class NatKeepAlive {
 
   #missed(watched: Watched): void {
     this.#setMisses(watched, watched.misses + 1);
-    // The pod with the flow may have come back at another address.
+    // The first miss starts a search for another flow: the pod with the flow may have come back at another address.
     if (watched.misses === 1) this.#parts.flowProbes.start(watched.binding);
   }
 

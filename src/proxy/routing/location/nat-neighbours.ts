@@ -22,7 +22,10 @@ export class NatNeighbours {
     this.#answers = new BoundedMap({ count: MAX_ANSWERS, age: { ms: VALID_MS, nowMs } });
   }
 
-  /** The address of a device also counts as shared while some bindings cannot be searched. */
+  /**
+   * Tells `use` whether an address is shared. That of a device also counts as shared while some bindings cannot be
+   * searched.
+   */
   ask(question: NeighbourQuestion, isDevice: boolean, use: Use): void {
     const key = JSON.stringify([question, isDevice]);
     const known = this.#answers.get(key);

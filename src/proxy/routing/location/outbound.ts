@@ -30,7 +30,10 @@ export function isForFlow(request: SipMessage): boolean {
   return hasOb(request.list(H.Route)[0]);
 }
 
-/** Tells a phone whose flow the registrar has accepted how often to send keep-alives, unless that asks for more (RFC 5626 §5.4). */
+/**
+ * Tells a phone whose flow the registrar has accepted how often to send keep-alives. A shorter Flow-Timer stays (RFC
+ * 5626 §5.4).
+ */
 export function setFlowTimer(edit: MessageEdit, success: SipMessage, { transport }: Flow): void {
   if (!hasOutbound(success.list(H.Require))) return;
   const own = transport === 'UDP' ? FLOW_TIMER_SECONDS.datagrams : FLOW_TIMER_SECONDS.connection;

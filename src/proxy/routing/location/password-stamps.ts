@@ -30,7 +30,10 @@ export class PasswordStamps {
       : { ...flow, passwordStamp };
   }
 
-  /** Whether the stamp of a flow can be compared. A pod of 0.5 makes none, and its key may have left the ring. */
+  /**
+   * Whether the stamp of a flow can be compared. A pod of 0.5 makes no stamps, and a stamp's key may have left the
+   * ring.
+   */
   isReadable({ passwordStamp }: Flow): boolean {
     return passwordStamp !== undefined && this.#parts.tokens.ids.includes(keyIn(passwordStamp));
   }
@@ -61,7 +64,7 @@ function keyIn(stamp: string): string {
   return stamp.slice(stamp.indexOf(' ') + 1);
 }
 
-/** It stays the same if a table replaces a password by its `ha1`. */
+/** The hash that a stamp is made from. It stays the same if a table replaces a password by its `ha1`. */
 function secretOf({ ha1, name, password, sha256 }: Account, realm: string): string {
   if (password === '') return ha1 || sha256;
   return createHash('md5').update(`${name}:${realm}:${password}`, 'latin1').digest('hex');

@@ -50,7 +50,10 @@ export function openNat(parts: PhonePingsParts, phone: Pick<Binding, 'contact' |
   pingPhone(parts, phone, () => undefined, { change: withMaddr });
 }
 
-/** RFC 3261 §18.2.2: the response to a request with `maddr` in its Via goes there, wherever the request came from. */
+/**
+ * Adds this pod's host as `maddr` to the Via, so the response comes here wherever the request came from (RFC 3261
+ * §18.2.2).
+ */
 function withMaddr(text: string): string {
   const request = parseMessage(text);
   if (!(request instanceof SipMessage) || !request.via) return text;

@@ -14,13 +14,16 @@ import type { Registrations } from './registrations.ts';
 export type PhoneLocation =
   /** This pod has the flow, or sends over that of another pod, `via`, which takes no calls. */
   | { kind: 'here'; binding: Binding }
-  /** The pod in the binding has it. */
+  /** The pod that the binding names has the flow. */
   | { kind: 'pod'; binding: Binding }
   /** No pod has the flow any more. The phone may register again. */
   | { kind: 'lost'; binding: Binding }
   /** The phone has stopped answering keep-alives. */
   | { kind: 'gone'; binding: Binding }
-  /** The owner of the shard knows. `ended`: the binding that it sent along, whose flow has ended. */
+  /**
+   * The request has to go to the owner of the shard. `ended`: the binding that the owner sent along, whose flow has
+   * ended.
+   */
   | { kind: 'owner'; ended?: Binding | undefined }
   | { kind: 'unregistered' };
 
@@ -87,7 +90,10 @@ export class Phones {
     else goOn(false);
   }
 
-  /** A binding with the flow over which this pod reaches it; undefined if its connection has ended and its Contact takes none. Over UDP, any pod may try. */
+  /**
+   * A binding with the flow over which this pod reaches the phone. Over UDP, any pod may try. Undefined if the
+   * connection has ended, and no new one can be opened to the Contact.
+   */
   #reach(binding: Binding): Binding | undefined {
     const { mesh } = this.#parts;
     if (binding.pod !== mesh.pod && mesh.isAlive(binding.pod)) return { ...binding, flow: flowOf(binding) };
@@ -110,7 +116,10 @@ export class Phones {
     return { kind: 'here', binding: { ...binding, flow: { ...binding.flow, via: binding.pod } } };
   }
 
-  /** A pod that is drained, or has just started, has no shard for a new call. */
+  /**
+   * Whether a pod owns a shard of the same group, to put a new call in. A pod that is drained, or has just started,
+   * owns none.
+   */
   #hasShard(pod: string, shard: string): boolean {
     const { mesh, shards } = this.#parts;
     const group = shards.inGroup(shards.groupOf(shard));

@@ -22,9 +22,9 @@ export class Refreshes {
   }
 
   /**
-   * Whether a REGISTER changes nothing: it repeats the accepted one over the same flow, and the registrar keeps the phone until after the
-   * next refresh. It gains nothing that the registrar has not granted to that flow, so it needs no credentials. Other ones are for the
-   * registrar to judge.
+   * Whether a REGISTER changes nothing: it repeats the accepted one over the same flow, and the registrar keeps the
+   * phone until after the next refresh. It gains nothing that the registrar has not granted to that flow, so it needs
+   * no credentials. New credentials are for the registrar to judge.
    */
   covers(binding: Binding, request: SipMessage, by: Flow): boolean {
     const { accepted, flow, login } = binding;
@@ -36,7 +36,7 @@ export class Refreshes {
     return isSameFlow && nextMs <= accepted.registrarUntilMs && proofOf(request) === accepted.proof;
   }
 
-  /** The registrar has been told that the flow of a phone has failed, and forgets it (RFC 5626 §7). So it has to get the next refresh. */
+  /** Lets the next refresh through to the registrar, which forgets a flow when it is told of its failure (RFC 5626 §7). */
   flowFailed(binding: Binding | undefined): void {
     if (binding?.accepted) this.#parts.registrations.save({ ...binding, accepted: undefined });
   }

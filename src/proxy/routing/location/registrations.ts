@@ -1,3 +1,6 @@
+// The table of this pod's bindings, indexed by token, address of record and source address. It replicates them through the
+// mesh, takes them over with their shard, and ends them when they expire or their password changes.
+
 import { SetMap } from '../../../common/set-map.ts';
 import type { ReplicatedRecord } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
@@ -23,10 +26,13 @@ import { isSameBinding, type PhoneName } from './registered-contact.ts';
 const KEY_PREFIX = 'phone:';
 /** How often bindings are checked for their end, in ms. */
 const EXPIRY_MS = 5_000;
-/** More at once would delay calls. */
+/** The most bindings that one sweep replicates again. More at once would delay calls. */
 const COPIES_PER_SWEEP = 2_000;
 
-/** A binding whose password the table lacks gets no calls, but stays so long, in ms: another pod may have got a new table first. */
+/**
+ * How long a binding stays after its password has ceased to match the table of accounts, in ms. It gets no calls meanwhile.
+ * It stays because another pod may have got a new table before this one.
+ */
 const TABLE_LAG_MS = 180_000;
 
 /** Told of each binding that is stored; `binding` is undefined if it has ended, or left with its shard. */
@@ -50,7 +56,7 @@ export class Registrations implements RecordKind {
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new SetMap<Binding>();
   readonly #byPath = new SetMap<Binding>();
-  /** Made when it is first needed. */
+  /** The bindings by source address. This index is built when it is first needed. */
   #bySource: SetMap<Binding> | undefined;
   /** Since when the table has lacked the password of a binding. */
   readonly #outdated = new WeakMap<Binding, number>();
@@ -77,7 +83,7 @@ export class Registrations implements RecordKind {
     return this.#bytes + this.#parts.config.replication.factor * (this.#bytesWithCopy - this.#bytes);
   }
 
-  /** Without the bindings that have lost their password. */
+  /** All bindings whose password is still valid. */
   get all(): Binding[] {
     return [...this.#byId.values()].filter(({ flow }) => this.#parts.passwordStamps.isCurrent(flow));
   }
@@ -154,7 +160,7 @@ export class Registrations implements RecordKind {
     if (binding && binding.untilMs > (this.#byId.get(binding.id)?.untilMs ?? 0)) this.save(binding);
   }
 
-  /** The phone is not registered any more. */
+  /** Removes a binding here and on its standbys. */
   end(binding: Binding): void {
     this.#remove(binding);
     this.#parts.mesh.end(binding.shard, bindingKey(binding));
@@ -180,7 +186,7 @@ export class Registrations implements RecordKind {
     for (const binding of this.#byId.values()) if (binding.shard === shard) this.#remove(binding);
   }
 
-  /** The binding of another pod, with the times of this one. */
+  /** Decodes the binding of another pod, and converts its times to this pod's clock. */
   #decode(bytes: Uint8Array): Binding | undefined {
     const binding = decodeBinding(bytes);
     const { clock, metrics } = this.#parts.runtime;

@@ -12,7 +12,7 @@ import type { Binding } from './binding.ts';
 import { listedForPhone } from './listed-contact.ts';
 import { expiresIn, isSameBinding, nameOf, type RegisteredContact } from './registered-contact.ts';
 
-/** Stands for a Contact that a response lacks, for which its Expires header counts. */
+/** Stands for a Contact that the response does not list. The response's Expires header then applies. */
 const NOT_LISTED = '';
 
 /** What a registrar has granted to one Contact of a REGISTER. */
@@ -35,7 +35,7 @@ export function grantOf(
   if (contact.seconds === 0) return { contact, listed: undefined, granted: 0, seconds: 0 };
   const all = success.list(H.Contact);
   const listed = listedForPhone(all, contact.value, id);
-  // The binding must last as long as the phone is told, and the phone may take any Contact for its own.
+  // If the phone is not listed, it may take any Contact for its own, so its binding gets the longest of their lifetimes.
   const possible = listed === undefined ? [NOT_LISTED, ...all] : [listed];
   const granted = possible.reduce(
     (most, each) => Math.max(most, expiresIn(each, success) ?? contact.seconds),

@@ -1,3 +1,6 @@
+// Turns the Route or Contact of a leg into addresses, for requests that do not take the leg's flow. It uses the endpoint's
+// source address instead if the Contact is behind a NAT, or names a host to which the endpoint may not direct the pod.
+
 import { isIP, isIPv6 } from 'node:net';
 import type { HostPort } from '../../../common/host-port.ts';
 import { canonicalHost, isPrivateAddress, scopeOf } from '../../../common/ip-address.ts';
@@ -55,7 +58,7 @@ export class LegAddresses {
     const { peer } = leg;
     const isAddress = isIP(host) !== 0;
     const transport = this.#transportTo(leg, uri, isAddress);
-    // The name of a target may be in /etc/hosts only.
+    // A target's name that stands for the leg's source is not resolved again, since it may be in /etc/hosts only.
     if (!isAddress && !this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
       this.#resolve(leg, { host, port: named }, transport, use);
       return;
@@ -74,7 +77,7 @@ export class LegAddresses {
     const { listener, serverName, target, transport } = leg;
     if (target === '' || lacksTls(leg)) return undefined;
     const config = this.#parts.knownTargets.named(target);
-    // A target that the config has lost keeps its calls.
+    // A target that is no longer in the config keeps its calls, so only a known target's transports are checked.
     if (config !== undefined && !usesTransport(config, transport)) return undefined;
     const peer = leg.server ?? (config && this.#callingServer(leg, config));
     return (
@@ -98,15 +101,16 @@ export class LegAddresses {
     const reach = this.#parts.listeners.reachOf(listener);
     if (reach !== 'Auto') return reach === 'Source';
     if (host === peer.address) return false;
-    // A target may be known by its name only.
+    // `peer.address` may be a host name, if a target is known by its name only.
     const isHidden = isPrivateAddress(host) && isIP(peer.address) !== 0 && !isPrivateAddress(peer.address);
     return isDirect || isHidden || INVALID.test(host);
   }
 
   /**
-   * The source of an endpoint may be that of a load balancer: the cluster's if the endpoint has a lasting Contact, or the target's if a pod
-   * has connected there. Its own Contact then counts after all. Another host may have a private address in the network of the pods, so that
-   * counts only if it is a target's, or if the target's balancer has a private address, too.
+   * The path to an endpoint's Contact, if its source may only be a load balancer: the cluster's if the endpoint has a
+   * lasting Contact, or the target's if a pod has connected there. A private address in Contact may belong to another
+   * host in the pods' network, so it is used only if it is a target's, or if the target's balancer has a private
+   * address, too.
    */
   #behindBalancer(leg: Leg, address: string, port: number | undefined): Path[] {
     const { listeners, targetHosts } = this.#parts;
@@ -129,7 +133,7 @@ export class LegAddresses {
 
   #resolve(leg: Leg, { host, port }: HostPort, transport: Transport, use: (paths: Path[]) => void): void {
     const { callId, peer } = leg;
-    // In this site, the name may stand for another host or for none.
+    // The name of an endpoint in another site is not resolved: here, it may stand for another host or for none.
     if (this.#parts.gateways.isBeyondReach(flowTo(leg))) {
       use([this.#path(leg, transport, { address: peer.address, port: port ?? peer.port }, host)]);
       return;
@@ -144,7 +148,10 @@ export class LegAddresses {
     });
   }
 
-  /** A caller that shares its host with other servers. Behind a NAT, it may be any device. */
+  /**
+   * The listed address of a target's server that has called, if the target lists exactly one port at its host.
+   * Undefined if the Contact names another host than the source: behind a NAT, the caller may be any device.
+   */
   #callingServer({ peer, remoteTarget, transport }: Leg, config: TargetConfig): PeerAddress | undefined {
     const { address } = peer;
     if (hostPortOf(remoteTarget).host !== address) return undefined;
@@ -159,12 +166,15 @@ export class LegAddresses {
     return false;
   }
 
-  /** An endpoint must not reach services through the pod that it cannot reach itself: those of this machine, or of a private network. */
+  /**
+   * Whether an endpoint may name this next hop. It must not reach services through the pod that it cannot reach itself:
+   * those of this machine, or of a private network.
+   */
   #mayDirect(leg: Leg, server: PeerAddress): boolean {
     const { address } = leg.peer;
     const scope = server.address === address ? 'public' : scopeOf(server.address);
     if (scope === 'public') return true;
-    // A target may be known by its name only.
+    // `address` may be a host name, if a target is known by its name only. It then counts as private.
     const ownScope = isIP(address) === 0 ? 'private' : scopeOf(address);
     if (ownScope === 'local' || ownScope === scope) return true;
     return scope === 'private' && this.#isConfigured(leg, server);
@@ -179,7 +189,10 @@ export class LegAddresses {
     return targetHosts.has(peer.address) && (targetHosts.has(address) || addresses.has(address, port));
   }
 
-  /** The transport that the URI names, if the listener has it. That of a target holds unless the URI names one, and TLS even then. */
+  /**
+   * The transport that the URI names, if the listener has it. A target's configured transport applies if the URI names
+   * none, and an encrypted one applies in any case.
+   */
   #transportTo(leg: Leg, uri: string, isAddress: boolean): Transport {
     const { target, transport } = leg;
     const config = this.#parts.knownTargets.named(target);
@@ -188,13 +201,13 @@ export class LegAddresses {
     // RFC 3263 §4.1: UDP for a literal address.
     const implied = !isAddress || isConfigured ? transport : 'UDP';
     const named = uriTransport(uri) ?? implied;
-    // RFC 7118 §5.2: WS stands for both.
+    // RFC 7118 §5.2: in a URI, `ws` stands for both WS and WSS.
     const isWss = named === 'WS' && isSecure(transport);
     const toTransport = isWss ? 'WSS' : (TRANSPORTS.find((each) => each === named) ?? transport);
     return this.#mayUse(leg, toTransport) ? toTransport : ownTransport(leg);
   }
 
-  /** What came encrypted is not answered in the clear. */
+  /** Whether a leg may use another transport: the listener must have it, and an encrypted leg must stay encrypted. */
   #mayUse({ listener, transport }: Leg, other: Transport): boolean {
     return (isSecure(other) || !isSecure(transport)) && this.#parts.listeners.has(listener, other);
   }

@@ -41,7 +41,7 @@ export function listPaths(leg: Leg, facts: PathFacts): Path[] {
     known.add(key);
     return isNew && path.address !== '' && (isSecure(path.transport) || !isSecure(leg.transport));
   });
-  // Before there is a dialog, nobody can show that it knows the dialog.
+  // A path is no guess if the endpoint has named it, or if there is no dialog yet by which a guess could be confirmed.
   return paths.map((path) =>
     path.guess && (isNamed(path) || leg.localTag === '') ? { ...path, guess: undefined } : path,
   );
@@ -59,7 +59,7 @@ function addressesOf(
   const others = prefersListed ? [shared, listed, source] : [shared, source, listed];
   const all = [...named.filter((each) => each !== source), ...others.filter((each) => each !== undefined)];
   const last = all.at(-1);
-  // RFC 3261 §18.1.1
+  // If TCP is refused, UDP is tried last (RFC 3261 §18.1.1).
   const mayUseUdp = hasUdp && named.some(({ kind, transport }) => transport === 'TCP' && kind !== 'source');
   return last && mayUseUdp ? [...all, { ...last, kind: 'datagram', transport: 'UDP' }] : all;
 }

@@ -1,3 +1,7 @@
+// Finds the way for an in-dialog request. A leg may have several paths: its own flow, other flows of its peer, its
+// Route or Contact, and its server's address in the config. A request gets the best one, with a `PathList` from which
+// the transaction takes the next if that fails. Through that list, this file learns which paths work.
+
 import { isSecure, isWebSocket } from '../../../common/transport.ts';
 import type { CalleeStart, TargetStart } from '../../../dialog/call-start.ts';
 import { hasStableContact } from '../../../dialog/hop.ts';
@@ -59,7 +63,7 @@ export interface Destination extends TargetStart {
   refusal?: number;
   /** The addresses are the bindings of an account. */
   isAccount?: true;
-  /** Set if there is none because the routes block the Request-URI. */
+  /** Set if there is no address because the routes block the Request-URI. */
   block?: RouteAnswer;
   /** Value of Replaces as the endpoint there knows that dialog, if the INVITE has the header. */
   replaces?: string;
@@ -101,7 +105,10 @@ export class NextHops {
     this.#proofs = new PathProofs(parts.mesh.pod, parts.connections);
   }
 
-  /** Calls `use` with the best path to a leg's endpoint, at once unless a name has to be resolved or a registration moves. The path has the list of the others. */
+  /**
+   * Calls `use` with the best path to a leg's endpoint, at once unless a name has to be resolved or a registration
+   * moves. The path has the list of the other paths.
+   */
   ofLeg(record: Addressed, index: LegIndex, use: (path: Path) => void): void {
     const receiver = receiverAt(record, index);
     const { leg } = receiver;
@@ -120,13 +127,13 @@ export class NextHops {
     }
     this.#list(receiver, (paths) => {
       const [only] = paths;
-      // If the registered pod dies, the request goes through the next one.
+      // A target with `register` always needs a list: if the registered pod dies, the request goes through the next one.
       const hasNoOther = paths.length === 1 && isPlain(leg) && !registered.accounts.has(leg.target);
       use(only && hasNoOther && !only.guess ? only : this.#firstOf(receiver, paths));
     });
   }
 
-  /** The same for a call of this pod. */
+  /** Like {@link ofLeg}, for a call of this pod. */
   ofCall(call: RecordHolder, index: LegIndex, use: (path: Path) => void): void {
     this.ofLeg(call[EDIT], index, use);
   }
@@ -151,7 +158,7 @@ export class NextHops {
     return (connectedTo !== '' && mayReconnect) || this.#addresses.isAtSource(leg);
   }
 
-  /** Whether the Contact of an endpoint is no way to it. */
+  /** Whether an endpoint can be reached only at its source address, and not at its Contact. */
   isOnlyAtSource(leg: Leg): boolean {
     return this.#addresses.isAtSource(leg);
   }
@@ -178,7 +185,10 @@ export class NextHops {
     return { ...first, list: this.#newList(receiver, paths, patienceBefore(first, second)) };
   }
 
-  /** The paths are listed anew at each step, because the peer may have opened a flow meanwhile. */
+  /**
+   * The `PathList` of one request. It lists the paths anew at each step, because the peer may have opened a flow
+   * meanwhile.
+   */
   #newList(receiver: Receiver, known: readonly Path[] | undefined, patienceMs?: number): PathList {
     const { gateways, mesh, peerFlows, reconnections, runtime } = this.#parts;
     const { leg } = receiver;
@@ -193,7 +203,8 @@ export class NextHops {
           const keys = tried.map((each) => pathKey(each, mesh.pod));
           const next = this.#memory
             .workingFirst(leg, paths)
-            // The refusal of a copy would overtake the response of a server that is only slow.
+            // While a response may still come, no copy leaves from a pod that the server refuses: that refusal would
+            // overtake it.
             .filter((each) => failure === 'error' || failure === 'denial' || !gateways.isRefused(each, leg))
             .find((each) => !keys.includes(pathKey(each, mesh.pod)) && mayFollow(failure, each));
           listed = paths;
@@ -227,7 +238,7 @@ export class NextHops {
     if (leg.transport !== 'UDP' && leg.isDirect && this.isAwaited(leg)) this.#parts.flowSearch.askFor(leg);
   }
 
-  /** If the port that a server has named is closed, the listed port of the same host speaks for it. */
+  /** If the port that a server has named is closed, the listed port of the same host counts as a confirmed path to it. */
   #noteClosed(leg: Leg, { address }: Path): void {
     const listed = this.#addresses.listed(leg);
     if (listed?.address === address) this.#proofs.confirm(leg, listed, { isLasting: true });
@@ -293,13 +304,19 @@ export class NextHops {
     };
   }
 
-  /** A phone behind NAT is tried by probes instead, whose response moves all its calls. */
+  /**
+   * The named paths that a leg may use: only encrypted ones if its next hop asks for TLS, and none for a UDP phone
+   * behind NAT. `FlowProbes` tries such a phone instead, and its response moves all its calls.
+   */
   #usable(leg: Leg, named: readonly Path[]): readonly Path[] {
     if (lacksTls(leg)) return named.filter(({ transport }) => isSecure(transport));
     return leg.transport === 'UDP' && this.isAwaited(leg) ? [] : named;
   }
 
-  /** Over UDP, only silence leads there. If the dialog names another host, that host is more likely slow than wrong. */
+  /**
+   * The path to the server's address in its target. Over UDP it is left out if the dialog names another host: only silence
+   * would lead to this path, and the named host is more likely slow than wrong.
+   */
   #listed(receiver: Receiver, named: readonly Path[]): Path | undefined {
     const listed = this.#addresses.listed(receiver.leg);
     if (!listed) return undefined;
@@ -307,7 +324,10 @@ export class NextHops {
     return listed.transport !== 'UDP' || isSameServer ? this.#wayTo(listed, receiver) : undefined;
   }
 
-  /** The next connection of a registration may lead to another server behind the same address, so it stays a guess, but the first one. */
+  /**
+   * The leg's own flow, or the connection over which a pod has registered at the leg's target. That connection is tried
+   * first, but stays a guess, since a reopened one may lead to another server behind the same address.
+   */
   #ownPath(receiver: Receiver): Path | undefined {
     const { connections, gateways, mesh } = this.#parts;
     const { leg } = receiver;
@@ -331,13 +351,16 @@ export class NextHops {
     return (via === mesh.pod ? this.#isOpenHere(own) : mesh.isAlive(via)) ? own : undefined;
   }
 
-  /** A connection of this pod to an address that is beyond its reach leads to another host. */
+  /** Whether this pod can send along a flow now. Its connection to an address beyond its reach leads to another host. */
   #isOpenHere(flow: Flow): boolean {
     const { connections, gateways } = this.#parts;
     return !gateways.avoids(flow) && (flow.transport === 'UDP' || connections.hasConnection(flow));
   }
 
-  /** A pod of this cluster is a next hop only for another call. */
+  /**
+   * Adds the site and any gateway to a path. A path that leads back to this cluster loses its address, unless the leg's
+   * endpoint is another call of the cluster.
+   */
   #wayTo(found: Path, { leg, record }: Receiver): Path {
     const { addresses, gateways } = this.#parts;
     const path = gateways.toNextHop(leg, found, record.formerPods[0]);
@@ -374,7 +397,10 @@ function keepsFlow(leg: Leg): boolean {
   return (isStream && isConnected) || ((isStream || isConnected) && !lacksTls(leg));
 }
 
-/** UDP only replaces a connection that was refused. An unclear response waits only for flows that are open already. */
+/**
+ * Whether a path may be tried after this kind of failure. The fallback to UDP follows only a refused connection. After an
+ * unclear response, only flows that are open already are tried.
+ */
 function mayFollow(failure: PathFailure, path: Path): boolean {
   return failure === 'doubt' ? isBound(path) : failure === 'error' || path.kind !== 'datagram';
 }

@@ -14,9 +14,12 @@ const MAX_SHARED = 10_000;
 export class PathMemory {
   readonly #self: string;
   readonly #isRefused: (path: Path, leg: Leg) => boolean;
-  /** For the other calls of the same peer. */
+  /** The keys of failed paths, which all legs avoid that have no list of their own in `#ofLegs`. */
   readonly #shared: BoundedMap<string, true>;
-  /** These do not expire, because an ACK must follow its INVITE, and cannot find a path by itself. */
+  /**
+   * The failed paths of each leg. They do not expire, because an ACK must follow its INVITE, and cannot find a path by
+   * itself.
+   */
   readonly #ofLegs = new WeakMap<Leg, readonly string[]>();
 
   /** A path that leaves from a pod which its server refuses counts as failed, too. */

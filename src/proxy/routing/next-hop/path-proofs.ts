@@ -5,7 +5,10 @@ import type { SipConnections } from '../../transport/sockets.ts';
 
 interface Proof {
   readonly key: string;
-  /** A load balancer may lead the next connection to another server. Undefined if the proof holds for any connection. */
+  /**
+   * The connection for which the proof holds, as a load balancer may lead the next one elsewhere. Undefined for any
+   * connection.
+   */
   readonly connection: object | undefined;
 }
 
@@ -13,7 +16,7 @@ interface Proof {
 export class PathProofs {
   readonly #self: string;
   readonly #connections: SipConnections;
-  /** By the `peer` of the leg, which its copies for a BYE or a check share. */
+  /** The proofs by the `peer` object of each leg, which the leg's copies for a BYE or a check share. */
   readonly #proofs = new WeakMap<PeerAddress, Proof | undefined>();
 
   constructor(self: string, connections: SipConnections) {
@@ -33,7 +36,10 @@ export class PathProofs {
     if (isHere) own.guess = this.holds(leg, own) ? 'confirmed' : 'open';
   }
 
-  /** An inherited leg is not home before its first request, unless it has a lasting Contact. */
+  /**
+   * Whether this pod has itself called the endpoint, judged by the leg's `home`. An inherited leg is not home before
+   * its first request, unless it has a lasting Contact.
+   */
   #hasCalled({ epoch, formerPods }: DialogRecord, leg: Leg): boolean {
     const isHome = leg.home.pod === this.#self && leg.home.epoch === epoch;
     return isHome && (formerPods.length === 0 || !hasStableContact(leg));

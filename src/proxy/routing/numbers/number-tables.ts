@@ -21,7 +21,7 @@ export interface NumberTablesParts {
 export class NumberTables {
   readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
   readonly #parts: NumberTablesParts;
-  /** By their sources. */
+  /** The tables by their sources. */
   readonly #tables = new Map<string, PodTable>();
   #wanted: ProxyConfig;
   #inForce: Routing;
@@ -62,7 +62,7 @@ export class NumberTables {
       if (await table.survey(nowMs, () => this.#wanted)) this.#parts.touchReport();
   }
 
-  /** Undefined if no route names it. Call `settle` after a change. */
+  /** The table with this source; undefined if no route names it. Call `settle` after changing it. */
   named(source: string): PodTable | undefined {
     return this.#tables.get(source);
   }

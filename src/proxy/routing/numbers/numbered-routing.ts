@@ -19,7 +19,8 @@ export function numberedRouting(wanted: Routing, former: Routing, tableOf: Table
   const routes = withTables(wanted.routes, tableOf);
   const names = new Set(wanted.targets.map(({ name }) => name));
   const removed = former.targets.filter(({ name }) => !names.has(name));
-  // A pod whose routes are too many for its config file starts without any, and must not pass for ready.
+  // Empty former routes are not kept. A pod starts with none if they are too many for its config file, and must not
+  // seem ready.
   if (routes.some(lacksTable) && former.routes.length > 0 && !former.routes.some(lacksTable))
     return { routes: withTables(former.routes, tableOf), targets: [...wanted.targets, ...removed] };
   const calledBy = calledTargets([...wanted.targets, ...removed]);

@@ -16,13 +16,16 @@ export class PodTable {
   readonly #source: string;
   readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
   #inForce: Content | undefined;
-  /** A refused content is kept, because the next config may have the targets that it lacks. */
+  /**
+   * The newest content, while it is not in force. A refused one is kept, because the next config may have its missing
+   * targets.
+   */
   #offered: Content | undefined;
   /** What is left of a refused content that was too large to keep. With `askAtBytes` of room, the operator is to send it again. */
   #dropped: { digest: string; problem: string; askAtBytes: number } | undefined;
   #problem: string | undefined;
   #warning: string | undefined;
-  /** The last check. A change of one table must not repeat it for all others. */
+  /** The cached result of the last check, so that a change of one table does not repeat the checks of all others. */
   #checked: { readonly inputs: readonly unknown[]; readonly problem: string | undefined } | undefined;
   /** The last survey of the content in force. */
   #survey: TableSurvey | undefined;
@@ -98,7 +101,7 @@ export class PodTable {
     if (offered && refusal === undefined) this.#take(offered);
     if (refusal !== undefined) this.#dropBeyond(keepBytes, refusal);
     if (this.#dropped && roomBytes >= this.#dropped.askAtBytes) this.#dropped = undefined;
-    // The config may have lost a target of a file that has not changed.
+    // The content in force is checked, too, since the config may have lost one of its targets.
     this.#report(
       this.#dropped?.problem ?? refusal ?? this.operatorsProblem ?? this.#check(this.#inForce, routing),
     );

@@ -23,7 +23,7 @@ export class SavedTables {
     this.#log = log;
   }
 
-  /** Undefined if there is none, or if it cannot be used. */
+  /** Reads the saved copy of a table. Undefined if there is none, or if it cannot be used. */
   async read(source: string): Promise<TableVersion | undefined> {
     try {
       const bytes = await this.#fileOf(source).read();

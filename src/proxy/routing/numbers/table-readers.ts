@@ -17,7 +17,7 @@ const RETRY_MS = 10_000;
 export class TableReaders {
   readonly #runtime: Runtime;
   readonly #tables: NumberTables;
-  /** That of the config file. */
+  /** The directory of the config file, against which the names of table files are resolved. */
   readonly #directory: string;
   readonly #files = new Map<string, FollowedFile>();
   /** One file is read at a time, which bounds the memory and the delay of calls. */

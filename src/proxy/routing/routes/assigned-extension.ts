@@ -5,8 +5,9 @@ import { formOf, type NumberForm } from './number-forms.ts';
 import type { Route } from './routes.ts';
 
 /**
- * Whether the config has assigned the extension that leaves to the public number that was dialled. The caller has then chosen none of its
- * digits, so it is no way past a block. A range is different: stripping +496221 may leave an extension, or a costly local short code.
+ * Whether the config itself maps the dialled public number to the extension that the target gets. The caller has then
+ * chosen none of the extension's digits, so cannot use it to get past a block. A range is different: stripping +496221
+ * may leave an extension, or a costly local short code.
  */
 export function isAssignedExtension(forms: readonly NumberForm[], { origin, rewrites }: Route): boolean {
   const [leaving, dialled] = [forms.at(-1), origin.request?.message.target];
@@ -32,7 +33,7 @@ function isMadeByConfig({ origin, rewrites }: Pick<Route, 'origin' | 'rewrites'>
 /** Whether the config names the whole extension, or the whole number that was dialled. */
 function isWrittenOut(dialled: string, { origin, rewrites }: Pick<Route, 'origin' | 'rewrites'>): boolean {
   const { config, request, rows = [] } = origin;
-  // With `dialing`, these include the number in E.164.
+  // With `dialing`, the spellings include the number in E.164.
   const spellings = request?.uris('requestUri')[0]?.users ?? [];
   const isDialled = (written: string): boolean => written === dialled || spellings.includes(written);
   return (

@@ -19,7 +19,7 @@ export function blockOf(route: Route, contact: Route['contact']): RouteAnswer | 
   return block && !contact && isAssignedExtension(forms, route) ? undefined : block;
 }
 
-/** The same for a target whose turn it is, which the trace is told. */
+/** Like {@link blockOf}, for a target that is about to be tried. A block is noted in the request's trace. */
 export function tracedBlockOf(
   route: Route,
   request: SipMessage,

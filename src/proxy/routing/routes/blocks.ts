@@ -1,3 +1,6 @@
+// Keeps rewrites, hooks and redirects from getting around the routes that reject numbers. The number that a target
+// would get is matched against the routes again, in each way in which the target may read it.
+
 import type { Dialing } from '../../../common/phone-number.ts';
 import type { RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { patternsOf } from '../../base/config-warnings/blocked-rewrites.ts';
@@ -26,8 +29,9 @@ export interface Receiver {
 }
 
 /**
- * Returns a test for the routes of a config, in their order: whether what one sends has to be judged. That is so after a block, and where only
- * some numbers are allowed whose beginning a rule may cut off.
+ * Returns a test, to be called for each route in the order of the config: whether the numbers that the route sends have
+ * to be checked against blocks. They do if an earlier route of its listener rejects numbers, or if the route allows
+ * only some numbers and a rewrite may change their beginning.
  */
 export function judgedRoutes(targets: readonly TargetConfig[]): (route: RouteConfig) => boolean {
   const withBlocks = new Set<string>();
@@ -46,13 +50,14 @@ function changesBeginning({ rewrite }: RouteConfig | TargetConfig): boolean {
 }
 
 /**
- * The routes of one config as the judge of what leaves. A number is blocked if a route before that of its request would have rejected it, had
- * the sender dialled it. Later routes have their exceptions in earlier ones, as the catch-all after a list of allowed numbers has.
+ * Checks outgoing numbers against the routes of one config. A number is blocked if a route before that of its request
+ * would have rejected it, had the sender dialled it. Later routes do not count, since earlier ones are their
+ * exceptions: a list of allowed numbers is followed by a route that rejects all.
  */
 export class Blocks {
   readonly #matcher: RouteMatcher;
   readonly #routeAt: (position: number) => Listed | undefined;
-  /** Of the routes that have matched, by position. */
+  /** The compiled Request-URI patterns of the routes that have matched so far, by position. */
   readonly #patterns = new Map<number, readonly RequestUriMatch[]>();
 
   constructor(matcher: RouteMatcher, routeAt: (position: number) => Listed | undefined) {
@@ -60,7 +65,10 @@ export class Blocks {
     this.#routeAt = routeAt;
   }
 
-  /** `taken`: the request, and the position of its route. */
+  /**
+   * The refusal if any reading of these forms of a number is blocked. `taken`: the request, and the position of its
+   * route.
+   */
   refusalOf(
     forms: readonly NumberForm[],
     taken: { readonly position: number; readonly request: RoutedRequest },
@@ -75,7 +83,8 @@ export class Blocks {
       const found = this.#verdictOn(reading, request, position, noteOn(reading));
       if (typeof found === 'object') return found;
     }
-    // The route has allowed the country code before that number, so it says nothing about it.
+    // Stripping a country code may uncover another number. The route has allowed only the code, so all routes judge
+    // that number.
     const [dialled, leaving] = [request.message.target, forms.at(-1)];
     const uncovered = dialled && leaving && uncoveredIn(formOf(dialled).user, leaving, habits);
     if (!uncovered) return undefined;
@@ -126,12 +135,15 @@ function calling(users: readonly string[], { message }: RoutedRequest): Called {
   return { ...called, scheme: message.target?.scheme ?? 'sip', address, users };
 }
 
-/** True for a route without a table. */
+/** Whether a route's number table has a row that routes this reading. True for a route without a table. */
 function hasRowFor({ numbers }: RouteConfig, { users }: Reading): boolean {
   return !numbers || rowsFor(numbers, users).some(({ reject }) => reject === undefined);
 }
 
-/** As with a pattern, a row does not count that takes one of the given beginnings alone. */
+/**
+ * The row of a route's table that rejects a reading. As with a pattern, a row that matches a `given` beginning alone is
+ * ignored.
+ */
 function rejectingRowFor({ numbers }: RouteConfig, { given, users }: Reading): NumberRow | undefined {
   if (!numbers?.table?.rejects) return undefined;
   const ofBeginnings = rowsFor(numbers, given).map(({ pattern }) => pattern);

@@ -12,9 +12,12 @@ import type { RoutedRequest } from './matching/routed-request.ts';
 // `copyFrom`, `format` and placeholders depend on the first request, its sender and its target. They are resolved when the call begins,
 // and the resolved rules are stored in its record, so that another pod can apply them after a failover.
 
-/** A record keeps no longer URI for `copyFrom`. */
+/** The longest URI that `copyFrom` copies, since the record of the call keeps it. */
 const MAX_COPIED = 256;
-/** Only these are kept from the callee if a caller withholds its identity (RFC 3325 §7). */
+/**
+ * The addresses into which a withheld identity may be copied: only these headers are kept from the callee (RFC 3325
+ * §7).
+ */
 const PROTECTED: readonly string[] = ['assertedIdentity', 'preferredIdentity'];
 
 type Source = UserField | 'FirstCalled';
@@ -48,7 +51,7 @@ export function boundRewrites(
   return withFormats(bound);
 }
 
-/** The rules with what carries out their `format`. */
+/** Gives each rule that has a `format` the function `formatted`, which applies that format. */
 export function withFormats(rewrites: readonly Rewrite[]): readonly Rewrite[] {
   if (!rewrites.some(({ receiver }) => receiver)) return rewrites;
   return rewrites.map((rewrite, position) => {
@@ -61,7 +64,7 @@ export function withFormats(rewrites: readonly Rewrite[]): readonly Rewrite[] {
       const writer = copied === undefined && earlier.some((each) => each.format) ? receiver : sender;
       const formatted: AddressRewrite['formatted'] = (uri) => {
         const e164 = e164In(uri, uri.user.startsWith('+') ? (writer ?? receiver) : writer);
-        // A name may begin like a number.
+        // Only dialling characters are formatted, since a user name may begin like a number.
         return e164 !== undefined && /^[\d+*#,pw]+$/.test(e164)
           ? inFormat(e164, format, receiver)
           : undefined;
@@ -71,7 +74,7 @@ export function withFormats(rewrites: readonly Rewrite[]): readonly Rewrite[] {
   });
 }
 
-/** Whether a rule is among these, for whichever target. */
+/** Whether `rule` is among `rewrites`. Two bound rules are the same if they come from the same rule of the config. */
 export function hasRule(rewrites: readonly Bound[], rule: Bound): boolean {
   return rewrites.some((each) => (each.configured ?? each) === (rule.configured ?? rule));
 }
@@ -81,7 +84,7 @@ function copiedBy({ copyFrom }: Configured, which: string, request: SipMessage):
   if (!copyFrom || !uri || /^(?:anonymous)?$/i.test(uri.user) || uri.text.length > MAX_COPIED)
     return undefined;
   const isHidden = !PROTECTED.includes(which) && wouldReveal(copyFrom, which, request);
-  // This drops a password.
+  // `withUser` drops any password from the URI.
   return isHidden ? undefined : flat(withUser(asRequestUri(uri.text), uri.user));
 }
 

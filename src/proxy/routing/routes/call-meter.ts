@@ -47,7 +47,7 @@ export class CallMeter {
     return this.#clusterRate !== undefined;
   }
 
-  /** Changes the limits of a meter that has both. Its counts stay. */
+  /** Changes `maxCalls` and `callsPerSecond` of a meter that has both. Its counts stay. */
   adjust(
     { callsPerSecond, maxCalls }: Required<Pick<CallLimit, 'callsPerSecond' | 'maxCalls'>>,
     nowMs: number,
@@ -56,7 +56,7 @@ export class CallMeter {
     this.#rate?.adjust(callsPerSecond, nowMs, BURST_MS);
   }
 
-  /** `calls`: how many there are, if others count them. */
+  /** Whether another call fits all limits. `calls` replaces the meter's own count if the calls are counted elsewhere. */
   hasRoom(nowMs: number, calls = this.#calls): boolean {
     return !this.isFull(calls) && this.#rate?.has(nowMs) !== false && this.#clusterRate?.has(nowMs) !== false;
   }
@@ -78,7 +78,10 @@ export class CallMeter {
     this.#clusterRate?.take(nowMs);
   }
 
-  /** Counts calls of another pod towards the rate of the cluster. More than one burst of each other pod can only be old news, as after a stall. */
+  /**
+   * Counts calls of another pod towards the rate of the cluster. At most one burst for each other pod is counted, since
+   * more can only come from stale reports, as after a stall.
+   */
   deduct(calls: number, otherPods: number, nowMs: number): void {
     this.#clusterRate?.deduct(calls, otherPods, nowMs);
   }

@@ -4,7 +4,7 @@ import type { SipMessage } from '../../../sip/index.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { RoutedRequest } from './matching/routed-request.ts';
 
-/** Without listeners, all count as trusted. */
+/** The part of a config with its listeners. If they are left out, all senders count as trusted. */
 export interface Listening {
   readonly listeners?: readonly Pick<ListenerConfig, 'dialing' | 'name' | 'trusted'>[];
 }

@@ -8,7 +8,7 @@ import { splitUser, H, headerId, type HeaderId, type SipMessage } from '../../..
 import { uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 
-/** These may have a withheld number, since they do not leave the trust domain with it (RFC 3325 §7). */
+/** The headers that may show a withheld number, since they do not leave the trust domain with it (RFC 3325 §7). */
 const PROTECTED: readonly HeaderId[] = [H.PAssertedIdentity, H.PPreferredIdentity];
 
 /** Whether the config has written a header of this rewrite with a placeholder. The values of a hook are taken as they are. */
@@ -46,7 +46,7 @@ function valuesOf({ login, message, numbers }: RoutedRequest): PlaceholderValues
     caller: numbers?.calling ?? [userIn('AssertedIdentity'), userIn('From')].find(Boolean),
     header: (name) => {
       const value = message.allNamed(name).join(', ');
-      // These name other parties, who may withhold their numbers.
+      // Diversion and History-Info name other parties, who may withhold their numbers.
       const isHistory = headerId(name) === H.Diversion || headerId(name) === H.HistoryInfo;
       return isHistory && (message.has(H.Privacy) || /privacy(?:=|%3d)(?!"?off)/i.test(value))
         ? undefined

@@ -6,12 +6,16 @@ import { calledBy, type Called } from './matching/called.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 import { globalNumberFor } from './table-outcome.ts';
 
-// A number that has two readings goes to the target as the route has read it. The `rewrite` of the route does that, for one request.
+// A number with `(0)` or a phone-context can be read in two ways, and must reach the target as the route has read it.
+// So for such a request, the route gets an extra `rewrite` rule that removes the ambiguity.
 
 const NO_RULES = { removeHeaders: [], setHeaders: [] };
 const NO_RULE = { prefixes: [] };
 
-/** The settings of the route that takes a request; nearly always the same object. `takes`: whether it would take that Request-URI, too. */
+/**
+ * The route with any rules that this request's ambiguous numbers need; nearly always the unchanged object. `takes` says
+ * whether the route would also match another Request-URI.
+ */
 export function asJudged(
   route: RouteConfig,
   { dialing, message: request }: RoutedRequest,
@@ -34,7 +38,10 @@ export function asJudged(
   return isGlobal ? withGlobalNumber(clear, global) : clear;
 }
 
-/** The route with a rule for each address that has `(0)`: any rule resolves that. The same route if there is none. */
+/**
+ * The route with a rewrite rule for each address that has `(0)`, since even an empty rule resolves it. Unchanged if
+ * none has.
+ */
 function withClearNumbers(route: RouteConfig, request: SipMessage): RouteConfig {
   if (!hasBracketedZero(request.text)) return route;
   const addresses = [

@@ -16,7 +16,7 @@ export interface NumberForm {
 /** What makes the Request-URI of a target. */
 interface Making {
   readonly rewrites: readonly Rewrite[];
-  /** Those of them that are not from the config. */
+  /** The rewrites among them that come from a hook or a redirect server, and not from the config. */
   readonly ofServices: readonly Rewrite[];
   /** A Contact, and the rules that had made the Request-URI which it answers. */
   readonly redirect: { readonly uri: string; readonly after: readonly Rewrite[] } | undefined;
@@ -69,7 +69,7 @@ class Way {
     return uriAfter(this.#uri, [rule], 'requestUri') ?? this.#uri;
   }
 
-  /** Returns the form of the URI if it is a new one. */
+  /** Makes this the current URI. Returns its form if its number or context differs from that of the last form. */
   #moveTo(text: string): NumberForm | undefined {
     const [last, uri] = [this.forms.at(-1), parseUri(text)];
     this.#uri = text;

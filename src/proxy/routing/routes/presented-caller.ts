@@ -5,7 +5,7 @@ import { parseUri } from '../../../sip/index.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 
-/** Without a plus, ten digits may be a national number of North America. */
+/** An international number. Without + or 00 it needs eleven digits, since ten may be a national number of North America. */
 const INTERNATIONAL = /^(?:\+|00|(?=\d{11}))([1-9]\d+)$/;
 
 /**

@@ -4,7 +4,7 @@ import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { RefusalRule } from '../../base/refusal-rules.ts';
 
-/** Each record of a call has a `chosenBy`, so it is cut off. */
+/** The longest `chosenBy`. It is limited because the record of each call stores it. */
 const MAX_CHOSEN_BY = 200;
 
 /** The response of a route that sends its requests to no target. */
@@ -23,7 +23,10 @@ export interface RouteAnswer {
   readonly isForAll?: boolean;
 }
 
-/** The response to a request with a header that is too long for the routes. To compare only a part would let it slip past one. */
+/**
+ * The response to a request with a header that is too long for the routes. Comparing only a part could let it evade a
+ * route.
+ */
 export function tooLong(header: string): RouteAnswer {
   return { status: 400, rule: 'invalid_request', chosenBy: `the limits of routes for the header ${header}` };
 }

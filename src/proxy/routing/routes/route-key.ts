@@ -11,14 +11,14 @@ export function routeKey({
   const { assertedIdentity, headers, methods, requestUri, requestUris, source } = match;
   const conditions = [from, methods, requestUri, source];
   const further = [requestUris, match.from, match.to, assertedIdentity, headers && sorted(headers)];
-  // Records of earlier releases have the keys of routes without these.
+  // The further conditions count only if set, so that the keys in the records of earlier releases still match.
   if (further.some((each) => each !== undefined)) conditions.push(JSON.stringify(further));
   if (numbers) conditions.push(tableKey(numbers));
   if (match.account !== undefined) conditions.push(JSON.stringify({ account: match.account }));
   return `#${fnv1a(JSON.stringify(conditions)).toString(36)}`;
 }
 
-/** An API server changes the order of a map. */
+/** The entries of a map, sorted by key, because the Kubernetes API server changes their order. */
 function sorted(map: object): unknown[] {
   return Object.entries(map).sort(([one], [other]) => (one < other ? -1 : 1));
 }

@@ -1,3 +1,6 @@
+// The dial plan. `RouteTable` compiles the routes of a config, finds the first one that matches a new request, and returns
+// either a response or a `Route`: one target with the settings that apply there, linked by `next` to the further targets.
+
 import type { Dialing } from '../../../common/phone-number.ts';
 import { finish, type Steps } from '../../../common/steps.ts';
 import { lackPrefixes, withLongPrefixes } from '../../../dialog/long-prefixes.ts';
@@ -101,7 +104,7 @@ interface RouteOrigin extends Metered<RouteConfig> {
   readonly label: string;
   /** Set if the routes may block a number that this one sends. */
   readonly blocks: Blocks | undefined;
-  /** The one request that it is for, if its numbers or rules depend on that. */
+  /** Set in a copy that is made for one request, because the route's numbers or rules depend on the request. */
   readonly request?: RoutedRequest;
 
   readonly answered?: Answered;
@@ -122,9 +125,9 @@ type Outcome = (request: RoutedRequest) => Route | RouteAnswer | undefined;
 
 interface CompiledRoute {
   readonly origin: RouteOrigin;
-  /** Its blocks or its hook have to know the request. */
+  /** Whether the route's blocks or its hook need the request, so that its outcome cannot be cached. */
   readonly needsRequest: boolean;
-  /** Built for the first request. */
+  /** The cached outcome, which is built when the first request matches. */
   outcome?: Outcome;
 }
 
@@ -141,15 +144,15 @@ export class RouteTable {
   #matcher = new RouteMatcher();
   #forAccounts = new AccountRoutes();
   #routes: readonly CompiledRoute[] = [];
-  /** Of several routes with one key, the first. */
+  /** The routes by their keys. If several have the same key, the first one counts. */
   #byKey: ReadonlyMap<string, RouteOrigin> = new Map();
   /** The listeners at which phones may register. */
   #forPhones: ReadonlySet<string> = new Set();
-  /** The targets at which they register. */
+  /** The targets at which phones register. */
   #registrars: ReadonlySet<string> = new Set();
-  /** By name. */
+  /** The targets by name. */
   #targets: ReadonlyMap<string, Metered<TargetConfig>> = new Map();
-  /** By what they limit. */
+  /** The meters, each under a key made of its route or target and its limits. */
   #meters: ReadonlyMap<string, CallMeter> = new Map();
 
   readonly #hasAccounts: (listener: string) => boolean;
@@ -169,10 +172,13 @@ export class RouteTable {
     finish(this.replaceInSteps(routing));
   }
 
-  /** The former routes apply until the last step. */
+  /**
+   * Replaces the routes in steps, so that a large config does not block the pod. The former routes apply until the last
+   * step.
+   */
   *replaceInSteps({ routes, targets }: Routing): Steps<void> {
     const meters = new Map<string, CallMeter>();
-    // What stays as it is keeps its meter, with the calls that are counted there.
+    // A route or target whose limits are unchanged keeps its meter, with the calls that are counted there.
     const meterOf = (reason: MeterReason, limit: CallLimit, key: string): CallMeter => {
       const id = JSON.stringify([
         reason,
@@ -245,7 +251,10 @@ export class RouteTable {
     return this.#targets.get(target)?.meter;
   }
 
-  /** The rules of a record with what its copy has left out, as the config has that now. */
+  /**
+   * The rewrite rules of a record, completed with what a replica leaves out: formats, and long lists of prefixes from
+   * the config.
+   */
   rewritesOf({ rewrites, route, target }: DialogRecord | DialledLeg): readonly Rewrite[] {
     const configured = [
       this.#byKey.get(route)?.config.rewrite,
@@ -262,7 +271,10 @@ export class RouteTable {
         each.dialled = { ...each.dialled, rewrites: this.rewritesOf(each.dialled) };
   }
 
-  /** Whether the route of a request has `admitFirst`. Only a request that meets the conditions of such a route is routed for this. */
+  /**
+   * Whether the route of a request has `admitFirst`. The full lookup runs only if it meets the conditions of such a
+   * route.
+   */
   isAdmittedFirst(request: SipMessage, flow: Flow): boolean {
     const [position] =
       this.#admittedFirst?.positionsFor(this.dialings.read(request, flow), flow.listener) ?? [];
@@ -270,7 +282,7 @@ export class RouteTable {
     return found !== undefined && 'origin' in found && found.origin.config.admitFirst === true;
   }
 
-  /** Undefined if no route matches. */
+  /** The route for a new request, or the response with which a route answers it. Undefined if no route matches. */
   find(request: SipMessage, flow: Flow): Route | RouteAnswer | undefined {
     if (contextsIn(request.requestUri).length > 1) return SEVERAL_CONTEXTS;
     const routed = this.dialings.read(request, flow);
@@ -290,7 +302,10 @@ export class RouteTable {
     return routed.oversized === '' ? this.#unlessForAccount(routed, Infinity) : tooLong(routed.oversized);
   }
 
-  /** A sender without an account gets no refusal if a route before position `end` would take its request after a login. */
+  /**
+   * Replaces a rejection, or the lack of a route, by the answer `account_needed` if the sender has not logged in, and a
+   * route before position `end` would take its request after a login.
+   */
   #unlessForAccount(
     request: RoutedRequest,
     end: number,
@@ -308,7 +323,10 @@ export class RouteTable {
     };
   }
 
-  /** Names the nearest route of a request that none takes, and what it fails by. It is sought among `most` routes. */
+  /**
+   * For a request without a route, names the closest route among at most `most`, and the conditions that the request
+   * fails.
+   */
   whyNoRoute(request: SipMessage, flow: Flow, most: number): string {
     const { failures = [], position = -1 } =
       this.#matcher.nearest(this.dialings.read(request, flow), flow.listener, most) ?? {};
@@ -336,7 +354,10 @@ export class RouteTable {
     return first === undefined ? undefined : this.#lead(origin, first, others, chosenBy(origin, note));
   }
 
-  /** The route with each target to which its own may redirect, and with further rules. One without `redirects` may redirect to the same ones. */
+  /**
+   * One route for each target to which this route's target may redirect, with the `added` rules. A target without
+   * `redirects` of its own inherits the list.
+   */
   redirectsOf({ chosenBy: chooser, origin: former, redirects }: Route, added: readonly Rewrite[]): Route[] {
     const origin = {
       ...former,
@@ -432,7 +453,7 @@ function forAllTargets({
   return { via, group, media, hashKey: answered?.hashKey };
 }
 
-/** The settings of a route take the place of those of its target. */
+/** When a call goes on to the next address or target. The settings of the route override those of its target. */
 function whenToLeave(
   route: RouteConfig,
   { nextOn, timeouts }: Partial<TargetConfig>,
@@ -457,7 +478,7 @@ function takesAll({ match = {} }: RouteConfig): boolean {
   );
 }
 
-/** The route from this one of its targets on; undefined if it does not lead there. */
+/** The part of a route's chain that begins at `target`; undefined if the route does not lead there. */
 export function alongRoute(route: Route | undefined, target: string): Route | undefined {
   return !route || route.target === target ? route : alongRoute(route.next, target);
 }

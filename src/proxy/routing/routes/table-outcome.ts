@@ -10,7 +10,7 @@ import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 import { rejection, type RouteAnswer } from './route-answer.ts';
 
-/** Of a longer path, a note has only the end. */
+/** Notes and records keep only this many characters from the end of a file's path. */
 const MAX_FILE_LENGTH = 80;
 
 /**
@@ -51,7 +51,10 @@ export function routedBy({ file, line, pattern, rate }: NumberRow): RoutedRow {
   };
 }
 
-/** The row for the number in a URI. With `dialing`, what was written counts only if no row but `*` has the number in E.164. */
+/**
+ * The row for the number in a URI. With `dialing`, E.164 is looked up first, and the number as written if only `*`
+ * matches that.
+ */
 function rowFor(
   numbers: NumbersConfig & Pick<NumberReading, 'callId' | 'callerAt'>,
   uri: SipUri | undefined,

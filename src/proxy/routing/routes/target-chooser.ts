@@ -5,9 +5,9 @@ import type { Route } from './routes.ts';
 
 /** Where a request goes. */
 export type TargetChoice =
-  /** To the targets of this route: the one that has taken it, or a changed one. */
+  /** The request goes to the targets of this route, which is the matched route or a changed copy of it. */
   | { readonly kind: 'route'; readonly route: Route }
-  /** Nowhere: its sender gets this response. */
+  /** The request is refused with this response. */
   | { readonly kind: 'refusal'; readonly answer: RouteAnswer };
 
 /** Says that nobody waits for a choice any more. */

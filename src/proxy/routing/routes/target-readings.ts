@@ -1,3 +1,6 @@
+// A target may read a number in several ways: as national or international, with or without a technical prefix or its
+// phone-context. This file lists those readings, so that `Blocks` can check each against the routes that reject numbers.
+
 import { countryCodeOf, type Dialing } from '../../../common/phone-number.ts';
 import { globalNumberIn } from '../../../dialog/uri-number.ts';
 import {
@@ -12,7 +15,7 @@ import { calledBy } from './matching/called.ts';
 import { e164In } from './matching/request-numbers.ts';
 import type { NumberForm } from './number-forms.ts';
 
-/** One thing that a target may take a Request-URI for. */
+/** One way in which a target may interpret the number in a Request-URI. */
 export interface Reading {
   /** Its spellings, as patterns see them. */
   readonly users: readonly string[];
@@ -26,7 +29,7 @@ export interface Habits {
   readonly receiver: Dialing | undefined;
 }
 
-/** All that a target may take the forms of a number for. */
+/** All ways in which a target may interpret these forms of a number. */
 export function readingsOf(forms: readonly NumberForm[], habits: Habits): Reading[] {
   const leaving = forms.at(-1)?.user ?? '';
   // A form that does not reach the target, not even behind a prefix, means what it means to the sender.
@@ -47,7 +50,7 @@ export function uncoveredIn(dialled: string, { user }: NumberForm, habits: Habit
 
 function readingsBy(dialing: Dialing | undefined, form: NumberForm, habits: Habits): Reading[] {
   const { uri, user } = form;
-  // A target may ignore the context.
+  // The number is also read without its phone-context, which a target may ignore.
   const globals = [
     globalNumberIn(uri),
     e164In(uri, dialing),
@@ -69,7 +72,10 @@ function readingsBy(dialing: Dialing | undefined, form: NumberForm, habits: Habi
   ];
 }
 
-/** A guess is not enough for the block of a whole country. A whole number whose `+` the config has stripped needs none. */
+/**
+ * Guesses the E.164 numbers that a target may take these digits for. Each country code counts as `given`, since a guess
+ * is not enough for the block of a whole country. A whole number whose `+` the config has stripped needs no guess.
+ */
 function guessesOf({ madeFrom, user }: NumberForm, dialing: Dialing): Reading[] {
   const [digits] = /^\+?\d+/.exec(dialledIn(user)) ?? [];
   const isStripped = madeFrom && afterExit(madeFrom.user, dialing) === user && isWholeGlobal(user);

@@ -3,8 +3,9 @@ import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
 
 /**
- * The part of the desired routes and targets that a pod can use. After a listener was renamed or added, pods with an older template lack it. Until
- * they are replaced, they keep the former routes from each listener for which the desired ones need another listener, or which these do not name.
+ * The part of the desired routes and targets that a pod can use. After a listener was renamed or added, pods with an
+ * older template lack it. Until they are replaced, they keep the former routes of a listener if its desired routes need
+ * a listener that they lack, or if it has no desired routes.
  */
 export function usableRouting(desired: Routing, former: Routing, listeners: readonly string[]): Routing {
   const { routes, targets } = desired;

@@ -1,3 +1,6 @@
+// Health checks of one server address with OPTIONS. Servers may ban a pod that keeps sending what they refuse, so the
+// checks are shared and back off, and probes pause while the server may be refusing only this pod.
+
 import { isIP } from 'node:net';
 import { hostPortKey } from '../../../common/host-port.ts';
 import {
@@ -21,7 +24,10 @@ import type { ServerPath } from './server.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;
-/** The address asks not to be used (RFC 3261 §21.5.4), or a proxy in front of it got no answer (§21.4.9). */
+/**
+ * The statuses that fail a probe: the server asks not to be used (RFC 3261 §21.5.4), or its proxy got no answer
+ * (§21.4.9).
+ */
 const UNAVAILABLE: ReadonlySet<number> = new Set([408, 503]);
 /** The time between two checks of a server without probes, in ms. It doubles while the server ignores or refuses them. */
 const CHECK_INTERVAL_MS = { least: 300_000, most: 3_600_000 };
@@ -138,12 +144,12 @@ export class AddressProber {
     const { last } = this.row;
     const atMs = this.#parts.runtime.monotonicMs();
     if (this.#lastCheck && atMs - this.#lastCheck.atMs < SHARED_MS) return this.#lastCheck.outcome;
-    // Each refusal brings the pod closer to a ban.
+    // A recent refusal is reused instead of asking again, since each refusal brings the pod closer to a ban.
     if (mayBeRefusal(last.status) && atMs - this.#answeredMs < SHARED_MS) return () => last;
     return this.#check(atMs);
   }
 
-  /** The server has accepted the first REGISTER of this pod, so what it has done to the pod before no longer counts. */
+  /** Clears earlier refusals and silence from the table, because the server has accepted the first REGISTER of this pod. */
   noteAdmission(): void {
     const { reach, runtime } = this.#parts;
     const { last, verdict } = this.row;
@@ -160,7 +166,7 @@ export class AddressProber {
     return outcome;
   }
 
-  /** A real request suggests that the last check is outdated. Such hints are followed less and less often. */
+  /** Checks the address because a real request suggests that the last check is outdated. Such extra checks back off. */
   checkAgain(): void {
     const nowMs = this.#parts.runtime.monotonicMs();
     if (nowMs < this.#again.fromMs || !this.#wantsChecks || (this.isRegular && !this.row.verdict)) return;
@@ -192,7 +198,10 @@ export class AddressProber {
     return { target: this.#probed.target, address: formatTarget(this.server) };
   }
 
-  /** A pod that is alone has nobody to compare itself with. */
+  /**
+   * Whether the address should get checks. They serve only to compare pods, so a pod that is alone in its site sends
+   * none.
+   */
   get #wantsChecks(): boolean {
     const { config, reach } = this.#parts;
     if (config.rehoming.checkTargets === false || reach.sitePods.length === 0) return false;
@@ -215,7 +224,10 @@ export class AddressProber {
     );
   }
 
-  /** A carrier may turn away all pods but the registered one, so the probes of that pod decide. */
+  /**
+   * Whether the server is up for the pod that has registered there. That pod's probes decide, as a carrier may refuse
+   * all others.
+   */
   get #isUpAtGateway(): boolean {
     const { mesh, reach, registeredGateways } = this.#parts;
     const { target } = this.#probed;
@@ -272,7 +284,7 @@ export class AddressProber {
       return;
     }
     this.#wait(probe.timeoutSeconds * 1000, () => {
-      // The response may wait in a socket of this pod.
+      // The sockets are read before the probe is given up, since its response may wait there.
       runtime.lag.afterInput(() => {
         transactions.giveUp(request);
       });
@@ -322,7 +334,7 @@ export class AddressProber {
     this.#user.changed(isUp, why);
   }
 
-  /** The silence after one OPTIONS does not count if a later one has been answered. */
+  /** Writes the result of an OPTIONS into the table. Its silence does not count if a later OPTIONS has been answered. */
   #note(sentMs: number, finding: Finding): void {
     if (finding.state === 'reached') {
       this.hasAnswered = true;

@@ -15,9 +15,9 @@ const MAX_TRIED = 32;
 const RESUMED = 'resumed:';
 
 /**
- * The servers that requests have tried until one of them asked for credentials. Only that one knows its nonce (RFC 3261 §22.2), and each of
- * the others would answer with a challenge of its own, without end. A call with `timeouts` goes on in the same way after the death
- * of its pod.
+ * The servers that requests have tried until one of them asked for credentials. The request with credentials has to
+ * return to that server: only it knows the nonce (RFC 3261 §22.2), and each of the others would send a challenge of its
+ * own, without end. In the same way, a call with `timeouts` returns to its last server after the death of its pod.
  */
 export class Challenges {
   readonly #messenger: Pick<PodMessenger, 'broadcast'>;
@@ -70,7 +70,7 @@ export class Challenges {
   }
 }
 
-/** Some phones change their tag when they add credentials. */
+/** The key of a request and its retry. It leaves out the From tag, which some phones change when they add credentials. */
 function keyOf({ callId, method }: SipMessage): string {
   return hash('sha256', `${method} ${callId}`, 'base64url');
 }

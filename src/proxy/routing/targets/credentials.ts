@@ -89,8 +89,8 @@ export class Credentials {
   }
 
   /**
-   * Answers the challenges in a response. `sent`: the credentials by which the pod has answered earlier ones to this
-   * request; those in the request if it is the pod's own.
+   * Answers the challenges in a response. `sent`: the credentials with which the pod has answered earlier challenges to
+   * this request. If it is left out, as for a request of the pod's own, they are read from the request.
    */
   answer(response: SipMessage, request: SentRequest, sent?: readonly HeaderLine[]): ChallengeAnswer {
     const target = response.status === 401 || response.status === 407 ? this.#targetOf(request) : undefined;
@@ -131,8 +131,9 @@ export class Credentials {
   }
 
   /**
-   * The target of the leg, whichever of its servers has got the request. For a leg without one, the address decides; never the
-   * Request-URI, which the far end chooses. An address in `sources` earns no password, as the caller or as its next hop.
+   * The target whose credentials answer a challenge: that of the leg, whichever of its servers has got the request. For
+   * a leg without a target, the address decides; never the Request-URI, which the far end chooses. An address that is
+   * only in `sources` gets no credentials, neither as the caller nor as the caller's next hop.
    */
   #targetOf({ flow }: SentRequest): ChallengingTarget | undefined {
     if (this.#targets.length === 0) return undefined;

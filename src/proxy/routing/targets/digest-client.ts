@@ -23,14 +23,14 @@ export const HASHES: DigestHashes = {
 
 /** A challenge that has been answered. */
 interface UsedNonce extends NonceUse {
-  /** Missing if another pod has answered it. */
+  /** Missing if another pod has answered the challenge, and has only reported its nonce count. */
   readonly challenge?: DigestChallenge;
 }
 
 /** Computes the answers to digest challenges, and counts the uses of each nonce (RFC 7616 §3.4). */
 export class DigestClient {
   readonly #random: RandomSource;
-  /** By realm and nonce. */
+  /** The nonces that have been used, by a hash of realm and nonce. */
   readonly #used = new BoundedMap<string, UsedNonce>({ count: MAX_NONCES });
 
   constructor(random: RandomSource) {
@@ -57,7 +57,7 @@ export class DigestClient {
     return used && { key: used.key, cnonce: used.cnonce, nonceCount: used.nonceCount };
   }
 
-  /** Counts on from the use of another pod. */
+  /** Continues the count of a nonce where another pod has left it. */
   resume(use: NonceUse): void {
     if (use.nonceCount > (this.#used.get(use.key)?.nonceCount ?? 0)) this.#used.set(use.key, use);
   }

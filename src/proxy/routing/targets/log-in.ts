@@ -24,7 +24,7 @@ export class LogIn {
     this.#credentials = credentials;
   }
 
-  /** What the request has to show when it is sent. */
+  /** The credentials to add to the request; undefined before the first challenge. */
   get credentials(): AddedCredentials | undefined {
     const sent = this.#sent;
     return (
@@ -35,12 +35,12 @@ export class LogIn {
     );
   }
 
-  /** The same as header fields. */
+  /** The credentials as header fields. */
   get headers(): readonly HeaderLine[] {
     return this.#sent ?? [];
   }
 
-  /** Takes a final response. */
+  /** Decides what follows a final response, and computes the credentials if the request is to be sent again. */
   next(response: SipMessage, request: SentRequest): LogInStep {
     const answer = this.#credentials.answer(response, request, this.#sent ?? []);
     if (answer === undefined) return 'relay';

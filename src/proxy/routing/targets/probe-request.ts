@@ -15,7 +15,7 @@ import type { Listeners } from '../../transport/listeners.ts';
 /** How long a check waits for its response, in ms. */
 export const CHECK_MS = 2_500;
 
-/** What the settings make of the calls to a target. */
+/** The settings that shape the calls to a target, and that its probes imitate. */
 export interface CallTraits {
   /** Rules of the route and of the target, in this order. */
   readonly rewrites: readonly Rewrite[];

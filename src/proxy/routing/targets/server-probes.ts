@@ -46,7 +46,7 @@ export class ServerProbes {
     return this.#probers.get(server)?.map(({ row }) => row) ?? [];
   }
 
-  /** The table says something new about this row. */
+  /** Re-evaluates the availability of a server after its row in the `ReachTable` has changed. */
   review(row: ReachRow | undefined): void {
     const { server } = this.#byRow.get(row) ?? {};
     if (!server) return;
@@ -108,7 +108,7 @@ export class ServerProbes {
     this.#restart(server, undefined);
   }
 
-  /** The regular probes of a server begin or end. */
+  /** Resets a server's probe state when its regular probes begin, or end (`probe` is undefined). */
   #restart(server: Server, probe: TargetProbe | undefined): void {
     if (probe) {
       this.unanswering.add(server);
@@ -155,7 +155,10 @@ export class ServerProbes {
     this.#byRow.delete(prober.row);
   }
 
-  /** Probes that only look for a lost server do not make one unready: it may ignore OPTIONS, or refuse them. */
+  /**
+   * Sets `whyDown` from the probes, but only if the target has `probe`. Probes that only look for a lost server do not
+   * make it unready, since it may ignore or refuse OPTIONS.
+   */
   #noteAvailability(server: Server): void {
     const down = server.settings?.probe && this.#probers.get(server)?.find(({ whyDown }) => whyDown !== '');
     server.whyDown = down?.whyDown ?? '';

@@ -33,7 +33,7 @@ export class Server implements PeerAddress {
   readonly name: string;
   /** The site that it belongs to; '' for none. */
   site = '';
-  /** Whether that is another site than the one of this pod. */
+  /** Whether the server is in another site than this pod. */
   isRemote = false;
   /** Whether this pod may send there. If not, its address may also be that of another server. */
   isReached = true;
@@ -41,7 +41,7 @@ export class Server implements PeerAddress {
   toldDrain: DrainCause | undefined;
   /** The last settings of its target; undefined if this pod has never had any. */
   settings: TargetConfig | undefined;
-  /** One for each listener and transport; none if no route leads there and it has no calls. */
+  /** One path for each listener and transport; none if no route leads to the server and it has no calls. */
   paths: readonly ServerPath[] = [];
   state: ServerState = 'up';
   /** Why it gets no new calls, also while it is lost; undefined if it does. */
@@ -58,7 +58,7 @@ export class Server implements PeerAddress {
   whyDown = '';
   /** Whether it has ever answered a probe, of any pod. The silence of a server that ignores OPTIONS proves nothing. */
   hasAnswered = false;
-  /** When it last answered one of this pod, by the clock of records. */
+  /** When it last answered a probe of this pod, by `wallMs`. */
   answeredMs = 0;
   /** Probes in a row that it has not answered, and that this pod has no reason to blame itself for. */
   silences = 0;
@@ -90,7 +90,10 @@ export class Server implements PeerAddress {
     return { target, address, port, site };
   }
 
-  /** Whether a leg names this server. One of this site may have replaced one at the same address in another. */
+  /**
+   * Whether a leg names this server. The site counts, since a server may have replaced one with the same address in
+   * another site.
+   */
   isOf({ server, site, target }: Leg): boolean {
     const isThere = this.target === target && this.address === server?.address && this.port === server.port;
     return isThere && (site === this.site || (site === '' && this.isReached));
@@ -102,7 +105,10 @@ export class Server implements PeerAddress {
     leg.site ||= this.site;
   }
 
-  /** What users may call it: `name`, and the host names that lead to it, each with its port. Only with its site do they name one that is not reached. */
+  /**
+   * The names that users may give the server: `name`, and the host names that lead to it, each with its port. If this
+   * pod does not reach the server, a name counts only together with the site.
+   */
   get names(): string[] {
     const hosts = this.paths.flatMap(({ address }) => address.serverName ?? []);
     const plain = [this.name, ...hosts.map((host) => hostPortKey(host, this.port))];

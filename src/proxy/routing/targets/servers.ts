@@ -1,3 +1,6 @@
+// The registry of servers. It merges what the config, DNS, Services, probes, cordons and other sites say about each server
+// into one state (up, unready, draining or lost), and tells its listeners when that changes.
+
 import { groupBy } from '../../../common/group-by.ts';
 import { hostPortKey } from '../../../common/host-port.ts';
 import { canonicalHost } from '../../../common/ip-address.ts';
@@ -40,7 +43,7 @@ export class Servers {
   readonly #all = new Set<Server>();
   readonly #byKey = new Map<string, Server[]>();
   readonly #byHost = new Map<string, Server[]>();
-  /** Those that are not up. */
+  /** The servers that are not up. */
   readonly #troubled = new Set<Server>();
   readonly #unlisted = new Set<Server>();
   readonly #listeners: ServerListener[] = [];
@@ -171,7 +174,7 @@ export class Servers {
     if (this.#all.has(server)) this.#update(server);
   }
 
-  /** Takes what the pods of its site say about a remote server. Whether one that it reaches is lost, this pod finds out itself. */
+  /** Takes what the pods of its site say about a remote server. `isLost` counts only if this pod cannot reach it. */
   setTold(server: Server, told: { drainCause: DrainCause | undefined; isLost: boolean }): void {
     server.toldDrain = told.drainCause;
     if (this.#all.has(server)) this.setLost(server, server.isReached ? server.isLost : told.isLost);
@@ -219,7 +222,10 @@ export class Servers {
     server.isReached = sites.reaches(server.site, server.address);
   }
 
-  /** An address that all sites reach may be listed for several of them. */
+  /**
+   * Gives a server the site of its entry. An address that all sites reach may be listed for several; this pod's site
+   * wins.
+   */
   #placeAsListed(server: Server, entries: readonly ListedServer[]): void {
     const nearest = entries.find(({ site }) => site === this.#sites.own) ?? entries[0];
     if (nearest) this.#place(server, nearest.site ?? NO_SITE);

@@ -1,3 +1,6 @@
+// Turns the targets of the config into servers: it resolves their addresses for `Servers`, puts the servers in order
+// for each request, and reports their health.
+
 import { isIP } from 'node:net';
 import { isSecure, type Transport } from '../../../common/transport.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
@@ -25,7 +28,7 @@ import { serversAllowedBy } from '../routes/tls-demands.ts';
 /** The probes follow changes in DNS at most this often, in ms. */
 const NAMES_PAUSE_MS = 250;
 
-/** A request of the pod's own has no Via yet. */
+/** The parts of a request that decide its servers. `vias` is optional, since a request of the pod's own has no Via yet. */
 type NewRequest = Pick<SipMessage, 'callId' | 'method' | 'requestUri'> & Partial<Pick<SipMessage, 'vias'>>;
 
 type Routed = Pick<ProxyConfig, 'routes' | 'servers' | 'targets'>;
@@ -43,7 +46,7 @@ export interface ListenerTarget {
 export interface RoutedServer extends TargetServer {
   /** The Service-Route that the registrar of the target has named. */
   routeSet?: string[];
-  /** That of its address in the target. */
+  /** The weight of its address in the target. */
   weight?: number;
 }
 
@@ -70,7 +73,10 @@ export class Targets {
     });
   }
 
-  /** Each name that is resolved counts as a change, and a change visits all targets. So those that follow it wait for each other. */
+  /**
+   * Lists the servers anew after a change in DNS. That visits all targets, so further changes within a short time are
+   * batched.
+   */
   #namesChanged(): void {
     if (this.#names !== 'quiet') {
       this.#names = 'changed again';
@@ -98,7 +104,7 @@ export class Targets {
     const isSpread = hashKey !== undefined || isHashed(this.servers.settingsOf(target));
     const balanced = isSpread ? byHash(addresses, key) : addresses;
     const all = this.#serversAt(nearestFirst(balanced, this.#parts.sites.own), via, key, isSips(requestUri));
-    // A phone that registers has an account of its own.
+    // The REGISTER of a phone does not follow the cluster's registration, since the phone has an account of its own.
     const servers = method === 'REGISTER' ? all : this.#asRegistered(target, all);
     if (this.servers.troubled.size === 0) return servers;
     const open = servers.filter((server) => this.#isOpen(target, server));
@@ -110,7 +116,10 @@ export class Targets {
     return [...last, ...down];
   }
 
-  /** The route is right about what is listed: `servers` follows DNS with a delay. */
+  /**
+   * Whether a server of a route takes new calls. `unlisted` is ignored, since `servers` follows DNS later than the
+   * route does.
+   */
   #isOpen(target: string, address: TargetServer): boolean {
     const server = this.servers.get(target, address);
     return server?.drainCause === undefined || server.listing === 'unlisted';
@@ -125,7 +134,7 @@ export class Targets {
       .flatMap(({ paths }) => paths[0]?.address ?? []);
   }
 
-  /** Carriers take requests only at the server that has the registration, and along its Service-Route (RFC 3608 §6.1). */
+  /** Puts the registered server first, and adds its Service-Route: carriers take requests only that way (RFC 3608 §6.1). */
   #asRegistered(target: string, servers: readonly TargetServer[]): readonly RoutedServer[] {
     const account = this.servers.settingsOf(target)?.register?.address;
     const registered = account === undefined ? undefined : this.#parts.registered.of({ target, account });
@@ -244,7 +253,7 @@ export class Targets {
         const site = target.scope === 'Site' && this.#parts.sites.exist && { site: this.#parts.sites.own };
         const marked = (endpoints ?? []).map((endpoint) => ({ ...endpoint, ...site }));
         const ready = target.addresses.map((address) => ({ ...address, state: 'ready' as const }));
-        // What the operator says of an endpoint comes first, and so counts.
+        // The operator's entries for endpoints come first, because the first entry of a server decides its state.
         return [...marked, ...ready].flatMap(({ state, ...address }) =>
           this.#listedAt(target, address, leading).map((server) => ({
             ...server,

@@ -50,7 +50,7 @@ export function writeRegister(
       [H.CSeq, `${String(cseq)} REGISTER`],
       ...(change ? headersOf(change) : []),
       [H.Allow, ALLOW],
-      // RFC 3327 §4.1: without it, a proxy in front of the registrar may not stay in the way of calls.
+      // RFC 3327 §4.1: without `path`, a proxy in front of the registrar may not put itself on the path of calls.
       [H.Supported, 'path'],
       ...authorization.map((value): HeaderLine => [H.Authorization, value]),
       ...proxyAuthorization.map((value): HeaderLine => [H.ProxyAuthorization, value]),

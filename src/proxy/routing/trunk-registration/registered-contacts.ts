@@ -18,7 +18,10 @@ export interface RegisteredContactsParts {
   readonly listeners: Listeners;
 }
 
-/** Reads the response to a REGISTER for the URI `contact` (RFC 3261 §10.2.4). `isInUse`: another pod maintains a Contact, which leads to `pod`. */
+/**
+ * Reads the response to a REGISTER for the URI `contact` (RFC 3261 §10.2.4). `isInUse` says whether a listed URI, which
+ * leads to `pod`, is kept registered by another pod.
+ */
 export function registeredContacts(
   response: SipMessage,
   contact: string,
@@ -38,7 +41,7 @@ export function registeredContacts(
     listed ?? values.find(isOfThisPod) ?? values.find((each) => addressOf(each) === sourceIn(response));
   const stale = values.filter((value) => {
     if (value === own || isSameDestination(uriOf(value), contact)) return false;
-    // One with an address of this pod may be another spelling of `contact`, unless that is listed beside it.
+    // A Contact with an address of this pod may be another spelling of `contact`, unless that is listed beside it.
     return isOfThisPod(value) ? listed !== undefined : addresses.isNamedBy(parseUri(uriOf(value)));
   });
   return { own, stale: stale.map(uriOf) };

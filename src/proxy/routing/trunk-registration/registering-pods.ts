@@ -37,7 +37,10 @@ export class RegisteringPods {
       this.#boots.set(pod, boot);
   }
 
-  /** Undefined if no pod of this site owns a shard. */
+  /**
+   * The pod that has to register at a target, given its `present` registration. Undefined if no pod of this site owns a
+   * shard.
+   */
   at(target: string, present: Registration | undefined): string | undefined {
     return present && this.#stays(present) ? present.pod : this.#byShard(target);
   }
@@ -47,12 +50,15 @@ export class RegisteringPods {
     const { acceptedMs, boot, pod, target } = registration;
     const ownsShard = pod === mesh.pod ? this.#boots.has(pod) : this.#boots.get(pod) === boot;
     const entries = reach.keysOfTarget(target).map((key) => reach.entryOf(pod, key));
-    // A carrier that admits only the registered pod has broken the path before the REGISTER.
+    // Only faults since the REGISTER count: a carrier that admits only the registered pod has looked broken before it.
     const isCutOff = entries.every((entry) => entry?.isBroken === true && entry.sinceMs > acceptedMs);
     return registered.isKept(registration) && ownsShard && (entries.length === 0 || !isCutOff);
   }
 
-  /** Each target has one shard, whose owner registers. Those of other homes come and go, so they count last, as do those whose owners miss the target. */
+  /**
+   * The owner of the shard to which the target's name hashes, or of the next suitable shard. Shards whose owners do not
+   * reach the target come last. So do shards whose home is another site, since they come and go.
+   */
   #byShard(target: string): string | undefined {
     const { mesh, reach, siteReach, sites } = this.#parts;
     const first = parseInt(shardHash(target), 16) % this.#shards.length;

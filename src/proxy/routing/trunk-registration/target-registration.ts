@@ -1,3 +1,7 @@
+// The SIP client that registers at one carrier. It answers challenges and 423, renews the registration, backs off and
+// tries the next server after a failure, and removes the Contacts of former pods. `TargetRegistrations` decides which
+// pod runs it.
+
 import { formatHostPort } from '../../../common/host-port.ts';
 import type { Transport } from '../../../common/transport.ts';
 import type { Hop } from '../../../dialog/hop.ts';
@@ -29,7 +33,7 @@ import { registeredContacts } from './registered-contacts.ts';
 import { beginningWith, domainOf, isSameServer } from '../targets/server-order.ts';
 import type { Targets } from '../targets/targets.ts';
 
-/** Each call to the target carries the route, and each pod gets it. */
+/** The longest Service-Route that is used. Each call to the target carries it, and each pod gets it. */
 const MAX_SERVICE_ROUTE_BYTES = 2_000;
 
 export interface TargetRegistrationParts {
@@ -48,9 +52,9 @@ export interface TargetRegistrationParts {
 export interface RegistrationUser {
   /** Whether this pod may still speak for the cluster. */
   mayAct(): boolean;
-  /** Tells the Contact of this pod from those of others that register there at the same time. */
+  /** Marks this pod's Contact, to tell it from the Contacts of other sites that register at the same target. */
   readonly mark: (contact: string) => string;
-  /** Whether one of those maintains a Contact, which leads to `pod`. */
+  /** Whether another site keeps this Contact registered. `pod` is the pod to which the Contact leads. */
   readonly isInUse: (contact: string, pod: string) => boolean;
   /** Sends a packet along the flow of the registration. */
   keepOpen(flow: Flow): void;
@@ -89,7 +93,7 @@ interface Attempt {
   isLonger: boolean;
 }
 
-/** One such request on its way. */
+/** One REGISTER of an attempt, as it was sent. */
 interface Sent {
   attempt: Attempt;
   contact: string;
@@ -172,7 +176,10 @@ export class TargetRegistration {
     metrics.targetRegistered.remove({ target: this.#target.name });
   }
 
-  /** Without the credentials of an earlier request, which a registrar would take for a replay. */
+  /**
+   * Starts an attempt. It has no credentials at first, since a registrar would take those of an earlier request for a
+   * replay.
+   */
   #begin(removed: readonly string[], isLonger = false): void {
     const { credentials, registered } = this.#parts;
     credentials.resume(registered.of(this.#account)?.nonces ?? []);
@@ -188,7 +195,8 @@ export class TargetRegistration {
       this.#fail(address ? `listener ${register.via} has no ${address.transport}` : 'it has no address');
       return;
     }
-    // Some carriers admit only the address that has registered, so a broken path is tried.
+    // The REGISTER uses no gateway even if the path seems broken, since some carriers admit only the address that has
+    // registered.
     const flow = { listener: register.via, ...address, target: this.#target.name, way: 'direct' } as const;
     const sent = { ...this.#write(hop, attempt), attempt, flow };
     const mayRetransmit = (): boolean => !this.#isStopped && this.#user.mayAct();
@@ -228,7 +236,7 @@ export class TargetRegistration {
     );
   }
 
-  /** As for calls, servers that are down or drain come last. */
+  /** The servers to register at, in order. As for calls, those that are down or drain come last. */
   #servers(): readonly TargetServer[] {
     const { listeners, targetHosts, targets } = this.#parts;
     const { addresses, name, register } = this.#target;
@@ -304,7 +312,7 @@ export class TargetRegistration {
     this.#failures = 0;
     this.flow = flow;
     this.#share(response, flow, attempt, grantedMs);
-    // Whoever learns of the registration may stop it.
+    // A listener that `#share` has just told of the registration may have stopped it.
     if (this.#isStopped) return;
     this.#settle('');
     this.#keepOpen(flow);
@@ -313,7 +321,10 @@ export class TargetRegistration {
       this.#begin(stale.slice(0, MAX_REMOVED));
   }
 
-  /** If the binding has come back from another pod, that pod must learn to register again. Nothing renews this registration. */
+  /**
+   * Handles a 2xx that arrives after `stop`. It may have taken the binding back from another pod, so it is announced,
+   * which makes that pod register again. Nothing renews this registration.
+   */
   #acceptedLate(response: SipMessage, { attempt, flow }: Sent): void {
     const { mesh, registered } = this.#parts;
     const { pod = mesh.pod } = registered.of(this.#account) ?? {};
@@ -347,7 +358,10 @@ export class TargetRegistration {
     registered.set(this.#account, server, grantedMs);
   }
 
-  /** A 2xx lists all bindings (RFC 3261 §10.3), so the pod has none. */
+  /**
+   * Handles a 2xx without this pod's Contact as a failure: a 2xx lists all bindings (RFC 3261 §10.3), so the pod has
+   * none.
+   */
   #unlisted({ removed }: Attempt, grantedMs: number): void {
     this.#untilMs = -Infinity;
     this.#parts.registered.end(this.#account);
@@ -367,7 +381,7 @@ export class TargetRegistration {
   #renew(flow: Flow, atMs: number): void {
     const { connections } = this.#parts;
     const connection = connections.connectionTo(flow);
-    // Carriers that close the connection after each request have done so by then.
+    // A connection that has ended by the first check causes no renewal: some carriers close it after each request.
     this.#wait(CONNECTION_CHECK_MS, () => {
       this.#check(flow, atMs, connections.connectionTo(flow) && connection);
     });

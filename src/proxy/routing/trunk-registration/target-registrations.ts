@@ -35,7 +35,7 @@ interface Active {
   readonly registration: TargetRegistration;
   readonly otherSites: readonly string[];
   target: RegisteringTarget;
-  /** Set while another pod has to take it. */
+  /** Set while another pod has to take the registration over. */
   handover?: RegistrationHandover | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface TargetRegistrationsParts
 export class TargetRegistrations {
   readonly #runtime: Runtime;
   readonly #parts: TargetRegistrationsParts;
-  /** By the name of the target. */
+  /** The registrations that this pod keeps up, by the name of the target. */
   readonly #active = new Map<string, Active>();
   /** The targets whose registration is not at the pod that should have it. */
   readonly #misplaced = new Set<string>();
@@ -70,7 +70,7 @@ export class TargetRegistrations {
     });
   }
 
-  /** The listeners are open. */
+  /** Begins to register. To be called when the listeners are open. */
   start(): void {
     this.#isStarted = true;
     this.update();
@@ -85,7 +85,10 @@ export class TargetRegistrations {
     this.update();
   }
 
-  /** The owners of shards, the living pods or the holder of a registration may have changed. */
+  /**
+   * Starts or hands over this pod's registrations, after a change of shard owners, living pods or a registration's
+   * holder.
+   */
   update(): void {
     if (!this.#isStarted || this.#targets.length === 0) return;
     const { registered, shards } = this.#parts;
@@ -108,7 +111,7 @@ export class TargetRegistrations {
     this.update();
   }
 
-  /** A server of this target has changed its state. */
+  /** Lets the registration at a target move to another server, after one of its servers has changed its state. */
   followServers(name: string): void {
     this.#active.get(name)?.registration.followServers();
   }
@@ -134,7 +137,10 @@ export class TargetRegistrations {
     return this.#ordered.get(target)?.pod;
   }
 
-  /** Requests wait only at the beginning of a move, so a registrar that is down does not hold them again and again. */
+  /**
+   * Holds the requests to a target when its registration has to move. Only once per move, or a dead registrar would
+   * keep holding them.
+   */
   #noteMove(target: string, present: Registration | undefined, due: string | undefined): void {
     const { registered, registeredGateways } = this.#parts;
     const isInPlace = !present || (registered.isAlive(present) && present.pod === (due ?? present.pod));
@@ -146,7 +152,11 @@ export class TargetRegistrations {
     }
   }
 
-  /** The pod registers anew if its settings or the other sites have changed, to remove the Contact of one that is gone, or if another pod has registered since. */
+  /**
+   * Makes this pod hold the registration at a target. It registers anew if the target's settings have changed, if
+   * another pod has registered since, or if the other sites have changed, so that the Contact of a site that is gone is
+   * removed.
+   */
   #hold(target: RegisteringTarget, present: Registration | undefined, otherSites: readonly string[]): void {
     const { mesh } = this.#parts;
     const active = this.#active.get(target.name);

@@ -3,7 +3,10 @@ import type { RouteConfig } from '../../../../schema/config/proxy-config.ts';
 import { RouteMatcher } from './route-matcher.ts';
 import type { RoutedRequest } from './routed-request.ts';
 
-/** OPTIONS is never challenged, and a REGISTER without a route gets the challenge of the registrar. */
+/**
+ * The methods that routes do not challenge. OPTIONS never is, and a REGISTER without a route gets the registrar's
+ * challenge.
+ */
 const UNCHALLENGED: ReadonlySet<string> = new Set(['OPTIONS', 'REGISTER']);
 
 /** The routes that are open only to accounts. */

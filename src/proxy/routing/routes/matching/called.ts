@@ -11,10 +11,10 @@ export interface Called {
   readonly address: string;
   /** The user part without escapes, and the plain forms of a number in it; all after `urn:`. Empty without a user. */
   readonly users: readonly string[];
-  /** '' unless it is a SIP or SIPS URI, as is the port. */
+  /** `host` and `port` are '' unless this is a SIP or SIPS URI. */
   readonly host: string;
   readonly port: string;
-  /** Its Request-URI names only a domain (RFC 3261 §10.2). */
+  /** Whether the request is a REGISTER, whose Request-URI names only a domain (RFC 3261 §10.2). */
   readonly isRegister: boolean;
 }
 

@@ -4,9 +4,9 @@ import type { RoutedRequest } from './routed-request.ts';
 
 /** The entries that have one clue. */
 interface Bucket {
-  /** How many could be filed here. */
+  /** How often this clue occurs in the conditions of all entries. */
   demand: number;
-  /** The positions of those that are. */
+  /** The positions of the entries that are filed under this clue. */
   readonly positions: number[];
 }
 
@@ -26,7 +26,7 @@ export class ClueIndex {
   /** The positions of the entries without clues, which any request may meet. */
   readonly #unfiled: number[] = [];
 
-  /** Each entry is a list of conditions, all of which must hold. */
+  /** Builds the index. Each entry is a list of conditions, all of which must hold. */
   static *of(entries: readonly (readonly Condition[])[]): Steps<ClueIndex> {
     const index = new ClueIndex();
     for (const way of waysOf(entries)) {
@@ -38,7 +38,7 @@ export class ClueIndex {
     return index;
   }
 
-  /** Positions in ascending order, among them those of all entries whose conditions hold. */
+  /** The positions of the entries that may match, in ascending order. Every entry whose conditions hold is among them. */
   candidatesFor(request: RoutedRequest): readonly number[] {
     if (this.#shelves.size === 0) return this.#unfiled;
     const found = new Set<Bucket>();

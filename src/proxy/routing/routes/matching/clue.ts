@@ -23,8 +23,8 @@ export interface Condition {
 
 /** A condition of a `match`. */
 export interface NamedCondition extends Condition {
-  /** Its key there. */
+  /** The key of the condition in `match`, such as `from`. */
   readonly setting: string;
-  /** What it compares, as far as a trace may show that. */
+  /** The values of the request that the condition compares, as far as a trace may show them. */
   seenIn(request: RoutedRequest): readonly string[];
 }

@@ -1,6 +1,9 @@
 import type { Clue, Field } from './clue.ts';
 
-/** A search for text inside a value takes one look-up for each position and length, so the lengths are few. */
+/**
+ * The longest clue inside a value. Finding such clues takes one look-up for each position and length, so lengths must
+ * be few.
+ */
 const MAX_INSIDE = 16;
 
 /** A text in which each asterisk stands for any text. */
@@ -30,7 +33,7 @@ export class Glob {
     return at <= text.length - this.#last.length;
   }
 
-  /** What a request has if a value of this field matches. */
+  /** The clues that a value of this field must have to match the glob. */
   cluesIn(field: Field): Clue[] {
     const clues: Clue[] = [
       { field, place: 'start', text: this.#first },

@@ -6,7 +6,7 @@ import { dialledIn } from '../../../../numbers/number-keys.ts';
 import type { UserField } from '../../../../schema/config/proxy-config.ts';
 import { flat, H, parseUri, uriOf, type SipMessage, type SipUri } from '../../../../sip/index.ts';
 
-/** A record has no more of a user. */
+/** The most characters of a user part that the record of a call keeps. */
 const MAX_USER = 64;
 
 const HEADERS = {
@@ -16,7 +16,7 @@ const HEADERS = {
   Diversion: H.Diversion,
 } as const;
 
-/** The URI in a field of a request. Of the two that an identity may have (RFC 3325 §9.1), it is that with a number. */
+/** The URI in a field of a request. Of an identity's two URIs (RFC 3325 §9.1), one with a number is preferred. */
 export function uriIn(request: SipMessage, field: UserField): SipUri | undefined {
   if (field === 'RequestUri') return request.target;
   if (field === 'From' || field === 'To') return parseUri(uriOf(field === 'To' ? request.to : request.from));
@@ -35,7 +35,10 @@ export function e164In(uri: UserOfUri | undefined, dialing: Dialing | undefined)
   return number === undefined ? undefined : e164Of(number, dialing);
 }
 
-/** The calling number is the asserted one if that is public, and otherwise that in From. */
+/**
+ * The called and calling numbers. The calling one is from P-Asserted-Identity if that has a public number, or else from
+ * From.
+ */
 export function numbersIn(request: SipMessage, dialing: Dialing): CallNumbers {
   const userIn = (uri: SipUri | undefined): string =>
     e164In(uri, dialing) ?? uri?.user.split(';', 1)[0] ?? '';

@@ -5,7 +5,7 @@ import type { NamedCondition } from './clue.ts';
 import { conditionsOf } from './conditions.ts';
 import type { RoutedRequest } from './routed-request.ts';
 
-/** What a route takes that names no methods. */
+/** The methods of a route without `match.methods`. */
 const DEFAULT_METHODS: readonly string[] = ['INVITE', 'MESSAGE'];
 
 interface Entry {
@@ -56,7 +56,10 @@ export class RouteMatcher {
     return matcher;
   }
 
-  /** The route of a listener that a request misses by the fewest conditions, and these. Only so many are looked at: anyone can cause this. */
+  /**
+   * The route of a listener that a request misses by the fewest conditions, with those conditions. Only the first
+   * `most` routes and `most` candidates of the index are compared, since any sender can cause this search.
+   */
   nearest(request: RoutedRequest, listener: string, most: number): Miss | undefined {
     const { entries = [], index } = this.#byListener.get(listener) ?? {};
     const likely =
@@ -70,7 +73,7 @@ export class RouteMatcher {
       .sort((one, other) => one.failures.length - other.failures.length || other.likeness - one.likeness)[0];
   }
 
-  /** Their positions, in ascending order. */
+  /** The positions of the routes that match a request, in ascending order. */
   *positionsFor(request: RoutedRequest, listener: string): Generator<number> {
     const routes = this.#byListener.get(listener);
     for (const candidate of routes?.index.candidatesFor(request) ?? []) {

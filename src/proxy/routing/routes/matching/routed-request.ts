@@ -67,7 +67,7 @@ export class RoutedRequest {
     return (this.#sourceBits ??= isIP(this.source) === 0 ? [] : [networkBits(this.source)]);
   }
 
-  /** Undefined without `dialing`. */
+  /** The called and calling numbers, in E.164 if they are public. Undefined without `dialing`. */
   get numbers(): CallNumbers | undefined {
     return this.dialing && (this.#numbers ??= numbersIn(this.message, this.dialing));
   }
@@ -77,7 +77,7 @@ export class RoutedRequest {
     return [...(this.#lines ??= linesOf(this.message)).keys()];
   }
 
-  /** The same request, if its Request-URI were read like this. */
+  /** A copy of this request with `called` in place of its Request-URI. */
   calling(called: Called): RoutedRequest {
     const flow = { address: this.source, listener: this.listener, login: this.login };
     const other = new RoutedRequest(this.message, flow, this.#isTrusted, this.dialing);
@@ -89,7 +89,7 @@ export class RoutedRequest {
     return (this.#uris[party] ??= this.#readUris(party));
   }
 
-  /** Each field of a header and each element of its comma lists, in lower case. `name` is a plain one. */
+  /** Each field of a header and each element of its comma lists, in lower case. `name` is from `plainHeaderName`. */
   header(name: string): readonly string[] {
     const lines = (this.#lines ??= linesOf(this.message)).get(name);
     if (lines === undefined) return [];
