@@ -37,7 +37,10 @@ export interface CallFacts {
   readonly relay: string;
   /** The names of the targets that the call went to. Set only for lists that can select by target. */
   readonly targets?: readonly string[];
-  /** The account names of the call's parties, one character for each byte. Set only for lists that can select by account. */
+  /**
+   * The account names of the call's parties, one character for each byte. Set only for lists that can select by
+   * account.
+   */
   readonly accounts?: readonly string[];
 }
 

@@ -55,8 +55,8 @@ export class Sites {
   }
 
   /**
-   * The site of an address that `pod` sends to or hears from, if the config assigns it to no site. A private address belongs
-   * to the site of that pod. Host names count as private, since they are not resolved here.
+   * The site of an address that `pod` sends to or hears from, if the config assigns it to no site. A private address
+   * belongs to the site of that pod. Host names count as private, since they are not resolved here.
    */
   siteAt(address: string, pod: string): string {
     if (!this.exist || address === 'localhost') return NO_SITE;

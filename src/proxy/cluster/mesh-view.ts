@@ -30,8 +30,8 @@ export type ViewedMesh = Pick<
 >;
 
 /**
- * The mesh as calls see it: shards, their owners and the other pods. The effects of the mesh keep this view current, so that
- * handling a SIP message never needs the costly `report()`.
+ * The mesh as calls see it: shards, their owners and the other pods. The effects of the mesh keep this view current, so
+ * that handling a SIP message never needs the costly `report()`.
  */
 export class MeshView {
   /** This pod. */
@@ -268,7 +268,10 @@ export class MeshView {
     return this.#mesh.hasEnded(shard, key);
   }
 
-  /** Tells the mesh whether this pod is about to leave. If so, it lets other standbys claim the shards of a dead owner first. */
+  /**
+   * Tells the mesh whether this pod is about to leave. If so, it lets other standbys claim the shards of a dead owner
+   * first.
+   */
   setLeaving(isLeaving: boolean): void {
     this.#mesh.setLeaving(isLeaving);
   }

@@ -154,7 +154,10 @@ export class NewCallPlacement {
     return this.isClosed || this.#siteReach.isCutOff;
   }
 
-  /** Chooses the pod for a call of this group, the same one for a retransmitted INVITE. `isForwarded`: another pod chose this one. */
+  /**
+   * Chooses the pod for a call of this group, the same one for a retransmitted INVITE. `isForwarded`: another pod chose
+   * this one.
+   */
   place(group: string, callId: string, isForwarded: boolean): Placement {
     if (this.#refusesAll()) return { kind: 'nowhere' };
     const shards = this.#mesh.takenOverShards();
@@ -240,8 +243,9 @@ export class NewCallPlacement {
   }
 
   /**
-   * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the caller would retransmit its
-   * INVITE, and the Service, which no longer leads here, would start a second call at another pod.
+   * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the
+   * caller would retransmit its INVITE, and the Service, which no longer leads here, would start a second call at
+   * another pod.
    */
   #withoutBusy<T extends { pod: string }>(owners: T[]): T[] {
     const busy = this.#leavingShards.map((shard) => this.#mesh.ownerOf(shard)?.pod);

@@ -108,8 +108,8 @@ const dependency = shape({
 export type Dependency = Decoded<typeof dependency>;
 
 /**
- * Why a pod asks others to try a path. `repair`: the asker only watches its own path, so the others need not send the server
- * an OPTIONS. `drill`: even a pod that the server refuses tries the path.
+ * Why a pod asks others to try a path. `repair`: the asker only watches its own path, so the others need not send the
+ * server an OPTIONS. `drill`: even a pod that the server refuses tries the path.
  */
 const surveyPurpose = oneOf('proof', 'repair', 'drill');
 export type SurveyPurpose = Decoded<typeof surveyPurpose>;
@@ -236,7 +236,7 @@ export type PartyReport = Decoded<typeof partyReport>;
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
  * - `bindingsQuestion`: a request is for this account. The receiver answers `bindings` with the bindings that it has. `isOwner`: it acts for `shard`.
- *   With `neighbour`, the answer has one binding of such an account, and `isOwner` says that no shard is changing its owner.
+ *   With `neighbour`, the answer has one binding of a NAT neighbour, and `isOwner` says that no shard is changing its owner.
  * - `digestUsed`: the sender has accepted this digest response, in the request with this transaction `key`, over this `flow`.
  * - `reachQuestion`: the receiver tries a path, and answers `reach`.
  * - `reachEntries`: what the sender reaches. With `wantsAll`, the receiver answers with all its own entries.

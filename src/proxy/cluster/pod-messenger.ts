@@ -114,7 +114,10 @@ export class PodMessenger {
     });
   }
 
-  /** Finds the pod with the call that a Replaces value names. Finds none if the rate limit is reached, or the value is too long. */
+  /**
+   * Finds the pod with the call that a Replaces value names. Finds none if the rate limit is reached, or the value is
+   * too long.
+   */
   findReplaced(replaces: string, use: (finder?: Finder) => void): void {
     const question = (offerId: number): PodMessage => ({ kind: 'find', offerId, replaces });
     const settle = (outcome: Outcome): void => {

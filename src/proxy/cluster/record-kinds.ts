@@ -1,6 +1,9 @@
 import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
 
-/** The key of any record but a call. The type excludes calls, which only `CallWriter` replicates and only `CallCloser` ends. */
+/**
+ * The key of any record but a call. The type excludes calls, which only `CallWriter` replicates and only `CallCloser`
+ * ends.
+ */
 export type KindKey = `${string}:${string}`;
 
 /** The replica of any record but a call. */

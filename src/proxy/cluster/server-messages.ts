@@ -8,7 +8,10 @@ export interface TurnQuestion {
   keys: string[];
 }
 
-/** The answer to a `TurnQuestion`: the servers at which a pod has calls with the keys, and the shards whose calls it knows. */
+/**
+ * The answer to a `TurnQuestion`: the servers at which a pod has calls with the keys, and the shards whose calls it
+ * knows.
+ */
 export interface TurnAnswer {
   turn: number;
   places: KeyPlace[];

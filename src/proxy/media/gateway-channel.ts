@@ -88,7 +88,10 @@ export class GatewayChannel implements RelayChannel {
     await this.#parts.direct.close();
   }
 
-  /** Sends a command through the first reachable pod in the relay's site. Always using the same pod keeps commands in order. */
+  /**
+   * Sends a command through the first reachable pod in the relay's site. Always using the same pod keeps commands in
+   * order.
+   */
   #askThrough(
     relay: RelayAddress,
     command: Omit<RelayCommand, 'question'>,

@@ -1,6 +1,6 @@
-// Offer/answer (RFC 3264) through a media relay. Each SDP of an endpoint is given to the call's relay, and replaced by the
-// relay's version before the message goes on. Later messages of the call wait in its outbox meanwhile. If the relay fails or
-// has lost the session, the call is marked with `hasLostMedia`, so that it gets a new session.
+// Offer/answer (RFC 3264) through a media relay. Each SDP of an endpoint is given to the call's relay, and replaced by
+// the relay's version before the message goes on. Later messages of the call wait in its outbox meanwhile. If the relay
+// fails or has lost the session, the call is marked with `hasLostMedia`, so that it gets a new session.
 
 import { sortedBy } from '../../common/order.ts';
 import { descriptionFor, fittedTo } from '../../dialog/continued-session.ts';
@@ -125,7 +125,10 @@ export class MediaSessions {
     call.outbox.after(this.commands.end.bind(this.commands, call.record, relayOf(media)), offer);
   }
 
-  /** Gives the INVITE's offer to the relays of a target in turn, until one takes it. The call's own relay, if any, is first. */
+  /**
+   * Gives the INVITE's offer to the relays of a target in turn, until one takes it. The call's own relay, if any, is
+   * first.
+   */
   #offer(
     call: MediaCall,
     target: string,
@@ -210,8 +213,9 @@ export class MediaSessions {
   }
 
   /**
-   * Handles the offer in a response to an INVITE that the pod has sent without SDP. `use` gets the response as the other
-   * endpoint would get it. The other endpoint's description in force serves as the answer, which is stored in the leg's `sdpSent`.
+   * Handles the offer in a response to an INVITE that the pod has sent without SDP. `use` gets the response as the
+   * other endpoint would get it. The other endpoint's description in force serves as the answer, which is stored in the
+   * leg's `sdpSent`.
    */
   answerOffer(
     call: MediaCall,
@@ -247,8 +251,9 @@ export class MediaSessions {
   }
 
   /**
-   * Gives the relay of a call an offer and its answer; later messages of the call wait. `use` gets the relay's version of each
-   * description, or none if the relay fails: the call then moves to another relay. `at`: a relay that the call does not have yet.
+   * Gives the relay of a call an offer and its answer; later messages of the call wait. `use` gets the relay's version
+   * of each description, or none if the relay fails: the call then moves to another relay. `at`: a relay that the call
+   * does not have yet.
    */
   exchange(
     call: MediaCall,
@@ -341,9 +346,9 @@ export class MediaSessions {
   }
 
   /**
-   * The relays to try for a description: the call's own, and other relays only if this is its sender's first description. The
-   * receiver then has no earlier one to go on with, and may be unable to use it untranslated. The call changes its relay
-   * once it is up.
+   * The relays to try for a description: the call's own, and other relays only if this is its sender's first
+   * description. The receiver then has no earlier one to go on with, and may be unable to use it untranslated. The call
+   * changes its relay once it is up.
    */
   #attemptsFor(call: MediaCall, description: Description): Attempt[] {
     const { relays } = this.#parts;
@@ -361,7 +366,10 @@ export class MediaSessions {
       });
   }
 
-  /** The offer of the other endpoint that an answer belongs to, if the relay has not seen it: the relay is new, or the pod made the offer. */
+  /**
+   * The offer of the other endpoint that an answer belongs to, if the relay has not seen it: the relay is new, or the
+   * pod made the offer.
+   */
   #offerBefore(call: MediaCall, { from, role }: Description, isNew: boolean): Description[] {
     const far = otherLeg(from);
     const open = call.relayedOffer?.original;
@@ -391,8 +399,8 @@ function streamsIn(message: SipMessage): string {
 }
 
 /**
- * Fits a description to the session that the other endpoint knows. The description of a caller that was never replaced needs
- * no fitting, since every callee has begun with an offer of that caller.
+ * Fits a description to the session that the other endpoint knows. The description of a caller that was never replaced
+ * needs no fitting, since every callee has begun with an offer of that caller.
  */
 function fitted(record: DialogRecord, from: LegIndex, sdp: string): string {
   return from === 1 || record.callerReplacement ? fittedTo(record, otherLeg(from), sdp) : sdp;

@@ -43,8 +43,9 @@ export class NewServers {
   }
 
   /**
-   * Finds the relay for a new server. A call keeps its own relay, without waiting, unless that is in another site, where it may
-   * have died or be out of the server's reach. The old server keeps the old relay until the other endpoint accepts the new one.
+   * Finds the relay for a new server. A call keeps its own relay, without waiting, unless that is in another site,
+   * where it may have died or be out of the server's reach. The old server keeps the old relay until the other endpoint
+   * accepts the new one.
    */
   prepare(
     call: MediaCall,
@@ -188,8 +189,8 @@ export function descriptionAfterSwitch(record: DialogRecord, to: LegIndex, sdp: 
 }
 
 /**
- * Whether an endpoint that has got `known` would play the SSRCs in `sdp`. A browser that has been told the sources of a stream
- * (RFC 5576) accepts packets of other sources, but does not play them.
+ * Whether an endpoint that has got `known` would play the SSRCs in `sdp`. A browser that has been told the sources of a
+ * stream (RFC 5576) accepts packets of other sources, but does not play them.
  */
 function playsSourcesOf(sdp: string, known: string): boolean {
   const sourcesOf = (description: string): string => description.match(/^a=ssrc:\d+/gm)?.join() ?? '';

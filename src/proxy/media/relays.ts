@@ -66,9 +66,9 @@ export class MediaRelays {
   readonly #runtime: Runtime;
   readonly #parts: MediaRelayParts;
   readonly #engines: Readonly<Record<RelayEngineName, RelayEngine>>;
-  /** By host:port. */
+  /** The listed relays, by host:port. */
   readonly #relays = new Map<string, Relay>();
-  /** By host:port, what waits for the answer to a ping. */
+  /** The callbacks that wait for the answer to a ping, by the relay's host:port. */
   readonly #confirmations = new Map<string, (() => void)[]>();
   #targets: ReadonlyMap<string, RelayGroup> = new Map();
   #byTarget: ReadonlyMap<string, readonly Relay[]> = new Map();
@@ -145,8 +145,8 @@ export class MediaRelays {
   }
 
   /**
-   * Whether the calls of a session's relay have to move, because it was removed from the config. A relay that is only missing
-   * in DNS keeps its calls, since DNS may return only some addresses at a time.
+   * Whether the calls of a session's relay have to move, because it was removed from the config. A relay that is only
+   * missing in DNS keeps its calls, since DNS may return only some addresses at a time.
    */
   isToBeEmptied(session: MediaSession): boolean {
     return this.isRetired(session) && !this.names.has(session.name);

@@ -299,8 +299,8 @@ function sideAt({ mediaName }: DialogRecord, leg: LegIndex): LegIndex {
 }
 
 /**
- * The key of a suspect description. It names the call, since the relay may have failed by chance, and other calls should not
- * suffer. It ignores the `o=` line, since an endpoint repeats its description with a new version.
+ * The key of a suspect description. It names the call, since the relay may have failed by chance, and other calls
+ * should not suffer. It ignores the `o=` line, since an endpoint repeats its description with a new version.
  */
 function suspectKey(call: string, sdp: string): string {
   return `${call} ${fnv1a(sdp.replace(/\no=.*/, ''))}`;

@@ -27,7 +27,10 @@ export class ConfirmedSources {
     if (!this.has(flow)) this.#answeredAtMs.set(flow.address, this.#nowMs());
   }
 
-  /** Confirms the source of an ACK that has the response's To tag. Not if the pod derived that tag from the request, as a forger could. */
+  /**
+   * Confirms the source of an ACK that has the response's To tag. Not if the pod derived that tag from the request, as
+   * a forger could.
+   */
   noteAck(flow: Flow, ack: SipMessage, response: string): void {
     if (this.has(flow) || ack.toTag === '' || ack.toTag === requestHash(ack)) return;
     const sent = parseMessage(response);

@@ -114,9 +114,9 @@ interface Detour {
 }
 
 /**
- * The request of a transaction over UDP that tries TCP once. The transaction keeps its UDP timers: each retransmission is the
- * moment to give up on a silent connection, or to use one that has opened late. The transaction's flow and Via are updated to
- * the transport in use, so a CANCEL and the ACK of a rejection go the same way.
+ * The request of a transaction over UDP that tries TCP once. The transaction keeps its UDP timers: each retransmission
+ * is the moment to give up on a silent connection, or to use one that has opened late. The transaction's flow and Via
+ * are updated to the transport in use, so a CANCEL and the ACK of a rejection go the same way.
  */
 class LargeRequest implements Transmitter {
   readonly #running: Running;
@@ -154,7 +154,10 @@ class LargeRequest implements Transmitter {
     answered(response);
   }
 
-  /** Falls back to UDP when a gateway could not send over TCP. It sends nothing: UDP is the next path in the TCP flow's list. */
+  /**
+   * Falls back to UDP when a gateway could not send over TCP. It sends nothing: UDP is the next path in the TCP flow's
+   * list.
+   */
   unsent(): boolean {
     const { tcp, tcpProbes } = this.#detour;
     if (this.#handle.flow === tcp) {
@@ -178,7 +181,10 @@ class LargeRequest implements Transmitter {
     hasWaited = true;
   }
 
-  /** Whether to send after waiting for TCP. Not without the lease (protocol §4); the next retransmission then asks again. */
+  /**
+   * Whether to send after waiting for TCP. Not without the lease (protocol §4); the next retransmission then asks
+   * again.
+   */
   get #isStillDue(): boolean {
     const { handle, isOver, mayRetransmit, transmitter } = this.#running;
     return !isOver && transmitter === this && isWithoutResponse(handle) && mayRetransmit?.() !== false;

@@ -30,7 +30,10 @@ export class LoneRequests {
     this.#expiry = new RepeatedTask(wheel, REPORT_MS, () => this.#emitted.size > 0);
   }
 
-  /** Sends any message. Other paths are not tried if the sender passes `failed`, nor for a response, which must keep its Via. */
+  /**
+   * Sends any message. Other paths are not tried if the sender passes `failed`, nor for a response, which must keep its
+   * Via.
+   */
   readonly send = (path: Path, text: string, failed?: () => void): void => {
     if (failed || !path.list || text.startsWith('SIP/')) this.#send(path, text, failed);
     else this.#try(path.list, [path], path, text);

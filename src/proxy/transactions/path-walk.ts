@@ -18,8 +18,8 @@ import { evidenceOf, hasOtherSession, isOwnRefusal } from './guessed-answers.ts'
 /** How long a server may stay silent before the next one is tried, in ms. */
 export const SILENCE_LIMIT_MS = 4_000;
 /**
- * The longer silence limit for a request other than INVITE over a connection, in ms. No 100 is due for such a request, and its
- * receiver recognises no retransmission once it has responded (RFC 3261 §17.2.2).
+ * The longer silence limit for a request other than INVITE over a connection, in ms. No 100 is due for such a request,
+ * and its receiver recognises no retransmission once it has responded (RFC 3261 §17.2.2).
  */
 const CONNECTION_SILENCE_MS = 10_000;
 /** Endpoints choose their next hops, so the paths of one request are bounded. */
@@ -110,8 +110,8 @@ export class PathWalk {
   }
 
   /**
-   * Called when the transaction is over. Only now is the INVITE cancelled where a provisional response was withheld: an earlier
-   * CANCEL could have hit the endpoint itself, if two paths lead there.
+   * Called when the transaction is over. Only now is the INVITE cancelled where a provisional response was withheld: an
+   * earlier CANCEL could have hit the endpoint itself, if two paths lead there.
    */
   end(): void {
     this.#stop();

@@ -59,9 +59,9 @@ function isBoundElsewhere(flow: Flow, self: string): boolean {
 }
 
 /**
- * Sends through a pod of this site that has registered at the server or has a better path to it, if need be with the Contact
- * of that pod. The Via stays, so a transaction can change its way at any retransmission. False if the message takes its usual
- * way.
+ * Sends through a pod of this site that has registered at the server or has a better path to it, if need be with the
+ * Contact of that pod. The Via stays, so a transaction can change its way at any retransmission. False if the message
+ * takes its usual way.
  */
 function sendThroughSitePod(
   { gateways, listeners, localGateways, mesh, messenger }: SendParts,
@@ -87,7 +87,10 @@ function sendThroughSitePod(
   });
 }
 
-/** Hands a message to the pod `via`. False if this pod has to send it itself, as it does with a datagram if `via` has stalled. */
+/**
+ * Hands a message to the pod `via`. False if this pod has to send it itself, as it does with a datagram if `via` has
+ * stalled.
+ */
 function sendThroughPod(
   { mesh, messenger, stalled }: SendParts,
   via: string,
@@ -102,8 +105,8 @@ function sendThroughPod(
 }
 
 /**
- * Sends to a private address of another site through a pod of that site. No socket of this pod will do, since the same address
- * may be a stranger's here (protocol §11). False if sending has failed.
+ * Sends to a private address of another site through a pod of that site. No socket of this pod will do, since the same
+ * address may be a stranger's here (protocol §11). False if sending has failed.
  */
 function sendThroughGateway(
   { gateways, listeners, mesh, messenger, runtime }: SendParts,

@@ -7,7 +7,10 @@ const RINGING_CALL_BYTES = 8000;
 export const FINISHED_BYTES = 250;
 export const LATE_USER_BYTES = 750;
 
-/** Counts the memory of one call's transactions. They outlive the call, so they refer to this and not to the call itself. */
+/**
+ * Counts the memory of one call's transactions. They outlive the call, so they refer to this and not to the call
+ * itself.
+ */
 export interface TransactionAccount {
   /** Their estimated memory. */
   bytes: number;

@@ -51,7 +51,10 @@ export class TransactionTimers {
     else if (timer) this.#fired(running, timer);
   };
 
-  /** Fires timer B or F after the sockets were read. If a response waited there, the transaction's new state ignores the timer. */
+  /**
+   * Fires timer B or F after the sockets were read. If a response waited there, the transaction's new state ignores the
+   * timer.
+   */
   #timeOut(running: Running, timer: TimerName): void {
     if (!running.isOver) this.#fired(running, timer);
   }

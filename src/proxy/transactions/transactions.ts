@@ -1,5 +1,6 @@
-// The transaction layer (RFC 3261 §17). The state machines themselves have no I/O; this file feeds them messages and timers,
-// and performs their effects. It also moves a request between paths, and handles failures of pods that send for this one.
+// The transaction layer (RFC 3261 §17). The state machines themselves have no I/O; this file feeds them messages and
+// timers, and performs their effects. It also moves a request between paths, and handles failures of pods that send for
+// this one.
 
 import { TransientMap } from '../../common/transient-map.ts';
 import { viaOver } from '../../dialog/hop.ts';
@@ -55,7 +56,10 @@ export interface TransactionParts extends LegQueuesParts {
 /** The three sets of options, which all transactions share to save memory. */
 type SharedOptions = Readonly<Record<'fromStrangers' | 'overDatagrams' | 'overStreams', TransactionOptions>>;
 
-/** A finished server transaction. An `accepted` INVITE absorbs retransmissions; any other request gets its response again. */
+/**
+ * A finished server transaction. An `accepted` INVITE absorbs retransmissions; any other request gets its response
+ * again.
+ */
 type FinishedServer = Finished & ServerEntry['tx'] & Pick<ServerEntry, 'flow'>;
 /** A finished client transaction. Only that of an INVITE keeps its user, which gets each further 2xx. */
 type FinishedClient = Finished & Pick<Running, 'user' | 'walk'>;

@@ -13,7 +13,10 @@ import {
 /** A directory whose files were never valid, and why. */
 export type MissingCertificate = NonNullable<ControlReport['certificateProblems']>[number];
 
-/** The number of watchers of each directory. The last one removes the expiry metric, so an unused certificate raises no alert. */
+/**
+ * The number of watchers of each directory. The last one removes the expiry metric, so an unused certificate raises no
+ * alert.
+ */
 const followers = new Tally();
 
 /** Reads and watches the certificate files of a directory. The last valid version stays in force. */

@@ -23,7 +23,10 @@ const HELLO_LENGTH_AT = 6;
 const MESSAGE_HEADER_BYTES = 4;
 const HEADERS_BYTES = 9;
 
-/** Estimated memory of a connection, without unfinished messages and unread data. An unused connection counts with its worst case. */
+/**
+ * Estimated memory of a connection, without unfinished messages and unread data. An unused connection counts with its
+ * worst case.
+ */
 export function connectionBytes(transport: StreamTransport, isInUse: boolean): number {
   const mayGrow = !isInUse && (transport === 'TLS' || transport === 'WSS');
   return IDLE_BYTES[transport] + (mayGrow ? TLS_RECORDS_BYTES : 0);

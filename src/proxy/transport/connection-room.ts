@@ -25,7 +25,10 @@ export interface RoomParts {
   readonly isTarget?: (address: string) => boolean;
 }
 
-/** Connections that share a limit: either those that peers have caused at a listener, or those that it opened for requests. */
+/**
+ * Connections that share a limit: either those that peers have caused at a listener, or those that it opened for
+ * requests.
+ */
 export class ConnectionGroup {
   size = 0;
   readonly bySource: Tally = new Tally();
@@ -156,7 +159,10 @@ export class ConnectionRoom {
     this.#resize(slot, 0);
   }
 
-  /** The limit on the number of connections that refuses a new one, if any. A full group first evicts an unused one if it may. */
+  /**
+   * The limit on the number of connections that refuses a new one, if any. A full group first evicts an unused one if
+   * it may.
+   */
   #fullCountOf(group: ConnectionGroup, source: string): RoomReason | undefined {
     const { connections, connectionsPerSource } = this.limits;
     if (group.bySource.countOf(source) >= connectionsPerSource) return 'tcp_source_limit';

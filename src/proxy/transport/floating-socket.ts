@@ -10,7 +10,10 @@ import type { UdpSocket } from './udp-socket.ts';
 
 /** How often the pod looks whether its machine has the address, in ms. */
 const LOOK_MS = 250;
-/** How many endpoints that send to the machine's own address are remembered, and for how many ms: as long as a NAT may keep a flow. */
+/**
+ * How many endpoints that send to the machine's own address are remembered, and for how many ms: as long as a NAT may
+ * keep a flow.
+ */
 const DIRECT = { count: 50_000, ms: 3_600_000 };
 
 /** The IP address in a listener's `contact`, if it may be a floating address that leads to the listener's port. */
@@ -77,7 +80,10 @@ export class FloatingSocket {
     if (this.#isHere) this.#socket ??= this.#bind();
   }
 
-  /** Binding fails if the address has left again. Until a later try succeeds, the listener's own socket takes the datagrams. */
+  /**
+   * Binding fails if the address has left again. Until a later try succeeds, the listener's own socket takes the
+   * datagrams.
+   */
   async #bind(): Promise<UdpSocket | undefined> {
     const socket = this.#newSocket();
     try {

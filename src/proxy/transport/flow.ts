@@ -91,8 +91,9 @@ function networkOf(address: string): string {
 }
 
 /**
- * Whether a retransmission over UDP has come from the same host, but through another pod or port. A load balancer has then dropped the first
- * flow, which may lead nowhere. Another host does not count, since a sender could direct responses to anyone.
+ * Whether a retransmission over UDP has come from the same host, but through another pod or port. A load balancer has
+ * then dropped the first flow, which may lead nowhere. Another host does not count, since a sender could direct
+ * responses to anyone.
  */
 export function isOtherWay(repeat: Flow, first: Flow): boolean {
   if (repeat.transport !== 'UDP' || first.transport !== 'UDP') return false;

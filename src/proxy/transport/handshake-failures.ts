@@ -63,7 +63,7 @@ type Server = Pick<FarEnd, 'address' | 'port' | 'target'>;
 /** Why the last TLS handshake with each server of a target has failed. */
 export class HandshakeFailures {
   readonly #nowMs: () => number;
-  /** By target and server. */
+  /** The last failure of each target and server. */
   readonly #failures = new BoundedMap<string, TlsFailure & { atMs: number }>({ count: MAX_FAILURES });
   readonly #open = new Map<string, ClientHandshake>();
 

@@ -223,7 +223,10 @@ export class AddressAssignment {
     return this.#missing.length === 0 ? this.#listeners.advertised : [];
   }
 
-  /** Applies the addresses that an operator assigns. Open listeners keep theirs unless `mayChange`, because calls use them. */
+  /**
+   * Applies the addresses that an operator assigns. Open listeners keep theirs unless `mayChange`, because calls use
+   * them.
+   */
   assign(assigned: AssignedAddresses, mayChange = false): void {
     const isComplete = missingIn(this.#configs, assigned).length === 0;
     const awaited = Object.entries(assigned).filter(([name]) =>

@@ -5,7 +5,10 @@ import { MessageDeadline } from './message-deadline.ts';
 import { beginsProxyHeader, parseProxyHeader } from './proxy-header.ts';
 import type { TransportEvents } from './sockets.ts';
 
-/** The most connections of one listener that may wait for their header. No other limit counts them, as their clients are unknown. */
+/**
+ * The most connections of one listener that may wait for their header. No other limit counts them, as their clients are
+ * unknown.
+ */
 const MAX_WAITING = 1_000;
 
 /** The load balancers in front of a listener, which name the client of each connection in a PROXY header. */

@@ -82,7 +82,10 @@ function parseBinary(bytes: Buffer): ProxyHeader | Error | undefined {
   return client instanceof Error ? client : { length, client };
 }
 
-/** Reads the client from the address block of version 2. It has both addresses, then both ports, then TLVs, which are ignored. */
+/**
+ * Reads the client from the address block of version 2. It has both addresses, then both ports, then TLVs, which are
+ * ignored.
+ */
 function clientIn(protocol: number, block: Buffer): PeerAddress | Error | undefined {
   if (protocol >> 4 > LAST_FAMILY || (protocol & 0xf) > LAST_PROTOCOL)
     return new Error('the PROXY header has an unknown protocol');

@@ -15,7 +15,10 @@ export interface SipConnections {
   open(flow: Flow, settled: (isOpen: boolean) => void): void;
   /** Whether the far end of a flow has a live connection that it opened itself. */
   isConnected(flow: Flow): boolean;
-  /** Whether the client of a flow's connection has shown a verified certificate for a host. Sockets without TLS leave it out. */
+  /**
+   * Whether the client of a flow's connection has shown a verified certificate for a host. Sockets without TLS leave it
+   * out.
+   */
   isCertifiedFor?(flow: Flow, host: string): boolean;
   /** Whether an IP address is in the network of an interface of this machine. Simulated sockets leave it out. */
   isOnLink?(address: string): boolean;

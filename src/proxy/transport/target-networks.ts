@@ -54,8 +54,8 @@ export function tenantsFor(targets: readonly TargetConfig[], calledHost: string)
 }
 
 /**
- * The Request-URI hosts that identify a target: its `calledDomains`, or else the host of its `contact`. The `contact` counts
- * only with `sources`, because PBXs that share an address dial any name of the cluster.
+ * The Request-URI hosts that identify a target: its `calledDomains`, or else the host of its `contact`. The `contact`
+ * counts only with `sources`, because PBXs that share an address dial any name of the cluster.
  */
 function calledHostsOf({ calledDomains, contact = '', sources }: TargetConfig): string[] {
   const ofContact = sources && splitHostPort(contact)?.host;

@@ -111,7 +111,10 @@ export class TargetTls {
     await Promise.all(added.map(([, certificates]) => certificates.start()));
   }
 
-  /** Adds to a far end the target and server name that apply to it. Requests share a connection only if both are the same. */
+  /**
+   * Adds to a far end the target and server name that apply to it. Requests share a connection only if both are the
+   * same.
+   */
   identify(to: FarEnd): FarEnd {
     const { address, port, transport } = to;
     const target = to.target ?? this.#targetOf(to)?.name;
@@ -206,8 +209,8 @@ export class TargetTls {
 }
 
 /**
- * The domains that are accepted in the certificate of a server which a dialog names, but its target does not list. `name` is
- * the host in the server's URI, unless that is an IP address.
+ * The domains that are accepted in the certificate of a server which a dialog names, but its target does not list.
+ * `name` is the host in the server's URI, unless that is an IP address.
  */
 function furtherDomains(
   { addresses, tls }: TargetConfig,

@@ -151,7 +151,10 @@ export class TcpListener {
     return this.#open(this.#serverAt(target === undefined ? to : { ...to, target }), this.#ofPeers);
   }
 
-  /** What identifies a connection that the pod opens. Over plain TCP, no setting of a target matters, so targets share one. */
+  /**
+   * What identifies a connection that the pod opens. Over plain TCP, no setting of a target matters, so targets share
+   * one.
+   */
   #serverAt(to: FarEnd): FarEnd {
     const { address, port, transport } = to;
     const identified = transport === 'TCP' ? undefined : this.#binding.targetTls?.identify(to);

@@ -38,7 +38,10 @@ export class Transports implements Sockets {
   readonly #tcp = new Map<string, TcpListener>();
   /** Names of the listeners without a TCP port. They still open TLS connections. */
   readonly #unbound = new Set<string>();
-  /** One queue for all sockets keeps the order: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1). */
+  /**
+   * One queue for all sockets keeps the order: an endpoint may send an ACK over UDP and its next, larger request over
+   * TCP (RFC 3261 §18.1.1).
+   */
   readonly #batches: MessageBatches;
   #receive: Receive = () => undefined;
 

@@ -11,9 +11,15 @@ import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
 
 const PING = '\r\n\r\n';
 
-/** How often the peer is pinged, in ms. Browsers cannot send pings, and HTTP proxies close connections after an idle minute. */
+/**
+ * How often the peer is pinged, in ms. Browsers cannot send pings, and HTTP proxies close connections after an idle
+ * minute.
+ */
 const PING_MS = 25_000;
-/** Keep-alives, pings and pongs that a peer may send per `PING_MS`. Each has a few bytes, and costs nearly as much as a message. */
+/**
+ * Keep-alives, pings and pongs that a peer may send per `PING_MS`. Each has a few bytes, and costs nearly as much as a
+ * message.
+ */
 const MAX_KEEP_ALIVES = 1_000;
 
 /** Memory of a piece of a message besides its bytes. */

@@ -34,7 +34,7 @@ export function blockedRewrites(routes: readonly RouteConfig[], targets: readonl
 class BlockSearch {
   /** The rules of the targets that have one for the Request-URI, by their names. */
   readonly #ofTargets: ReadonlyMap<string, Rule>;
-  /** By listener. */
+  /** The blocks of the routes so far, by listener. */
   readonly #blocks = new Map<string, Block[]>();
   #comparisons = 0;
 

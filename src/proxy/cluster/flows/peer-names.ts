@@ -50,7 +50,10 @@ export function flowMark({ address, port }: PeerAddress): string {
   return `${address} ${String(port)}`;
 }
 
-/** What the sender of a request calls itself: in its Via, and in its Record-Route or Contact. A proxied request's Contact is ignored. */
+/**
+ * What the sender of a request calls itself: in its Via, and in its Record-Route or Contact. A proxied request's
+ * Contact is ignored.
+ */
 export function placesIn(request: SipMessage, flow: Flow): ServerPlace[] {
   const { contact, via, vias } = request;
   if (!via) return [];

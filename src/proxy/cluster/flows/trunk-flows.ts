@@ -43,7 +43,10 @@ export interface TrunkFlowsParts {
 export class TrunkFlows {
   readonly #parts: TrunkFlowsParts;
   readonly #here: OpenFlows = new BoundedMap({ count: MAX_FLOWS });
-  /** The flows from the `sources` of targets. They are kept apart, so that the other customers of a carrier cannot displace the flows of listed servers. */
+  /**
+   * The flows from the `sources` of targets. They are kept apart, so that the other customers of a carrier cannot
+   * displace the flows of listed servers.
+   */
   readonly #fromSources: OpenFlows = new BoundedMap({ count: MAX_FLOWS });
   readonly #announcements: TokenBucket;
 
@@ -101,8 +104,9 @@ export class TrunkFlows {
   }
 
   /**
-   * The addresses by which the sender of a request names itself. The OPTIONS ping of some servers names only the source port
-   * of its connection. That port is replaced by the one in the config, if the config has only one for that address.
+   * The addresses by which the sender of a request names itself. The OPTIONS ping of some servers names only the source
+   * port of its connection. That port is replaced by the one in the config, if the config has only one for that
+   * address.
    */
   #placesOf(request: SipMessage, flow: Flow): ServerPlace[] {
     const { knownTargets } = this.#parts;

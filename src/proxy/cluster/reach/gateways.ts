@@ -138,7 +138,10 @@ export class Gateways {
     return site !== NO_SITE && this.#isIn(site, flow.via) ? { ...flow, site } : flow;
   }
 
-  /** Updates the site of a leg whose endpoint has sent a request along this flow. Call it before the leg takes the new address. */
+  /**
+   * Updates the site of a leg whose endpoint has sent a request along this flow. Call it before the leg takes the new
+   * address.
+   */
   noteRequest(leg: EditableLeg, flow: Flow): void {
     if (!this.#parts.sites.exist || flow.address === leg.peer.address) return;
     const site = this.#siteOf(flow);

@@ -37,7 +37,10 @@ export class LocalGateways {
     return isChosen ? flow : this.#around(flow, leg);
   }
 
-  /** Routes a flow through a gateway if its path is broken. An endpoint that still reaches this pod keeps this pod's Contact. */
+  /**
+   * Routes a flow through a gateway if its path is broken. An endpoint that still reaches this pod keeps this pod's
+   * Contact.
+   */
   #around(flow: Flow, leg: Leg | undefined): Flow {
     const { mesh, reach } = this.#parts;
     const row = reach.rowFor(flow);
@@ -47,8 +50,8 @@ export class LocalGateways {
   }
 
   /**
-   * Like `route`, for the INVITE of a new call. If only calls have shown the fault, no OPTIONS can show its repair, so now and
-   * then a call retries the direct path.
+   * Like `route`, for the INVITE of a new call. If only calls have shown the fault, no OPTIONS can show its repair, so
+   * now and then a call retries the direct path.
    */
   routeNewCall(flow: Flow): Flow {
     const { monotonicMs, reach } = this.#parts;
@@ -123,8 +126,8 @@ export class LocalGateways {
   }
 
   /**
-   * Chooses the gateway for a broken path. A leg keeps its gateway if it can. Otherwise all requests to one server take the same
-   * pod, so a retransmission or a CANCEL follows its request.
+   * Chooses the gateway for a broken path. A leg keeps its gateway if it can. Otherwise all requests to one server take
+   * the same pod, so a retransmission or a CANCEL follows its request.
    */
   #choose(row: ReachRow | undefined, leg?: Leg): string | undefined {
     const { leaving, mesh, reach } = this.#parts;

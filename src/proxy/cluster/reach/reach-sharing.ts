@@ -48,7 +48,10 @@ export class ReachSharing {
     });
   }
 
-  /** Called for each periodic announcement of a pod. If its stream is new, it gets all entries again, as changes may be lost. */
+  /**
+   * Called for each periodic announcement of a pod. If its stream is new, it gets all entries again, as changes may be
+   * lost.
+   */
   heard(pod: string): void {
     const { mesh, messenger } = this.#parts;
     if (messenger.isOutdated(pod, REACH_TABLE_LEVEL)) return;
@@ -94,7 +97,7 @@ export class ReachSharing {
     const nowMs = runtime.monotonicMs();
     for (const { entry, key } of notes)
       reach.learn(pod, key, entry && { ...entry, sinceMs: nowMs - entry.ageMs });
-    // That pod may have taken this one for dead, and dropped its entries.
+    // The sender gets all entries if it asks: it may have taken this pod for dead, and dropped them.
     if (wantsAll) this.#sendAll(pod, !this.#streams.has(pod));
     this.heard(pod);
   }

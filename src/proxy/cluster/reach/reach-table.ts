@@ -30,7 +30,10 @@ const MAX_ENTRIES = 100_000;
 /** The proof that a path is broken at this pod. */
 export type Verdict =
   | (Finding & { readonly by: 'surveys' })
-  /** The same INVITE has failed from this pod, and has got through from the `witness`. From `retryAtMs` on, a new call tries the path again. */
+  /**
+   * The same INVITE has failed from this pod, and has got through from the `witness`. From `retryAtMs` on, a new call
+   * tries the path again.
+   */
   | (Finding & { readonly by: 'calls'; readonly witness: string; retryAtMs: number });
 
 /** What this pod knows about its own path to one dependency. */
@@ -105,7 +108,10 @@ export class ReachTable {
     return this.mattersAt(dependency.flow?.target);
   }
 
-  /** The other pods of the site that do better than this pod. If only calls have shown the fault, the checks of other pods say nothing about it. */
+  /**
+   * The other pods of the site that do better than this pod. If only calls have shown the fault, the checks of other
+   * pods say nothing about it.
+   */
   betterPods({ entry, key, verdict }: ReachRow): string[] {
     return this.sitePods.filter((pod) => {
       const other = this.entryOf(pod, key);

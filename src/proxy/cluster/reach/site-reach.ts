@@ -57,7 +57,10 @@ export class SiteReach {
     live.follow(['placement', 'roster', 'shardGroups', 'shards', 'siteMap'], update);
   }
 
-  /** Whether this pod has lost the majority, and should leave new calls to it. Never with sites: a site carries its own calls. */
+  /**
+   * Whether this pod has lost the majority, and should leave new calls to it. Never with sites: a site carries its own
+   * calls.
+   */
   get isCutOff(): boolean {
     return !this.#parts.sites.exist && this.#mesh.isCutOff();
   }
@@ -74,8 +77,8 @@ export class SiteReach {
   }
 
   /**
-   * Ranks a shard and its owner for a new call; lower is better. 0 is a shard that is at home in the `wanted` site. A shard that
-   * is not at home ranks worse, since it would take the call along when it returns.
+   * Ranks a shard and its owner for a new call; lower is better. 0 is a shard that is at home in the `wanted` site. A
+   * shard that is not at home ranks worse, since it would take the call along when it returns.
    */
   rankOf({ pod, shard }: { pod: string; shard: string }, wanted: string = this.#view.own): number {
     const away = Number(!this.isHome(shard, pod));
@@ -255,8 +258,9 @@ export class SiteReach {
   }
 
   /**
-   * Whether this pod hears all pods of its site and none of another, and still has the shard. Then nobody else reaches a confined
-   * endpoint: another site needs a pod of this site for that, and such a pod would tell this one of a new owner.
+   * Whether this pod hears all pods of its site and none of another, and still has the shard. Then nobody else reaches
+   * a confined endpoint: another site needs a pod of this site for that, and such a pod would tell this one of a new
+   * owner.
    */
   #isWholeSitePartitioned(shard: string): boolean {
     const mesh = this.#mesh;
@@ -270,7 +274,10 @@ export class SiteReach {
     return outage ? contactIn(outage, this.#parts.monotonicMs()) : 'heard';
   }
 
-  /** Begins and ends outages. An unheard site has one if it has had proxies or is a shard's home, and is still in the cluster. */
+  /**
+   * Begins and ends outages. An unheard site has one if it has had proxies or is a shard's home, and is still in the
+   * cluster.
+   */
   #update(): void {
     const { config, monotonicMs, sites } = this.#parts;
     const goneAfterMs = (config.sites?.takeoverAfterMs ?? TAKEOVER_AFTER_MS) - config.failover.suspectAfterMs;

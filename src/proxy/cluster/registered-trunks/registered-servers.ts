@@ -18,7 +18,10 @@ export interface TargetAccount {
 export interface NonceUse {
   /** A hash of realm and nonce. */
   readonly key: string;
-  /** The cnonce is reused, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616 §3.4.2). */
+  /**
+   * The cnonce is reused, because a server may keep the secret of a `-sess` algorithm from the first answer (RFC 7616
+   * §3.4.2).
+   */
   readonly cnonce: string;
   readonly nonceCount: number;
 }

@@ -16,8 +16,9 @@ interface Parts {
 }
 
 /**
- * Announces this pod's addresses whenever another pod appears, because pods answer each announcement with their registrations,
- * which a new pod needs for its first call. A pod is heard before the stream to it is open, so the announcement waits for that.
+ * Announces this pod's addresses whenever another pod appears, because pods answer each announcement with their
+ * registrations, which a new pod needs for its first call. A pod is heard before the stream to it is open, so the
+ * announcement waits for that.
  */
 export function askForRegistrations({ addresses, mesh, registeredGateways, runtime }: Parts): void {
   let triesLeft = 0;

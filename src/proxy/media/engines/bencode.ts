@@ -71,7 +71,10 @@ class Reader {
     return items;
   }
 
-  /** A repeated key gets a list of its values: rtpengine reports a deleted endpoint under the same tag as its replacement. */
+  /**
+   * A repeated key gets a list of its values: rtpengine reports a deleted endpoint under the same tag as its
+   * replacement.
+   */
   #dictionary(depth: number): Record<string, Bencodable> | undefined {
     const items = this.#items(depth);
     if (!items) return undefined;

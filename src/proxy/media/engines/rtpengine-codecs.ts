@@ -14,9 +14,9 @@ export interface GivenFlags {
 }
 
 /**
- * The flags of the receiver's target, plus, for an offer, flags that remove the codecs which the sender's target excludes. The
- * result never removes the last codec, since rtpengine would write a stream without any. So it removes nothing from an answer,
- * which may have only one codec.
+ * The flags of the receiver's target, plus, for an offer, flags that remove the codecs which the sender's target
+ * excludes. The result never removes the last codec, since rtpengine would write a stream without any. So it removes
+ * nothing from an answer, which may have only one codec.
  */
 export function withCodecChoice(
   { ofReceiver, ofRelays, ofSender }: GivenFlags,
@@ -47,7 +47,10 @@ function forOwnOffer(flags: readonly string[]): string[] {
   });
 }
 
-/** Whether the flags leave a codec in. `codec` has its clock rate, as in PCMA/8000; a flag may omit that, or add the channels. */
+/**
+ * Whether the flags leave a codec in. `codec` has its clock rate, as in PCMA/8000; a flag may omit that, or add the
+ * channels.
+ */
 function isLeft(codec: string, flags: readonly string[]): boolean {
   const names = (kind: RegExp): string[] =>
     flags.filter((flag) => kind.test(flag)).map((flag) => `${flag.replace(kind, '').toLowerCase()}/`);

@@ -32,9 +32,9 @@ function ofBrowser(sdp: string): string {
 }
 
 /**
- * Removes DTLS from a phone's description that also has SDES keys, since the relay would answer with DTLS and not with keys.
- * Also removes rtcp-mux, unless the phone insists on it: if one phone multiplexes RTCP and the next one in the same call does
- * not, the relay would refuse multiplexing to a browser.
+ * Removes DTLS from a phone's description that also has SDES keys, since the relay would answer with DTLS and not with
+ * keys. Also removes rtcp-mux, unless the phone insists on it: if one phone multiplexes RTCP and the next one in the
+ * same call does not, the relay would refuse multiplexing to a browser.
  */
 function ofPhone(endpoint: EndpointMedia, sdp: string): string {
   const hasKeys = endpoint === 'SRTP' && sdp.includes('\na=crypto:');
@@ -43,8 +43,8 @@ function ofPhone(endpoint: EndpointMedia, sdp: string): string {
 }
 
 /**
- * Removes the session's `c=` line if each stream has its own. rtpengine 10.5 would leave the endpoint's address in that line,
- * and current versions log a warning for the flag that changes this.
+ * Removes the session's `c=` line if each stream has its own. rtpengine 10.5 would leave the endpoint's address in that
+ * line, and current versions log a warning for the flag that changes this.
  */
 function withoutUnusedConnection(sdp: string): string {
   const { session, streams } = parseStreams(sdp);

@@ -12,10 +12,11 @@ export interface KeptKeys {
 }
 
 /**
- * Lets the receiver of a description keep the SRTP keys that it knows; undefined if those are the sender's own keys. When both
- * endpoints have each other's keys, rtpengine passes packets through. But a new server counts the wraps of the sequence number
- * from 0 (RFC 3711 §3.3.1), so the relay has to go on re-encrypting. Version 10 has no flag for that. In a session that `isNew`,
- * the relay would make new keys for a stream without any, so the known keys are added to such a stream, too.
+ * Lets the receiver of a description keep the SRTP keys that it knows; undefined if those are the sender's own keys.
+ * When both endpoints have each other's keys, rtpengine passes packets through. But a new server counts the wraps of
+ * the sequence number from 0 (RFC 3711 §3.3.1), so the relay has to go on re-encrypting. Version 10 has no flag for
+ * that. In a session that `isNew`, the relay would make new keys for a stream without any, so the known keys are added
+ * to such a stream, too.
  */
 export function keptKeys(sdp: string, receiver: RelaySide, isNew = false): KeptKeys | undefined {
   const { session, streams } = parseStreams(sdp);
@@ -31,7 +32,10 @@ export function keptKeys(sdp: string, receiver: RelaySide, isNew = false): KeptK
   return shown === real ? undefined : { shown, real };
 }
 
-/** Puts the known key into a stream. All other suites are removed: the relay makes a new key if an answer begins with one. */
+/**
+ * Puts the known key into a stream. All other suites are removed: the relay makes a new key if an answer begins with
+ * one.
+ */
 function keptInStream(text: string, known: Map<string, string>, own: Map<string, string>): KeptKeys {
   for (const [line, suite = '', key = ''] of text.matchAll(CRYPTO)) {
     const kept = known.get(suite);

@@ -23,8 +23,8 @@ interface Profile {
 }
 
 /**
- * The profile that an endpoint has negotiated in this call. Its settings count only until it has sent a description. Of several
- * streams, an encrypted one decides.
+ * The profile that an endpoint has negotiated in this call. Its settings count only until it has sent a description. Of
+ * several streams, an encrypted one decides.
  */
 export function profileOf({ media, sdp, sdpSent }: RelaySide): Profile {
   if (sdp === '') return { kind: media };

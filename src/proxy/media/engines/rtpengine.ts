@@ -20,11 +20,14 @@ import { keptKeys } from './rtpengine-keys.ts';
 import { profileArguments } from './rtpengine-profiles.ts';
 import { RtpengineSounds } from './rtpengine-sounds.ts';
 
-/** Sent with every description. Without it, someone who still sends to a port of an earlier call could be taken for the endpoint. */
+/**
+ * Sent with every description. Without it, someone who still sends to a port of an earlier call could be taken for the
+ * endpoint.
+ */
 const LEARNING = 'endpoint-learning-heuristic';
 /**
- * Turns off the learning of an endpoint's source until the endpoint names another address. A source that the relay has learned
- * before that would be ignored for 3 s.
+ * Turns off the learning of an endpoint's source until the endpoint names another address. A source that the relay has
+ * learned before that would be ignored for 3 s.
  */
 const NO_LEARNING = 'endpoint-learning-off';
 /** Keeps the relay's ports when an endpoint names another address. By default, the relay opens other ports. */
@@ -115,10 +118,10 @@ function stepsFor(session: RelaySession, description: Description): Steps {
 }
 
 /**
- * The commands that close the ports of an old server, and open new ones. The relay forwards whatever reaches an open port, and
- * with `strict-source`, version 10 may choose the wrong one of two senders. So the call forks, the old branch is deleted, and
- * an answer gives the old tag to the new branch. That answer has no address, or the old server might learn the new ports. It
- * also makes the relay drop unused SRTP keys, so the offer is repeated.
+ * The commands that close the ports of an old server, and open new ones. The relay forwards whatever reaches an open
+ * port, and with `strict-source`, version 10 may choose the wrong one of two senders. So the call forks, the old branch
+ * is deleted, and an answer gives the old tag to the new branch. That answer has no address, or the old server might
+ * learn the new ports. It also makes the relay drop unused SRTP keys, so the offer is repeated.
  */
 function reopeningSteps(session: RelaySession, offer: Description, branch: string): Steps {
   const translating = commandFor(session, offer);

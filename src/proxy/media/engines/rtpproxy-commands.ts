@@ -11,8 +11,8 @@ const BRIDGE = new Map([
 const NO_ADDRESS = '0 0';
 
 /**
- * The commands for one stream of a call, which is a session of its own for RTPProxy. No text of an endpoint gets into a command,
- * except a parsed IP address and port.
+ * The commands for one stream of a call, which is a session of its own for RTPProxy. No text of an endpoint gets into a
+ * command, except a parsed IP address and port.
  */
 export class StreamCommands {
   readonly #session: RelaySession;
@@ -54,7 +54,8 @@ export class StreamCommands {
   }
 
   #addressOf({ connection, port }: MediaStream, family: 4 | 6): string {
-    // Media must not go to the control port, or the other endpoint could send commands through the relay. RTCP uses port + 1.
+    // Media must not go to the control port, or the other endpoint could send commands through the relay. RTCP uses
+    // port + 1.
     const isControlPort = [port, port + 1].includes(this.#session.relay.port);
     if (isControlPort || connection?.address === undefined || connection.family !== family) return NO_ADDRESS;
     return `${connection.address} ${port}`;

@@ -22,8 +22,8 @@ export function isRelayable({ port, protocol }: MediaStream): boolean {
 }
 
 /**
- * A description as the other endpoint gets it. `ports` has the port of the relay for each stream, by its index. A relayable stream
- * without such a port is refused.
+ * A description as the other endpoint gets it. `ports` has the port of the relay for each stream, by its index. A
+ * relayable stream without such a port is refused.
  */
 export function relayedDescription(
   { session, streams }: MediaStreams,

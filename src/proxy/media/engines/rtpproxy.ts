@@ -71,8 +71,8 @@ export class RtpProxy implements RelayEngine {
       openNext();
       return;
     }
-    // To shut out an old server, the whole session is deleted first: the relay cannot close the ports of one endpoint alone,
-    // and after each update it takes packets from any source for a while.
+    // To shut out an old server, the whole session is deleted first: the relay cannot close the ports of one endpoint
+    // alone, and after each update it takes packets from any source for a while.
     this.#channel.ask(relay, CONTROL, deletionOf(session), (reply) => {
       if (reply === undefined) settled(NO_ANSWER);
       else openNext();

@@ -1,7 +1,10 @@
 /** Errors by which a name server says that there is no such record. */
 const NO_RECORD: ReadonlySet<string | undefined> = new Set(['ENODATA', 'ENOTFOUND']);
 
-/** The DNS queries that find a domain's servers. A failed query keeps its answer from the last lookup, and affects no other. */
+/**
+ * The DNS queries that find a domain's servers. A failed query keeps its answer from the last lookup, and affects no
+ * other.
+ */
 export class Lookup {
   /** Why each question has failed. */
   readonly failures: Map<string, string> = new Map();

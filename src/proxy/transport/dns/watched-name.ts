@@ -124,7 +124,10 @@ export class WatchedName {
     if (domains.length === 0) this.#seen.servers.clear();
   }
 
-  /** Resolves to the name's own addresses. If it has none, it waits for the lookup in progress, and rejects if that finds none. */
+  /**
+   * Resolves to the name's own addresses. If it has none, it waits for the lookup in progress, and rejects if that
+   * finds none.
+   */
   async addresses(): Promise<readonly string[]> {
     if (this.#own.length === 0 && this.#isAsked && this.#waiting.length < MAX_WAITING)
       await new Promise<void>((resolve) => this.#waiting.push(resolve));

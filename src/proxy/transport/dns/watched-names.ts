@@ -23,7 +23,10 @@ import {
 const REFRESH_MS = { least: 2_000, most: 30_000 };
 /** The refresh interval of a name that has no address yet, whose addresses have fallen silent, or that sockets ask for. */
 const RETRY_MS = 5_000;
-/** The refresh interval while sockets ask for a name without an address, such as that of a member that is about to start. */
+/**
+ * The refresh interval while sockets ask for a name without an address, such as that of a member that is about to
+ * start.
+ */
 const URGENT_MS = 1_000;
 /** So many names of one use are looked up at once. A config may have thousands, which must not delay those of other uses. */
 const MAX_QUERIES = 32;
