@@ -35,7 +35,7 @@ export interface BoundListener extends Pick<
   tls?: ListenerTls | undefined;
   targetTls?: TargetTls | undefined;
   /** Resolves the names to which its sockets send. */
-  names?: Pick<TargetHosts, 'find' | 'lookupFrom'>;
+  names?: Pick<TargetHosts, 'find' | 'lookupFrom'> | undefined;
 }
 
 /** A socket that can carry SIP messages. */

@@ -96,7 +96,8 @@ export class Transports implements Sockets {
       if (!wanted) return binding;
       binding.tls?.replace(wanted.tls);
       this.#tcp.get(binding.name)?.adjust(wanted);
-      return { ...wanted, floating: binding.floating, tls: binding.tls, targetTls: binding.targetTls };
+      const { floating, names, targetTls, tls } = binding;
+      return { ...wanted, floating, names, targetTls, tls };
     });
   }
 
@@ -199,9 +200,9 @@ export class Transports implements Sockets {
     const { bind, floating, name, port } = binding;
     if (floating !== undefined) {
       // An exclusive test bind comes first, because a socket that shares its port would not notice another program there.
-      const trial = this.#newUdp(binding, undefined);
-      await trial.bind(bind, port);
-      await trial.close();
+      const exclusive = this.#newUdp(binding, undefined);
+      await exclusive.bind(bind, port);
+      await exclusive.close();
     }
     const socket = this.#newUdp(binding, floating === undefined ? undefined : 'own');
     await socket.bind(bind, port);

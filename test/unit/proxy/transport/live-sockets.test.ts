@@ -154,3 +154,19 @@ test('the batches of a busy pod follow sip.batchDelay', async () => {
   await carry(connect(port, POD), request('b').repeat(50));
   expect(after).toHaveBeenCalledWith(3, expect.any(Function));
 });
+
+test('a listener that changes before it opens still resolves names through the cache of the pod', async () => {
+  [port, runtime] = [await freePort(POD), fakeRuntime(new ManualClock())];
+  live = new LiveConfig(configOf({ transports: ['UDP'] }), runtime);
+  const targetHosts = new TargetHosts(new WatchedNames(runtime));
+  const find = jest.spyOn(targetHosts, 'find').mockResolvedValue([POD]);
+  const targetTls = new TargetTls(runtime, targetHosts);
+  transports = newTransports(live.current, runtime, { memory: new MemoryBudget(), targetHosts, targetTls });
+  transports.adjust(configOf({ transports: ['UDP'], sources: ['192.0.2.1'] }).listeners);
+  await transports.start(() => undefined);
+
+  transports.send({ listener: 'public', transport: 'UDP', address: 'localhost', port: 5999 }, request('a'));
+
+  await until(() => find.mock.calls.length > 0, 'the lookup');
+  expect(find).toHaveBeenCalledWith('localhost');
+});
