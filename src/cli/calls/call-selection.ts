@@ -26,7 +26,7 @@ export const ACTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   count: { value: 'N', help: 'only this many of these calls, chosen at random' },
 };
 
-/** Those of these options that a command line has, as a query for the pods. `--call-id` becomes `callId`. */
+/** Turns the given options of a command line into a query for the pods. `--call-id` becomes `callId`. */
 export function queryIn(line: CommandLine, options: readonly string[]): URLSearchParams {
   const filterOf = (option: string): string =>
     option.replace(/-(.)/, (_, next: string) => next.toUpperCase());

@@ -3,13 +3,13 @@ import { printable } from '../../common/printable.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { PodList } from '../../schema/reports/pod-report.ts';
 
-/** Such as `edge-0: 300 calls, the first 100 shown`. */
+/** The line that counts a pod's list, such as `edge-0: 300 calls, the first 100 shown`. */
 export function countText({ pod, total }: PodList, noun: string, shown: number, end = 'first'): string {
   const part = shown < total ? `, the ${end} ${shown} shown (see --limit)` : '';
   return `${printable(podNameOf(pod))}: ${plural(total, noun)}${part}`;
 }
 
-/** Such as `45s`, `3m05s` or `2h10m`. */
+/** A duration as text, such as `45s`, `3m05s` or `2h10m`. */
 export function durationText(seconds: number): string {
   const minutes = Math.floor(seconds / MINUTE_SECONDS);
   if (minutes === 0) return `${seconds}s`;
@@ -28,7 +28,7 @@ function twoDigits(value: number): string {
   return String(value).padStart(2, '0');
 }
 
-/** Such as `1 call` or `2 calls`. */
+/** A number with its noun, such as `1 call` or `2 calls`. */
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

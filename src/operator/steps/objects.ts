@@ -31,7 +31,7 @@ export async function createPod(
 ): Promise<void> {
   try {
     const pod = await yieldingToNamespace(api, object as Pod, defaulted);
-    // Otherwise the API server would silently drop a misspelt field of `podTemplate`.
+    // Validation is strict, or the API server would silently drop a misspelt field of `podTemplate`.
     writes.record(PODS, await api.create(PODS, pod, { isStrict: true }));
   } catch (error) {
     if (!failedWith(error, 'AlreadyExists')) throw error;

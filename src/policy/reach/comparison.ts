@@ -30,7 +30,7 @@ export interface Comparison {
   readonly opinions: readonly Opinion[];
 }
 
-/** So many surveys in a row without a response break a path. A refusal is no accident of the network, so one is enough. */
+/** This many surveys in a row without a response break a path. A refusal is no accident of the network, so one is enough. */
 export const STREAK = 3;
 
 export const DOUBTED: Comparison = { state: 'doubted', streak: 0, recent: [], opinions: [] };

@@ -12,7 +12,7 @@ export const LATE_USER_BYTES = 750;
  * itself.
  */
 export interface TransactionAccount {
-  /** Their estimated memory. */
+  /** The estimated memory of these transactions. */
   bytes: number;
 }
 

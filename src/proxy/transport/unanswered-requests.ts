@@ -7,7 +7,7 @@ export interface OutgoingMessage {
   readonly text: string;
   readonly to: FarEnd;
   readonly failed: () => void;
-  /** It has failed, or was sent again over another connection. */
+  /** Whether the request has failed, or was sent again over another connection. */
   isSettled: boolean;
 }
 

@@ -31,11 +31,11 @@ export interface PodView {
   templateHash: string;
   /** Its processes have ended, or its node is gone and it does not answer. */
   dead: boolean;
-  /** It is being deleted. */
+  /** Whether the pod is being deleted. */
   terminating: boolean;
   /** Its control API answers. */
   reachable: boolean;
-  /** It has reported a voter id; with sites, where pods do not vote, it has answered. */
+  /** Whether the pod has reported a voter id. With sites, where pods do not vote, whether it has answered. */
   joined: boolean;
   /** Its condition Ready, which its Services follow; in a drained site, whether it would be ready otherwise. */
   ready: boolean;

@@ -137,8 +137,8 @@ export class ServerAnnouncements {
     const { mesh, serverCalls, servers, sites } = this.#parts;
     // This site's troubled servers are included, since other sites cannot find out their state by themselves.
     const troubled = sites.exist ? [...servers.troubled].filter(({ site }) => site === sites.own) : [];
-    // So are the servers without a site that other pods use: a site cannot tell their death from the loss of its own
-    // uplink.
+    // The servers without a site that other pods use are included too: a site cannot tell their death from the loss of
+    // its own uplink.
     const common = sites.exist
       ? [...this.#counted].filter(({ otherCalls, site }) => site === NO_SITE && otherCalls > 0)
       : [];

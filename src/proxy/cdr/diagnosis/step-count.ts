@@ -22,7 +22,7 @@ export type CountKey = Pick<StepFacts, 'isOfStrangers' | 'part' | 'peer' | 'step
 export interface Example {
   /** '' if it is too long to be shown. */
   readonly callId: string;
-  /** Such as the status code or the sender; '' for nothing. */
+  /** A detail of the failure, such as the status code or the sender; '' for nothing. */
   readonly detail: string;
 }
 

@@ -21,7 +21,7 @@ import type { ServiceStates } from '../../cluster/service-states.ts';
 import type { Surveys } from './surveys.ts';
 
 const ROUND_MS = 500;
-/** So many surveys are open at a time. Further paths wait for their turn. */
+/** The most surveys that are open at a time. Further paths wait for their turn. */
 const MAX_OPEN = 64;
 /** The pause after a survey in which this pod has failed and no pod was better off, in ms. Its peer is dead, or ignores OPTIONS. */
 const ALIKE_MS = 30_000;

@@ -19,7 +19,7 @@ const FRESH_MS = 10_000;
 const VALID_MS = 120_000;
 const MAX_OPEN = 200;
 const MAX_VERDICTS = 20_000;
-/** So many other pods are asked. */
+/** How many other pods are asked to try a silent endpoint. */
 const OPINIONS = 2;
 
 /**

@@ -9,7 +9,7 @@ import { shiftedLimits } from '../routes/time-limits.ts';
 const TTL_MS = 32_000;
 /** Beyond this number, the oldest challenge is forgotten. */
 const MAX_CHALLENGES = 10_000;
-/** Of more servers that one request has tried, the first ones are forgotten. */
+/** The most tried servers that are remembered for one request. Beyond that, the first ones are forgotten. */
 const MAX_TRIED = 32;
 /** How the keys of resumed calls begin; no hash does. */
 const RESUMED = 'resumed:';

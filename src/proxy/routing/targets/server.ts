@@ -62,7 +62,7 @@ export class Server implements PeerAddress {
   answeredMs = 0;
   /** Probes in a row that it has not answered, and that this pod has no reason to blame itself for. */
   silences = 0;
-  /** It has left its Service. Its pod has ended or has only lost a label, and one probe tells which. */
+  /** Whether the server has left its Service. Its pod has ended or has only lost a label, and one probe tells which. */
   mayHaveEnded = false;
   isLost = false;
   /** Why a restart between two probes cannot be noticed; '' if it can, or if that is not known. */

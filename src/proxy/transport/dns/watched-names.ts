@@ -28,7 +28,7 @@ const RETRY_MS = 5_000;
  * start.
  */
 const URGENT_MS = 1_000;
-/** So many names of one use are looked up at once. A config may have thousands, which must not delay those of other uses. */
+/** The most names of one use that are looked up at once. A config may have thousands, which must not delay those of other uses. */
 const MAX_QUERIES = 32;
 /** Names that nobody watches, such as one in the record of an older call, are kept up to this number and for this time after their last use. */
 const UNWATCHED = { count: 1_000, ms: 300_000 };

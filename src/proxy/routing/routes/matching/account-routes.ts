@@ -12,7 +12,7 @@ const UNCHALLENGED: ReadonlySet<string> = new Set(['OPTIONS', 'REGISTER']);
 /** The routes that are open only to accounts. */
 export class AccountRoutes {
   #matcher = new RouteMatcher();
-  /** Their positions among all routes. */
+  /** The positions of the accounts' routes among all routes. */
   readonly #positions: number[] = [];
 
   static *of(routes: readonly RouteConfig[]): Steps<AccountRoutes> {
