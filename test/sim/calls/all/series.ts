@@ -3,17 +3,16 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { isLasting } from '../lasting-failures.ts';
 import { DropTable } from './drop-table.ts';
+import { compareFailures, type SeedFailure } from './known-failures.ts';
 import { drawScenario, hasMiddleboxes, type Faults } from './scenario.ts';
 import { playSeed, type Played } from './seeds.ts';
 import { Tally, type Rates } from './tally.ts';
-import { findingsIn, type Count, type Finding } from './verdict.ts';
+import { findingsIn, type Count } from './verdict.ts';
 
 const RATES_FILE = new URL('harm-rates.json', import.meta.url);
 
 /** These calls are counted apart. They pass middleboxes, and are held to the rates of other calls that do. */
 const OF_PEERS = ', calls of imperfect peers';
-
-type SeedFailure = Finding & { readonly seed: number };
 
 /** The seeds to play, and how. */
 export interface Series {
@@ -33,12 +32,11 @@ export function recordedRates(): Record<string, Rates> {
   return JSON.parse(readFileSync(RATES_FILE, 'utf8'));
 }
 
-/** Prints each failure and the harm. Returns whether no safety rule was broken, and no harm is clearly above its recorded rate. */
+/** Prints each failure and the harm. Returns whether exactly the known failures occurred, and no harm is clearly above its recorded rate. */
 export async function playSeries(series: Series, print: (line: string) => void): Promise<boolean> {
   const { faults, seeds } = series;
   const tallies = new Map<string, Tally>();
   const drops = new DropTable();
-  const failed: number[] = [];
   const failures: SeedFailure[] = [];
   const add = (group: string, count: Count, seed: number): void => {
     if (!tallies.has(group)) tallies.set(group, new Tally());
@@ -54,7 +52,6 @@ export async function playSeries(series: Series, print: (line: string) => void):
     if (verdict.ofPeers) add(kind + OF_PEERS, verdict.ofPeers, seed);
     failures.push(...verdict.failures.map((failure) => ({ ...failure, seed })));
     drops.add(only, verdict.exposures, seed);
-    if (verdict.failures.length > 0) failed.push(seed);
     if (ladders.length > 0) print(ladders.join('\n'));
     const shown =
       faults === 'storm' || ladders.length > 0
@@ -71,16 +68,32 @@ export async function playSeries(series: Series, print: (line: string) => void):
     return recorded ? tally.excessOver(recorded).map((text) => `${group}: ${text}`) : [];
   });
   for (const [group, tally] of tallies) print(`\n${group}: ${tally.lines.join('\n')}`);
-  print(['', ...drops.lines, ...excess, ...countsOf(failures)].join('\n'));
-  if (failed.length > 0) print(`Failed: --fault ${faults} --list ${failed.sort((a, b) => a - b).join()}`);
-  print(`${seeds.length - failed.length} of ${seeds.length} seeds kept the safety rules`);
-  return failed.length === 0 && excess.length === 0;
+  print(['', ...drops.lines, ...countsOf(failures)].join('\n'));
+  const { missing, shown, unlisted } = compareFailures(failures, series);
+  for (const { limit, seed } of shown) print(`seed ${seed} shows a known limit: ${limit}`);
+  const objections = [
+    ...excess,
+    ...unlisted.toSorted((a, b) => a.seed - b.seed).map(({ seed, text }) => `seed ${seed}: ${text}`),
+    ...missing.map(
+      ({ call, rule, seed }) => `seed ${seed}: ${call} no longer breaks "${rule}"; see known-failures.ts`,
+    ),
+  ];
+  // `.ci/run` and `.ci/explore` repeat the lines with this mark.
+  for (const objection of objections) print(`✗ ${objection}`);
+  const failed = seedsOf([...unlisted, ...missing]);
+  if (failed.length > 0) print(`Failed: --fault ${faults} --list ${failed.join()}`);
+  print(`${seeds.length - seedsOf(failures).length} of ${seeds.length} seeds kept the safety rules`);
+  return objections.length === 0;
+}
+
+function seedsOf(failures: readonly { readonly seed: number }[]): number[] {
+  return [...new Set(failures.map(({ seed }) => seed))].sort((a, b) => a - b);
 }
 
 function countsOf(failures: readonly SeedFailure[]): string[] {
   return [...Map.groupBy(failures, ({ rule }) => rule)].map(([rule, same]) => {
     const calls = new Set(same.map(({ call, seed }) => `${seed} ${call}`));
-    return `${calls.size} calls in ${new Set(same.map(({ seed }) => seed)).size} runs broke the rule: ${rule}`;
+    return `${calls.size} calls in ${seedsOf(same).length} runs broke the rule: ${rule}`;
   });
 }
 
