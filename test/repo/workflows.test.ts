@@ -32,7 +32,7 @@ describe('the workflows', () => {
     expect(run.map(({ path }) => path).sort()).toEqual(files.map(({ path }) => path));
   });
 
-  test.each(['ci', 'nightly', 'release'])('name each action of %s.yml by its commit', (name) => {
+  test.each(['ci', 'explore', 'nightly', 'release'])('name each action of %s.yml by its commit', (name) => {
     const actions = Object.values(workflow(name).jobs).flatMap(({ steps = [] }) =>
       steps.flatMap(({ uses }) => uses ?? []),
     );
@@ -50,6 +50,14 @@ describe('the workflows', () => {
     const { on, jobs } = workflow('nightly');
     expect(on.schedule).toHaveLength(1);
     expect(jobs.tests).toEqual({ uses: CI, with: { script: '.ci/nightly' } });
+  });
+
+  test('explore new seeds on a schedule, and let only a job that runs no code of the repository write issues', () => {
+    const { on, permissions, jobs } = workflow('explore');
+    expect(on.schedule).toHaveLength(1);
+    expect([permissions, jobs.play.permissions]).toEqual([{ contents: 'read' }, undefined]);
+    expect(jobs.keep.permissions).toEqual({ issues: 'write' });
+    expect(jobs.keep.steps.filter(({ uses }) => uses)).toEqual([]);
   });
 });
 
