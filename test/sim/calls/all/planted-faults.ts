@@ -103,7 +103,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
       ],
       ['proxy/b2bua/dispatch/sender-queues.ts', 'this.#bySender.size === 0 ||', 'true ||'],
     ],
-    faults: 'drain',
+    faults: 'gone',
     shows: 'keep their order',
   },
   'the next owner does not refuse an open re-INVITE': {
