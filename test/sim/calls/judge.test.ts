@@ -79,6 +79,25 @@ describe('an endpoint that is no end of the call', () => {
       rule,
     );
   });
+
+  it('does not make a third party of the caller by getting its answer', () => {
+    const [invite] = wire;
+    const answer = wire.find(isAnswerAtCaller);
+    const bye = wire.find(({ endpoint, message }) => endpoint === PBX && message.method === 'BYE');
+    const denial = {
+      ...edited(denied(answer), /^CSeq: .*/m, 'CSeq: 9 INVITE'),
+      atMs: bye.atMs - 1,
+      isSent: true,
+    };
+    const seen = wire.filter((entry) => entry.atMs < answer.atMs || entry.endpoint === PBX);
+    const rulesIfDeniedBy = (endpoint: string): string[] => {
+      const entries = [...seen, { ...answer, endpoint: stranger }, { ...denial, endpoint }];
+      return rulesFor(entries.toSorted((a, b) => a.atMs - b.atMs));
+    };
+    const rule = 'no call ends on the word of a third party';
+    expect(rulesIfDeniedBy(invite.endpoint)).not.toContain(rule);
+    expect(rulesIfDeniedBy('192.0.2.10:5060')).toContain(rule);
+  });
 });
 
 it.each([

@@ -26,16 +26,22 @@ function* misdirected({ invite, received, seen }: History): Generator<Finding> {
 
 /** After the 481 of an endpoint that never had the dialog, a pod neither hangs up nor passes the 481 on. */
 function* believedDenials(history: History): Generator<Finding> {
-  const { ends, tap } = history;
+  const { tap } = history;
   const denials = tap.filter(({ isSent, message }) => isSent && message.status === 481);
-  const isOfThirdParty = (denial: WireEntry): boolean =>
-    !history.isInCall(denial) && ends.some((end) => isSameDialog(end, { ...denial, endpoint: end.endpoint }));
-  for (const denial of once(denials.filter(isOfThirdParty))) {
+  for (const denial of once(denials.filter((each) => isOfThirdParty(each, history)))) {
     const end = tap.find((entry) => isReactionTo(denial, entry, history));
     if (!end || history.isOverAt(end.atMs) || history.hasLostServerAt(end.atMs)) continue;
     if (!denials.some((each) => each.atMs <= end.atMs && history.isInCall(each)))
       yield [end, `followed the 481 of ${denial.endpoint}`];
   }
+}
+
+/** The sender of the INVITE speaks for the caller's dialog, even if a NAT has led the answer to its neighbour. */
+function isOfThirdParty(denial: WireEntry, history: History): boolean {
+  const { answer, ends, invite } = history;
+  const denied = ends.find((end) => isSameDialog(end, { ...denial, endpoint: end.endpoint }));
+  if (!denied || history.isInCall(denial)) return false;
+  return denied !== answer || denial.endpoint !== invite.endpoint;
 }
 
 function isReactionTo(denial: WireEntry, entry: WireEntry, history: History): boolean {
