@@ -3,6 +3,7 @@
 // caused.
 
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../../dialog/apply.ts';
+import { countVersions } from '../../../dialog/continued-session.ts';
 import { hasReferrerLeft, replacementAt } from '../../../dialog/either-leg.ts';
 import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../../dialog/forward-request.ts';
@@ -268,10 +269,19 @@ export class InDialogExchange implements WaitingRequest {
     const standIn =
       isOffer && hasReferrerLeft(call.record, to) && standInResponse(sent.text, call.record.legs[to]);
     if (server.isCancelled) this.#failed('transport');
-    else if (standIn) user.response(standIn);
+    else if (standIn) this.#answerForReferrer(standIn, user);
     else if (absent.isHolding(call, to)) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);
+  }
+
+  /**
+   * Answers an offer in place of a referrer that has left. The referrer may have left during an offer of its own, whose
+   * SDP version the answer must not use again (RFC 3264 §8).
+   */
+  #answerForReferrer(response: SipMessage, user: ClientUser): void {
+    this.#parts.writer.edit(this.#start.call, countVersions);
+    user.response(response);
   }
 
   /**

@@ -274,6 +274,38 @@ it.each([false, true])(
   },
 );
 
+it.each<[string, Trait[]]>([
+  ['without a relay', []],
+  ['through a relay', ['relays']],
+])(
+  'Trace 92: an agent holds, transfers and hangs up at once, %s; the pod answers for it in a later SDP version than that of the hold',
+  async (_, traits) => {
+    await begin('outbound', ...traits);
+    const { run } = stage;
+    bot.hangUp();
+    // The pod gives the hold up only if the caller is a server that may be replaced, too.
+    const ends = run.call('A', { fields: [[STATE, 'key']] });
+    await run.run(500);
+    [bot] = agents[0].phones.liveDialogs;
+    const isHold = (entry: WireEntry): boolean => entry.endpoint === PHONES && isRequest(entry, 'INVITE');
+    const loseHold = (entry: WireEntry): void => {
+      if (!isHold(entry)) return;
+      run.sip.lost.push(entry);
+      run.sip.watchers.delete(loseHold);
+    };
+    ringMs = 4_000;
+    run.sip.watchers.add(loseHold);
+    bot.reinvite('sendonly');
+    referToDesk(bot, () => bot.hangUp());
+    await until(isHold);
+    for (const direction of ['sendonly', 'sendrecv'] as const) {
+      await run.run(500);
+      ends.caller.reinvite(direction);
+    }
+    expect(await outcome()).toEqual([DESK, '200']);
+  },
+);
+
 const JOIN: Record<string, ((entry: WireEntry) => boolean) | undefined> = {
   never: undefined,
   'when the desk gets its re-INVITE': (entry) =>
