@@ -242,6 +242,24 @@ describe('Trace 176: a carrier that accepts all pods', () => {
     await expectDigits(run.calls, [call]);
   });
 
+  it.each([false, true])(
+    'keeps the Contact of the registered pod, although it sends from an address that its target lacks; TCP: %s',
+    async (usesTcp) => {
+      const run = await withCarrier(['registersSlowly', 'farm'], { usesTcp });
+      const [holder] = holders(run);
+      const call = run.callTo(run.peers[0], others(run, holder)[0]);
+      await run.run(1_000);
+      const pods = [];
+      for (const end of [call.callee, call.caller, call.callee, call.caller]) {
+        end.reinvite('sendrecv');
+        await run.run(1_000);
+        pods.push(run.calls.podOf(call.callee));
+      }
+      expect(pods).toEqual([holder, holder, holder, holder]);
+      await expectCleanEnd(run.calls, [call]);
+    },
+  );
+
   it('gets the calls of each pod from that pod with sendFrom: AllPods', async () => {
     const run = await withCarrier(['registersSlowly'], {}, { sendFrom: 'AllPods' });
     const calls = await callAll(run);

@@ -134,7 +134,9 @@ export class Gateways {
   }
 
   /** The flow of a request from the endpoint of a leg. If a pod of its site has got it, the response belongs to that site, even on loopback. */
-  fromLeg({ site }: Leg, flow: Flow): Flow {
+  fromLeg(leg: Leg, given: Flow): Flow {
+    const { site } = leg;
+    const flow = this.registered.fromLeg(leg, given);
     return site !== NO_SITE && this.#isIn(site, flow.via) ? { ...flow, site } : flow;
   }
 

@@ -121,11 +121,19 @@ export class RegisteredGateways {
   }
 
   /** Whether a flow leads through the gateway of a target at its far end. The flow of a datagram that has arrived names no target. */
-  leadsThroughGateway({ address, via }: Flow): boolean {
+  leadsThroughGateway({ address, target, via }: Flow): boolean {
     if (via === undefined || this.accounts.size === 0) return false;
+    if (this.podFor(target) === via) return true;
     const { knownTargets } = this.#parts;
     const targets = [...knownTargets.at(address), ...knownTargets.callingFrom(address)];
     return targets.some(({ name }) => this.podFor(name) === via);
+  }
+
+  /** The flow of a request from the endpoint of a leg. If the gateway has got it, from whichever address, the response has the gateway's Contact. */
+  fromLeg({ target }: Leg, flow: Flow): Flow {
+    const { via } = flow;
+    if (via === undefined || via !== this.podFor(target)) return flow;
+    return this.leadsThroughGateway(flow) ? flow : through(via, flow);
   }
 
   /** The gateway that a leg has once its endpoint has accepted a request along this flow. */
