@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { compareFailures, type KnownFailure, type SeedFailure } from './known-failures.ts';
 
 const FAILURE: SeedFailure = { seed: 7, call: 'call1', rule: 'a rule', text: '' };
-const KNOWN: KnownFailure = { ...FAILURE, faults: 'one', cause: '', limit: '' };
+const KNOWN: KnownFailure = { ...FAILURE, faults: 'one', limit: '' };
 const SERIES = { faults: 'one', seeds: [7, 8] } as const;
 
 describe('the list of known failures', () => {

@@ -1,3 +1,4 @@
+import type { Rule } from '../judge.ts';
 import type { Faults } from './scenario.ts';
 import type { Finding } from './verdict.ts';
 
@@ -6,34 +7,61 @@ export interface SeedFailure extends Finding {
   readonly seed: number;
 }
 
-/** A failure that is too rare to be worth a fix, and that the manual names as a limit. */
-export interface KnownFailure extends Pick<SeedFailure, 'call' | 'rule' | 'seed'> {
-  readonly faults: Faults;
-  /** What happens in the run, and where the proxy decides so. */
-  readonly cause: string;
-  /** The limit of the guarantees, in the words of the manual. */
+/** A limit of the guarantees that is too rare to be worth a fix, and the failures that show it. */
+interface KnownLimit {
+  /** In the words of the manual. */
   readonly limit: string;
+  /** What happens in the runs, and where the proxy decides so. */
+  readonly cause: string;
+  readonly faults: Faults;
+  readonly failures: readonly (readonly [seed: number, call: string, rule: Rule])[];
 }
 
-/** The failures that the fixed seeds of `.ci/run` and `.ci/nightly` must show. Any other failure makes a series fail. */
-export const KNOWN_FAILURES: readonly KnownFailure[] = [
+const KNOWN_LIMITS: readonly KnownLimit[] = [
   {
-    faults: 'one',
-    seed: 270104696,
-    call: 'call6',
-    rule: 'no call has two bills that do not say so',
-    cause:
-      'Nobody hears A for three minutes, from 100 ms after an INVITE, so A and B both answer it. The caller ends the dialog of A, but ' +
-      '`SenderQueues` drops that BYE after 32 s without a lease. After the partition, the 481 of the caller counts as a lost server, ' +
-      'which is replaced. The call goes on, so `mayBeSecondAnswer` does not mark its bill.',
     limit:
       'If both sides of a partition of more than 32 s answer the same INVITE, and the caller is a server that may be replaced, ' +
       'the second call may go on at another server. Both calls are then billed, and neither CDR has `endGuessed`.',
+    cause:
+      'Nobody hears A for three minutes, from 100 ms after an INVITE, so A and B both answer it. The caller ends the dialog of A, but ' +
+      '`SenderQueues` holds that BYE for its shard, and drops it after 32 s. After the partition, the 481 of the caller counts as a ' +
+      'lost server, which is replaced. The call goes on, so `mayBeSecondAnswer` does not mark its bill.',
+    faults: 'one',
+    failures: [[270104696, 'call6', 'no call has two bills that do not say so']],
+  },
+  {
+    limit:
+      'If a carrier with `register` calls another pod than the registered one over UDP, the first re-INVITE to the carrier has the ' +
+      'Contact of the registered pod. If the carrier refuses or ignores a new Contact, that re-INVITE fails, and its sender may hang up.',
+    cause:
+      'The carrier does not send its call to the registered Contact, and follows no move. `RegisteredGateways.route` sends each ' +
+      'request through the registered pod, with the Contact of that pod, since many carriers accept no other source.',
+    faults: 'none',
+    failures: [
+      [270104090, 'call7', 'a request is answered'],
+      [270104090, 'call7', 'a call works after the healing'],
+      [270104090, 'call38', 'a request is answered'],
+      [270104090, 'call38', 'a call works after the healing'],
+      [270104196, 'call10', 'no endpoint has to give a call up'],
+      [270104196, 'call36', 'no endpoint has to give a call up'],
+      [270104196, 'call38', 'no endpoint has to give a call up'],
+      [270104196, 'call38', 'a call works after the healing'],
+      [270104233, 'call7', 'no endpoint has to give a call up'],
+      [270104233, 'call7', 'a call works after the healing'],
+    ],
   },
 ];
 
+/** One failure of a known limit. */
+export type KnownFailure = Omit<SeedFailure, 'text'> & Pick<KnownLimit, 'faults' | 'limit'>;
+
+/** The failures that the fixed seeds of `.ci/run` and `.ci/nightly` must show. Any other failure makes a series fail. */
+const KNOWN_FAILURES: readonly KnownFailure[] = KNOWN_LIMITS.flatMap(({ failures, faults, limit }) =>
+  failures.map(([seed, call, rule]) => ({ call, faults, limit, rule, seed })),
+);
+
 /** How the failures of a series differ from the list. */
-export interface Comparison {
+interface Comparison {
   readonly unlisted: SeedFailure[];
   readonly shown: KnownFailure[];
   /** Their seeds were played, and did not show them. */

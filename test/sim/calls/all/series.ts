@@ -70,7 +70,8 @@ export async function playSeries(series: Series, print: (line: string) => void):
   for (const [group, tally] of tallies) print(`\n${group}: ${tally.lines.join('\n')}`);
   print(['', ...drops.lines, ...countsOf(failures)].join('\n'));
   const { missing, shown, unlisted } = compareFailures(failures, series);
-  for (const { limit, seed } of shown) print(`seed ${seed} shows a known limit: ${limit}`);
+  for (const [limit, same] of Map.groupBy(shown, (known) => known.limit))
+    print(`Known limit, in ${seedsOf(same).join()}: ${limit}`);
   const objections = [
     ...excess,
     ...unlisted.toSorted((a, b) => a.seed - b.seed).map(({ seed, text }) => `seed ${seed}: ${text}`),

@@ -92,7 +92,7 @@ function verdictOnCalls(histories: readonly History[], run: Recording): Verdict 
       const exception = limitFor({ harm, history, run }) ?? exceptionFor({ harm, history, isDropped, run });
       if (binding.includes(violation.rule)) verdict.failures.push(finding);
       else if (peerRule && !exception)
-        verdict.failures.push({ ...finding, rule: peerRule, text: `${text}; against: ${peerRule}` });
+        verdict.failures.push({ ...finding, text: `${text}; against: ${peerRule}` });
       else verdict.harms.push({ ...finding, exception });
     }
   }
