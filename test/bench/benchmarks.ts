@@ -119,6 +119,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     name: 'kill',
     run: async (short) => [
       ...(await benchFailover({ calls: short ? 100 : 1000, signal: 'SIGKILL' })),
+      ...(short ? [] : await benchFailover({ calls: 10_000, signal: 'SIGKILL' })),
       ...(short ? [] : await benchFailover({ calls: 10_000, signal: 'SIGKILL', legsPerSecond: 10_000 })),
     ],
   },

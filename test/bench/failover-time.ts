@@ -160,7 +160,7 @@ async function waitUntilMoved(
 function figures({ signal, legsPerSecond }: FailoverTimeOptions, failover: Failover): Figure[] {
   const { ended, firstSeconds, held, lastSeconds, moved, perDialogMs } = failover;
   const what = signal === 'SIGKILL' ? 'kill -9' : 'SIGSTOP';
-  const calls = `${String(held)} held calls`;
+  const calls = `${String(held)} held calls${legsPerSecond === undefined ? '' : ' with raised limits'}`;
   const pacing = legsPerSecond === undefined ? DEFAULT_PACING : `${String(legsPerSecond)} legs/s a pod`;
   return [
     {
