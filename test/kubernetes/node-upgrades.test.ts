@@ -14,8 +14,8 @@ const WITHIN_MS = 240_000;
 /** The timeouts of a drain that has to succeed, and of one that has to be refused. */
 const DRAIN_SECONDS = { long: 240, short: 30 };
 const LOAD = { calls: 24, freshPerSecond: 2 };
-/** The calls that the trial of one pod risks. */
-const TRIAL_CALLS = 3;
+/** The calls that the canary of one pod risks. */
+const CANARY_CALLS = 3;
 
 let cluster;
 
@@ -174,7 +174,7 @@ nightlyTest(
     await untilStatus('the brake', waitsFor(first.name, 'CallsHeld'));
     expect(await drain(first.node, DRAIN_SECONDS.short)).toBe(false);
     expect((await cluster.pods()).map(({ metadata }) => metadata.uid)).toContain(first.uid);
-    expect(await carrier.callsUp()).toBeGreaterThanOrEqual(48 - TRIAL_CALLS);
+    expect(await carrier.callsUp()).toBeGreaterThanOrEqual(48 - CANARY_CALLS);
 
     await cluster.upgrade({ drain: { callWait: '20s' } });
     expect(await drain(first.node)).toBe(true);
@@ -183,8 +183,8 @@ nightlyTest(
     const [second, left] = [await busiest(), await carrier.callsUp()];
     await tryKubectl('delete', 'pod', second.name, '-n', cluster.namespace, '--wait=false');
     await pause(45_000);
-    expect(second.dialogs).toBeGreaterThan(TRIAL_CALLS);
-    expect(await carrier.callsUp()).toBeGreaterThanOrEqual(left - TRIAL_CALLS);
+    expect(second.dialogs).toBeGreaterThan(CANARY_CALLS);
+    expect(await carrier.callsUp()).toBeGreaterThanOrEqual(left - CANARY_CALLS);
   },
   TIMEOUT_MS,
 );

@@ -59,7 +59,7 @@ test('the pod that has the connection is asked whether it has ended', async () =
   const [owner, other] = [new TestPod(), new TestPod()];
   callOverConnection(owner, 'sip:alice@192.168.1.20;transport=tcp');
   owner.mesh.setAlive('b');
-  owner.pod.peers.noteLevel('b', MESSAGE_LEVEL);
+  owner.pod.messenger.noteLevel('b', MESSAGE_LEVEL);
   const [{ record }] = owner.pod.calls.values();
   record.legs[0].connectedTo = 'b';
   const resultWith = async (answer) => {
