@@ -1,4 +1,5 @@
-import { globSync } from 'node:fs';
+// Jest also loads this file on Node 20, which runs no groups and has no `globSync` to import by name.
+import fs from 'node:fs';
 import { env } from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
 
@@ -25,7 +26,8 @@ export function testsIn(folder) {
 /** The files that a group runs, from the root of the repository. If the command names folders, these are the files that Jest would select. */
 export function filesOf(group) {
   const folders = (env.REHOME_FOLDERS ?? '').split(' ');
-  return globSync(FOLDERS[group].map(testsIn), { cwd: ROOT })
+  return fs
+    .globSync(FOLDERS[group].map(testsIn), { cwd: ROOT })
     .filter((file) => folders.some((folder) => file.includes(folder)))
     .sort();
 }
