@@ -25,6 +25,7 @@ beforeAll(async () => {
   fleet = await ClusterFleet.start({
     shards: 3,
     isIncomplete: true,
+    values: 'policy.hostNetwork=true',
     advertise: `{ from: Annotation, annotation: ${KEY} }`,
     spec: '  failover: { suspectAfter: 6s }\n  dns: { lag: 5m, podNames: true }',
   });

@@ -39,7 +39,7 @@ export class OperatorProcess {
         POD_NAMESPACE: namespace,
         POD_IP: address,
         REHOME_NAMESPACE: watched,
-        REHOME_POLICY: JSON.stringify({ secrets: ['*'], siteSecrets: ['*'] }),
+        REHOME_POLICY: JSON.stringify({ hostNetwork: true, secrets: ['*'], siteSecrets: ['*'] }),
       },
       stdio: ['ignore', log, log],
     });
