@@ -63,7 +63,9 @@ describe('one pod in fra and two in ams, with talking calls', () => {
     async () => {
       expect(await rehome('cordon', '--site', 'fra', '--to', 'am')).toContain('there is no site am');
       expect(await rehome('cordon', '--site', 'fra', '--to', 'ams')).toBe('site/fra cordoned\n');
-      await until(() => podsShown() === 'edge-1,edge-2', WITHIN_MS, 'the calls to leave');
+      // Pods announce once a second that they are ready, so a cluster that has just started may know only one receiver.
+      const inAms = ['edge-1,edge-2', 'edge-1', 'edge-2'];
+      await until(() => inAms.includes(podsShown()), WITHIN_MS, 'the calls to leave');
       const isEmpty = async (): Promise<boolean> => {
         const drain = (await fleet.pod(0).status())?.siteDrain;
         return drain?.shards === 0 && drain.calls === 0;
