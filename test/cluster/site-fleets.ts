@@ -8,7 +8,8 @@ import { EVENTS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../../src/schema/resources/pod-ports.ts';
 import type { SipClusterStatus } from '../../src/schema/resources/sip-cluster.ts';
 import { DemoCalls } from '../../workbench/demo/demo-calls.ts';
-import { at, FIRST_POD_HOST } from '../../workbench/free-network.ts';
+import { at } from '../../workbench/free-network.ts';
+import { localNodes } from '../../workbench/kubernetes/machine/local-nodes.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { ROOT } from '../../scripts/repository.ts';
@@ -19,14 +20,13 @@ import { objectsIn } from './chart-tools.ts';
 import { ClusterFleet, NAMESPACE } from './cluster-fleet.ts';
 import { openGateway } from './pod-gateway.ts';
 
-/** What the recipe sets in the chart of the operator. */
+/** The Secret that the recipe allows in the chart of the operator. */
 export const SITE_SECRETS = 'policy.siteSecrets={rehome-sites}';
 
 const RECIPE = 'examples/recipes/two-sites';
 const RELEASE = 'edge';
 const VOTER_HOST = 250;
-/** More pods than a site ever creates in a test. */
-const MAX_PODS = 12;
+const NODES = 3;
 const WAIT_MS = 180_000;
 const POLL_MS = 500;
 /** The pods share this machine with two API servers. */
@@ -66,15 +66,17 @@ export class SiteFleets {
     const phones = await phonesAt(wan);
     const open = async (site: SiteName): Promise<ClusterFleet> => {
       const [network, place] = [networks[site], wan.place(site)];
-      const hosts = Array.from({ length: MAX_PODS }, (_, pod) => FIRST_POD_HOST + pod);
       await openGateway(
         place,
-        hosts.flatMap((host) => [at(network, host, HTTP_PORT), at(network, host, CONTROL_PORT)]),
+        localNodes(NODES, [], network).flatMap(({ address }) =>
+          [HTTP_PORT, CONTROL_PORT].map((port) => ({ address, port })),
+        ),
       );
       const fleet = await ClusterFleet.beside(phones, {
         network,
+        nodes: NODES,
         launcher: place.launcher,
-        values: SITE_SECRETS,
+        values: `${SITE_SECRETS},policy.hostNetwork=true`,
         controllersEveryMs: CONTROLLERS_EVERY_MS,
       });
       await fleet.install();

@@ -8,10 +8,10 @@ spec:
       - { site: ams, mesh: '10.2.0.250:7946' }
       - { site: par, mesh: '10.3.0.250:7946' }
   replicas: 2
+  hostNetwork: true
   listeners:
     - name: public
       port: 5060
-      hostPort: true
       advertise: { from: NodeExternalIP }
       sources: [198.51.100.0/24]
   routes:
