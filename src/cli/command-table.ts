@@ -64,6 +64,8 @@ const LIST_OUTPUT: OptionSpec = {
   help: 'wide: more details, and nothing truncated; json: the reports of the pods as they are',
 };
 
+const NAMED_SIP_CLUSTER = 'In Kubernetes, SIPCLUSTER is required.';
+
 const PARTIAL_MATCHES =
   'A whole number matches in any spelling. Without --exact, a call also matches if it merely contains TEXT, for example in a longer number, a name or a host. The command shows such calls and asks; without a terminal, it does nothing and exits with 2.';
 
@@ -248,6 +250,7 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
+      NAMED_SIP_CLUSTER,
       'Calls that begin later stay where they are. A call whose endpoint refuses another relay goes back to its previous relay.',
       'A call moves only to a server of its own target, and only if its server has consented.',
       'A call with a private address in one site does not move to another site. A SipCluster moves the calls of its own site.',
@@ -268,6 +271,7 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
+      NAMED_SIP_CLUSTER,
       'It touches no other call, but a peer that does not follow may drop the test call. The exit code is 1 if the drill fails.',
       'On a terminal it waits for the call, and at the end asks you to hold and hang up. Without a terminal it leaves the call up, and its best verdict is INCOMPLETE.',
       PARTIAL_MATCHES,
@@ -285,6 +289,7 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [
+      NAMED_SIP_CLUSTER,
       'It needs a filter, and waits until the calls have ended. Calls that begin later are not affected. The exit code is 1 if no call matches, or if a call may still be up.',
       PARTIAL_MATCHES,
       'In Kubernetes, you need the right to patch the SipCluster. Elsewhere, the token has to be http.adminToken.',
