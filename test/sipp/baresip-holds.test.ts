@@ -69,7 +69,7 @@ const SOME_PACKETS = 25;
           .filter((each) => each.way === way && each.message.body !== '')
           .map(({ message }) => message.body);
       const isHeld = (): boolean => directionOf(phone.sdp.current()) !== 'sendrecv';
-      const acks = (): number => baresip.messages.filter(({ message }) => message.method === 'ACK').length;
+      const acks = (): number => baresip.requests('sent', 'ACK') + baresip.requests('received', 'ACK');
       await bothHear();
       await perform('hold');
       await until(() => isHeld() && acks() === 2, WITHIN_MS, 'the hold');

@@ -127,13 +127,21 @@ export class Baresip {
     return packets === undefined ? undefined : Number(packets);
   }
 
-  /** Its messages, oldest first. */
+  /** Its messages, oldest first, with all retransmissions. */
   get messages(): TracedMessage[] {
     return [...this.#trace.matchAll(TRACED)].flatMap(([, source, text = '']) => {
       const message = parseMessage(text);
       const way = source === this.at.address ? 'sent' : 'received';
       return message instanceof SipMessage ? [{ way, message }] : [];
     });
+  }
+
+  /** The number of requests of a method that it has sent or received. A retransmission, or an ACK for one, does not count. */
+  requests(way: TracedMessage['way'], method: string): number {
+    const requests = this.messages.filter(
+      (each) => each.way === way && each.message.isRequest && each.message.method === method,
+    );
+    return new Set(requests.map(({ message }) => message.cseq)).size;
   }
 
   /** The number of packets with this voice that it has decoded so far. It stops counting at the first hold. */

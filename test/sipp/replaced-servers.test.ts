@@ -61,16 +61,8 @@ async function exchangePackets({ phone }: FarmServer): Promise<void> {
   }
 }
 
-/** The number of different requests of a method that a baresip has got. */
-function received({ messages }: Baresip, method: string): number {
-  const requests = messages.filter(
-    ({ way, message }) => way === 'received' && message.isRequest && message.method === method,
-  );
-  return new Set(requests.map(({ message }) => message.cseq)).size;
-}
-
 function expectReceived(phone: Baresip, method: string, count: number): void {
-  expect([method, received(phone, method)]).toEqual([method, count]);
+  expect([method, phone.requests('received', method)]).toEqual([method, count]);
 }
 
 /** Lets the caller hold or resume, and waits until the server has followed and the exchange is over. */
@@ -84,7 +76,11 @@ async function change(command: 'hold' | 'resume', { phone }: FarmServer): Promis
     );
     return isAcknowledged && described?.status === 200 && described.body.includes(direction);
   };
-  await until(() => received(caller, 'ACK') === received(caller, 'INVITE'), WITHIN_MS, 'the last ACK');
+  await until(
+    () => caller.requests('received', 'ACK') === caller.requests('received', 'INVITE'),
+    WITHIN_MS,
+    'the last ACK',
+  );
   await caller.command(command);
   await until(() => isOverAt(caller) && isOverAt(phone), WITHIN_MS, `the answer to "${command}"`);
 }
@@ -96,15 +92,19 @@ async function holdAndResume(server: FarmServer): Promise<void> {
 }
 
 async function failOver(server: FarmServer): Promise<void> {
-  const before = [caller, server.phone].map((end) => [end, received(end, 'ACK')] as const);
+  const before = [caller, server.phone].map((end) => [end, end.requests('received', 'ACK')] as const);
   await farm.podOf(caller)?.kill();
-  await until(() => before.every(([end, acks]) => received(end, 'ACK') > acks), WITHIN_MS, 'the next pod');
+  await until(
+    () => before.every(([end, acks]) => end.requests('received', 'ACK') > acks),
+    WITHIN_MS,
+    'the next pod',
+  );
 }
 
 async function hangUp({ phone }: FarmServer): Promise<void> {
-  expect(received(caller, 'BYE')).toBe(0);
+  expect(caller.requests('received', 'BYE')).toBe(0);
   await caller.command('hangup');
-  await until(() => received(phone, 'BYE') === 1, WITHIN_MS, 'the BYE');
+  await until(() => phone.requests('received', 'BYE') === 1, WITHIN_MS, 'the BYE');
   expect(sessionFaults(caller.messages)).toEqual([]);
   expect(sessionFaults(phone.messages.filter(({ message }) => message.cseqMethod !== 'OPTIONS'))).toEqual([]);
   expect(caller.output).not.toContain('X-Rehome-');
@@ -151,7 +151,11 @@ describe.each(['no relay', 'a relay', 'SRTP to a relay'] as const)('a baresip wi
       await change('hold', first);
       await first.phone.stop();
       const second = await farm.serverOfCall(first);
-      await until(() => received(caller, 'ACK') === reinvitesPerServer, WITHIN_MS, 'the re-INVITE');
+      await until(
+        () => caller.requests('received', 'ACK') === reinvitesPerServer,
+        WITHIN_MS,
+        'the re-INVITE',
+      );
       await change('resume', second);
       await exchangePackets(second);
       await hangUp(second);
