@@ -24,16 +24,18 @@ interface SideOptions {
 class Side {
   readonly events: string[] = [];
   readonly text = new Map<string, string>();
+  readonly peers: Map<string, MeshAddress>;
   readonly links: Links;
 
   constructor(options: SideOptions, bind: MeshAddress) {
+    this.peers = new Map(Object.entries(options.peers));
     const nowMs = (): number => performance.now();
     this.links = new Links(
       {
         self: { cluster: options.cluster ?? 'edge', pod: options.pod, bootId: `boot-${options.pod}` },
         keys: new KeyRing(options.keys ?? [KEY]),
         bind,
-        peers: new Map(Object.entries(options.peers)),
+        peers: this.peers,
         lookup: new AddressLookup(bind.address),
         nowMs,
         random: Math.random,
@@ -94,6 +96,18 @@ describe('Links', () => {
     ];
   };
 
+  /**
+   * Two pods with a stream that stays. If both dial, the first stream may be replaced and lose its bytes, so `b`
+   * learns the address of `a` only when the stream is open.
+   */
+  const connectedPair = async (): Promise<[Side, Side]> => {
+    const at = await place();
+    const [a, b] = await pair({ bind: at }, { peers: { a: await place('127.0.0.9') } });
+    await until('an open stream', () => a.has('opened b boot-b') && b.has('opened a boot-a'));
+    b.peers.set('a', at);
+    return [a, b];
+  };
+
   const client = (to: MeshAddress): Promise<TLSSocket> =>
     new Promise((resolve, reject) => {
       const socket = connect(
@@ -107,8 +121,7 @@ describe('Links', () => {
     });
 
   it('connects two pods with one stream that carries bytes both ways', async () => {
-    const [a, b] = await pair();
-    await until('an open stream', () => a.has('opened b boot-b') && b.has('opened a boot-a'));
+    const [a, b] = await connectedPair();
     a.links.write('b', Buffer.from('one '));
     a.links.write('b', Buffer.from('two'));
     b.links.write('a', Buffer.from('back'));
@@ -121,8 +134,7 @@ describe('Links', () => {
   });
 
   it('delivers a full TLS record that a pod sent just before it closed the stream', async () => {
-    const [a, b] = await pair();
-    await until('an open stream', () => a.isOpen && b.isOpen);
+    const [a, b] = await connectedPair();
     a.links.write('b', Buffer.alloc(FULL_RECORD_BYTES));
     a.links.flush();
     a.links.stop();
@@ -150,7 +162,7 @@ describe('Links', () => {
     const isCarried = (): boolean => {
       a.links.write('b', Buffer.from('alive '));
       a.links.flush();
-      return b.text.has('a');
+      return b.text.has('a') && a.isOpen;
     };
     expect(await until('the bytes to arrive', isCarried)).toBe(true);
     expect(a.streams).toBe(1);
@@ -158,13 +170,14 @@ describe('Links', () => {
 
   it('reports a stopped peer first as closed, then as refused', async () => {
     for (const gone of [0, 1]) {
-      const both = await pair();
-      await until('an open stream', () => both[0].events.length > 0 && both[1].events.length > 0);
+      const both = await connectedPair();
       const [dead, alive] = gone === 0 ? both : ([both[1], both[0]] as const);
       const name = gone === 0 ? 'a' : 'b';
+      // Connections were also refused before the stream was open.
+      alive.events.length = 0;
       dead.links.stop();
       await until('a refused connection', () => alive.has(`refused ${name}`));
-      expect(alive.events.indexOf(`closed ${name} remote`)).toBe(alive.events.indexOf(`refused ${name}`) - 1);
+      expect(alive.events.slice(0, 2)).toEqual([`closed ${name} remote`, `refused ${name}`]);
       expect(dead.events).not.toContain(`closed ${gone === 0 ? 'b' : 'a'} remote`);
     }
   });
