@@ -7,6 +7,7 @@ import { KeyRing, type MeshKeyBytes } from '../../../src/mesh/node/key-ring.ts';
 import { Links, type MeshAddress } from '../../../src/mesh/node/links.ts';
 import { FULL_RECORD_BYTES } from '../../../src/mesh/node/tls-records.ts';
 import { clientSettings } from '../../../src/mesh/node/tls-settings.ts';
+import { OWN_NETWORK } from '../../own-network.ts';
 import { freePort, until } from './mesh-cluster.ts';
 
 const KEY: MeshKeyBytes = { id: 'k1', secret: Buffer.from('the secret of this mesh') };
@@ -24,10 +25,12 @@ interface SideOptions {
 class Side {
   readonly events: string[] = [];
   readonly text = new Map<string, string>();
+  readonly address: string;
   readonly peers: Map<string, MeshAddress>;
   readonly links: Links;
 
   constructor(options: SideOptions, bind: MeshAddress) {
+    this.address = bind.address;
     this.peers = new Map(Object.entries(options.peers));
     const nowMs = (): number => performance.now();
     this.links = new Links(
@@ -76,7 +79,10 @@ describe('Links', () => {
     for (const { links } of sides.splice(0)) links.stop();
   });
 
-  const place = async (address = '127.0.0.1'): Promise<MeshAddress> => ({
+  let hosts = 0;
+
+  /** Each place has an address of its own, because a port stays free until its pod starts and may be drawn twice. */
+  const place = async (address = `${OWN_NETWORK}.1.${String(++hosts)}`): Promise<MeshAddress> => ({
     address,
     port: await freePort(address),
   });
@@ -102,7 +108,7 @@ describe('Links', () => {
    */
   const connectedPair = async (): Promise<[Side, Side]> => {
     const at = await place();
-    const [a, b] = await pair({ bind: at }, { peers: { a: await place('127.0.0.9') } });
+    const [a, b] = await pair({ bind: at }, { peers: { a: await place() } });
     await until('an open stream', () => a.has('opened b boot-b') && b.has('opened a boot-a'));
     b.peers.set('a', at);
     return [a, b];
@@ -144,7 +150,7 @@ describe('Links', () => {
 
   it('lets the pod with the higher name dial if the other one cannot', async () => {
     const at = await place();
-    const a = await start({ pod: 'a', bind: at, peers: { b: await place('127.0.0.9') } });
+    const a = await start({ pod: 'a', bind: at, peers: { b: await place() } });
     const b = await start({ pod: 'b', peers: { a: at } });
     expect(await until('an open stream', () => a.has('opened b boot-b') && b.has('opened a boot-a'))).toBe(
       true,
@@ -186,7 +192,7 @@ describe('Links', () => {
     const to = await place();
     const a = await start({ pod: 'a', peers: { b: to } });
     await until('a refused connection', () => a.has('refused b'));
-    await start({ pod: 'b', bind: to, peers: { a: await place('127.0.0.9') } });
+    await start({ pod: 'b', bind: to, peers: { a: await place() } });
     expect(await until('an open stream', () => a.has('opened b boot-b'))).toBe(true);
   });
 
@@ -194,7 +200,7 @@ describe('Links', () => {
     const [a, b] = await pair({}, { keys: [{ ...KEY, secret: OTHER.secret }] });
     await until(
       'a rejected connection',
-      () => a.has('rejected b handshake') && b.has('rejected 127.0.0.1 handshake'),
+      () => a.has('rejected b handshake') && b.has(`rejected ${a.address} handshake`),
     );
     expect([...a.events, ...b.events].filter((event) => event.startsWith('opened'))).toEqual([]);
     expect(a.links.keyFailures.peers).toEqual(['b']);
@@ -204,7 +210,7 @@ describe('Links', () => {
     const [a, b] = await pair({ keys: [OTHER] });
     await until(
       'a rejected connection',
-      () => a.has('rejected b handshake') && b.has('rejected 127.0.0.1 handshake'),
+      () => a.has('rejected b handshake') && b.has(`rejected ${a.address} handshake`),
     );
     expect(a.links.keyFailures.peers).toEqual(['b']);
     const [c, d] = await pair({ keys: [OTHER, KEY] }, { keys: [KEY, OTHER] });
@@ -267,7 +273,7 @@ describe('Links', () => {
 
   it('closes the stream with a peer that does not read', async () => {
     const at = await place();
-    const a = await start({ pod: 'a', bind: at, peers: { b: await place('127.0.0.9') } });
+    const a = await start({ pod: 'a', bind: at, peers: { b: await place() } });
     const slow = await client(at);
     slow.write(encodeIntroduction({ cluster: 'edge', pod: 'b', bootId: 'slow' }, 'a'));
     await until('an open stream', () => a.has('opened b slow'));
@@ -283,7 +289,7 @@ describe('Links', () => {
 
   it('replaces the stream of a restarted pod', async () => {
     const at = await place();
-    const a = await start({ pod: 'a', bind: at, peers: { b: await place('127.0.0.9') } });
+    const a = await start({ pod: 'a', bind: at, peers: { b: await place() } });
     for (const bootId of ['first', 'second']) {
       const socket = await client(at);
       socket.on('close', () => undefined);
@@ -295,9 +301,9 @@ describe('Links', () => {
   });
 
   it('works over IPv6', async () => {
-    const [at, to] = [await place('::1'), await place('::1')];
-    const a = await start({ pod: 'a', bind: at, peers: { b: to } });
-    const b = await start({ pod: 'b', bind: to, peers: { a: at } });
+    const to = await place('::1');
+    const b = await start({ pod: 'b', bind: to, peers: {} });
+    const a = await start({ pod: 'a', bind: await place('::1'), peers: { b: to } });
     expect(await until('an open stream', () => a.has('opened b boot-b') && b.has('opened a boot-a'))).toBe(
       true,
     );
