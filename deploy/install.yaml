@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/instance: rehome-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -20,7 +20,7 @@ metadata:
     app.kubernetes.io/instance: rehome-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   group: sip.rehome.dev
   scope: Namespaced
@@ -76,12 +76,12 @@ spec:
                     - rule: self >= oldSelf
                       message: "shards can only grow: the calls of a removed shard would have no owner"
                 image:
-                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.8.0."
+                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.9.0."
                   x-kubernetes-validations:
                     - rule: self.matches(r"^([A-Za-z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?(@[a-z0-9]+:[0-9a-f]+)?$")
-                      message: must be the name of an image, such as registry.example/rehome:0.8.0
+                      message: must be the name of an image, such as registry.example/rehome:0.9.0
                   maxLength: 512
-                  default: rehome:0.8.0
+                  default: rehome:0.9.0
                   type: string
                 podTemplate:
                   description: Additional fields of the pods, named as in a PodSpec. After a change the pods are drained and replaced one at a time. If the API server rejects a pod, the Event PodRefused says why, and the existing pods keep running. A change replaces the pods. It is part of the manifest of a pod.
@@ -4424,7 +4424,7 @@ metadata:
     app.kubernetes.io/instance: rehome-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   group: sip.rehome.dev
   scope: Namespaced
@@ -4765,7 +4765,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   podSelector:
     matchLabels:
@@ -4795,7 +4795,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -4815,7 +4815,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 # Only the Deployment mounts the token.
 automountServiceAccountToken: false
 ---
@@ -4828,7 +4828,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 rules:
   - apiGroups: [sip.rehome.dev]
     resources: [sipclusters]
@@ -4894,7 +4894,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -4917,7 +4917,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -4933,7 +4933,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -4951,7 +4951,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -4972,7 +4972,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -4991,7 +4991,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -5012,7 +5012,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -5029,7 +5029,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 rules:
   # `create` cannot be limited by name.
   - apiGroups: [coordination.k8s.io]
@@ -5057,7 +5057,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -5077,7 +5077,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -5098,7 +5098,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   ipFamilyPolicy: PreferDualStack
   selector:
@@ -5118,7 +5118,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   replicas: 2
   strategy:
@@ -5138,7 +5138,7 @@ spec:
         app.kubernetes.io/instance: "rehome-operator"
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: rehome
-        app.kubernetes.io/version: 0.8.0
+        app.kubernetes.io/version: 0.9.0
         # The NetworkPolicies of clusters select operators by this label, which no SipCluster can set.
         sip.rehome.dev/component: operator
       annotations:
@@ -5164,7 +5164,7 @@ spec:
                     app.kubernetes.io/instance: "rehome-operator"
       containers:
         - name: operator
-          image: "rehome:0.8.0"
+          image: "rehome:0.9.0"
           imagePullPolicy: IfNotPresent
           command: [rehome]
           args:
@@ -5226,7 +5226,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -5286,7 +5286,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -5379,7 +5379,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   policyName: rehome-system.rehome-operator.own
   validationActions: [Deny]
@@ -5393,7 +5393,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.9.0
 spec:
   policyName: rehome-system.rehome-operator
   validationActions: [Deny]

@@ -3,7 +3,7 @@ apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: voice }
 spec:
-  image: registry.example/rehome:0.8.0
+  image: registry.example/rehome:0.9.0
   hostNetwork: true
   listeners:
     - { name: outside, port: 5060, advertise: { from: NodeExternalIP } }

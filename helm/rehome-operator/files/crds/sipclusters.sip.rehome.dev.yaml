@@ -57,12 +57,12 @@ spec:
                     - rule: self >= oldSelf
                       message: "shards can only grow: the calls of a removed shard would have no owner"
                 image:
-                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.8.0."
+                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.9.0."
                   x-kubernetes-validations:
                     - rule: self.matches(r"^([A-Za-z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?(@[a-z0-9]+:[0-9a-f]+)?$")
-                      message: must be the name of an image, such as registry.example/rehome:0.8.0
+                      message: must be the name of an image, such as registry.example/rehome:0.9.0
                   maxLength: 512
-                  default: rehome:0.8.0
+                  default: rehome:0.9.0
                   type: string
                 podTemplate:
                   description: Additional fields of the pods, named as in a PodSpec. After a change the pods are drained and replaced one at a time. If the API server rejects a pod, the Event PodRefused says why, and the existing pods keep running. A change replaces the pods. It is part of the manifest of a pod.

@@ -28,7 +28,7 @@ function report(pod, { silent = [], ...more } = {}) {
     pod,
     cluster: 'edge',
     role: 'proxy',
-    version: '0.8.0',
+    version: '0.9.0',
     ready: true,
     reason: '',
     roster: { number: 2, majority: 2 },

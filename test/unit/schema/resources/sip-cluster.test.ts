@@ -12,7 +12,7 @@ test('a spec needs only listeners; all other fields have a default', () => {
   expect(parsed.ok && parsed.value).toEqual({
     replicas: 3,
     shards: 12,
-    image: 'rehome:0.8.0',
+    image: 'rehome:0.9.0',
     podTemplate: {
       labels: {},
       annotations: {},
@@ -143,7 +143,7 @@ test.each<[string, Record<string, unknown>]>([
   ['spec.replicas', { replicas: 51, shards: 100 }],
   ['spec.shards', { shards: 1025 }],
   ['spec.image', { image: 'two words' }],
-  ['spec.image', { image: 'registry.example/rehome:0.8.0:0.1.0' }],
+  ['spec.image', { image: 'registry.example/rehome:0.9.0:0.1.0' }],
   ['spec.image', { image: 'registry.example/Rehome' }],
   ['spec.replication.factor', { replication: { factor: 17 } }],
   ['spec.failover.suspectAfter', { failover: { suspectAfter: '99ms' } }],
