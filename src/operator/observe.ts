@@ -21,8 +21,8 @@ import {
   type SipCluster,
   type SipClusterSpec,
 } from '../schema/resources/sip-cluster.ts';
-import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
-import { upgraded } from '../compat/stored/field-upgrade.ts';
+import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../migrations/deprecated-fields.ts';
+import { upgraded } from '../migrations/field-upgrade.ts';
 import {
   containerPort,
   type ConfigMap,

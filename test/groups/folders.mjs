@@ -14,7 +14,7 @@ export const FOLDERS = {
   pods: ['sim/calls/**'],
   mesh: ['sim', 'sim/{lists,operator,sites}/**', 'unit/mesh/**'],
   operator: ['unit/{cli,kube,operator,reconcile,workbench}/**'],
-  libraries: ['unit/{bench,common,compat,dialog,numbers,policy,schema,sip}/**'],
+  libraries: ['unit/{bench,common,dialog,migrations,numbers,policy,schema,sip}/**'],
   repo: ['repo'],
 };
 

@@ -1,5 +1,5 @@
 import { decode, list, record, shape, text, uint, type Decoded } from '../../common/codec.ts';
-import { decodeFirstLayout, isFirstLayout } from '../../compat/stored/first-voter-file.ts';
+import { decodeFirstLayout, isFirstLayout } from '../../migrations/first-voter-file.ts';
 import { contentOf, encodeCheckedFile } from './checked-file.ts';
 import { lostMember, rosterMember, shardEpoch } from './message-codec.ts';
 

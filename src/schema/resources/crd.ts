@@ -1,7 +1,7 @@
 // Builds the CustomResourceDefinitions of SipCluster and DialogShard from their schemas and CEL rules.
 
-import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../../compat/stored/deprecated-fields.ts';
-import { withDeprecated, type DeprecatedField } from '../../compat/stored/field-upgrade.ts';
+import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../../migrations/deprecated-fields.ts';
+import { withDeprecated, type DeprecatedField } from '../../migrations/field-upgrade.ts';
 import { API_GROUP } from './api-group.ts';
 import { replacementNote } from '../status/replacement-note.ts';
 import { dialogShardSchema } from './dialog-shard.ts';

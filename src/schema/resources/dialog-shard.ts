@@ -1,5 +1,5 @@
-import { DEPRECATED_SHARD_FIELDS } from '../../compat/stored/deprecated-fields.ts';
-import { upgraded } from '../../compat/stored/field-upgrade.ts';
+import { DEPRECATED_SHARD_FIELDS } from '../../migrations/deprecated-fields.ts';
+import { upgraded } from '../../migrations/field-upgrade.ts';
 import { freeze } from '../base/freeze.ts';
 import { DocumentPosition } from '../base/document-position.ts';
 import type { KubeObject } from './object-type.ts';

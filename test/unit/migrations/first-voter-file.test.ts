@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decodeFirstLayout, isFirstLayout } from '../../../src/compat/stored/first-voter-file.ts';
+import { decodeFirstLayout, isFirstLayout } from '../../../src/migrations/first-voter-file.ts';
 import { decodeVoterFile, encodeVoterFile } from '../../../src/mesh/protocol/voter-file.ts';
 import { VOTER } from '../../releases/fixed-bytes.ts';
 import { recorded } from '../../releases/recordings.ts';

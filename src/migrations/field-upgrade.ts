@@ -1,4 +1,4 @@
-import { isPlainObject } from '../../common/plain-object.ts';
+import { isPlainObject } from '../common/plain-object.ts';
 
 /** A field that a release has accepted, and that the schemas no longer have. */
 export interface DeprecatedField {
@@ -34,13 +34,6 @@ export function upgraded<T>(document: T, fields: readonly DeprecatedField[]): T 
   const copy = structuredClone(document);
   for (const field of used) for (const { holder } of usesOf(copy, field)) replace(holder, field);
   return copy;
-}
-
-/** One line for each use of a deprecated field. */
-export function deprecations(document: unknown, fields: readonly DeprecatedField[]): string[] {
-  return fields.flatMap((field) =>
-    usesOf(document, field).map(({ path }) => `${path}${nameOf(field)} is deprecated: ${adviceOn(field)}`),
-  );
 }
 
 /** The schema of a document with the deprecated fields added. */

@@ -2,16 +2,6 @@ import type { DeprecatedField } from './field-upgrade.ts';
 
 const NAME = { type: 'string', maxLength: 253 };
 
-/** Deprecated settings of a config file. */
-export const DEPRECATED_SETTINGS: readonly DeprecatedField[] = [
-  { path: 'listeners[].advertise.told', json: { type: 'boolean' }, renamed: { to: 'fromOperator' } },
-  {
-    path: 'mesh.probeInterval',
-    json: { type: 'string' },
-    advice: 'it is ignored; members are probed at 0.3 x mesh.isolationAfter',
-  },
-];
-
 /** Deprecated fields of a SipCluster. */
 export const DEPRECATED_CLUSTER_FIELDS: readonly DeprecatedField[] = [
   {
