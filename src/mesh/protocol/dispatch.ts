@@ -7,6 +7,7 @@ import type { MeshParts } from './mesh-parts.ts';
 import type { Hello, Message, StreamMessage, Table } from './message.ts';
 import { meshMessage } from './message-codec.ts';
 import type { Peer } from './peer.ts';
+import { receiveForgotten } from './restored-copies.ts';
 
 /** A message about the copies of one shard. */
 type CopyMessage = Extract<StreamMessage, { shard: string }>;
@@ -120,7 +121,7 @@ export class Dispatch {
         }
         break;
       case 'forgotten':
-        standby.forgotten(peer, message);
+        receiveForgotten(this.#core, message, peer);
         break;
       case 'heartbeat':
         standby.heartbeat(peer, message);

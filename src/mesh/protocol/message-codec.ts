@@ -159,7 +159,7 @@ export const streamProgress = shape({
   received: [2, uint],
   /** How many of the sender's streams with the living proxies of its site are stuck. */
   stuckStreams: [3, uint],
-  /** The frames of the receiver that the sender has declared expired; absent before 0.7. */
+  /** The frames of the receiver that the sender has declared expired; absent if there are none. */
   expired: [4, optional(frameRange)],
 });
 
@@ -173,7 +173,7 @@ const introduction = {
   /** The most resets of a roster that the sender has heard of. */
   resets: [8, uint],
   tableDigest: [6, uint],
-  /** Absent for strangers, and before 0.6. */
+  /** Absent for strangers. */
   stream: [10, optional(streamProgress)],
 } as const;
 

@@ -15,7 +15,7 @@ export interface MemberReport {
   linked: boolean;
   /** Whether it is alive, but the stream with it carries nothing or cannot be opened (protocol §2). */
   stuck: boolean;
-  /** How many of its streams with the proxies of its site are stuck, by its own word; undefined before 0.6. */
+  /** How many of its streams with the proxies of its site are stuck, by its own word; undefined until it has said so. */
   stuckStreams: number | undefined;
   rttMs: number;
   /** Whether its current process has a vote in the roster in force. */

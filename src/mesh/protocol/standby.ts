@@ -7,7 +7,6 @@ import type {
   Compare,
   DropCopy,
   Fetch,
-  Forgotten,
   Heartbeat,
   Inventory,
   Position,
@@ -19,7 +18,6 @@ import { sameOwner } from './owner.ts';
 import type { Ownership } from './ownership.ts';
 import type { Peer } from './peer.ts';
 import { readChunk } from './record-reader.ts';
-import { receiveForgotten } from './restored-copies.ts';
 import type { ShardState } from './shard-state.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
@@ -32,8 +30,6 @@ export class Standby {
   readonly #core: MeshCore;
   readonly #ownership: Ownership;
   readonly #memory: VoterMemory;
-  /** The boot ids of peers that say which ends they have forgotten. Pods of release 0.2 do not. */
-  readonly #telling = new WeakMap<Peer, string>();
   /** Shards whose changes wait to be acknowledged. */
   readonly #unacknowledged = new Set<string>();
   #ackAtMs = Infinity;
@@ -82,7 +78,7 @@ export class Standby {
   /** Answers a comparison with an inventory of the buckets that differ. `attach` makes this pod a standby. */
   #compare(state: ShardState, peer: Peer, message: Compare): void {
     const { store } = state;
-    const isTrusted = store.isCurrent(this.#core.nowMs) || (store.history.isRestored && this.#tells(peer));
+    const isTrusted = store.isCurrent(this.#core.nowMs) || store.history.isRestored;
     if (message.mode !== 'check' && !isTrusted && !store.isEmpty) store.keepOwnChanges();
     if (message.mode === 'attach') {
       if (store.history.isRestored) store.markAllStale(false);
@@ -92,12 +88,6 @@ export class Standby {
     }
     dropBulk(peer, message.shard);
     for (const part of inventoryOf(store, message, this.#core.nowMs)) sendBulk(this.#core, peer, part);
-  }
-
-  /** A peer says which ends it may have forgotten. */
-  forgotten(peer: Peer, message: Forgotten): void {
-    this.#telling.set(peer, peer.boot);
-    receiveForgotten(this.#core, message, peer);
   }
 
   /** Sends the requested records. */
@@ -114,7 +104,6 @@ export class Standby {
   #synced(state: ShardState, peer: Peer, message: Synced): void {
     if (state.copy.epoch !== message.epoch || state.copy.sequence < message.sequence) return;
     state.copy.synced = true;
-    if (!this.#tells(peer)) state.store.history.forget(message);
     this.#acknowledge(peer, [position(state)]);
   }
 
@@ -204,10 +193,6 @@ export class Standby {
     const sender = { epoch, pod: peer.pod, boot: peer.boot };
     this.#ownership.learn(state, sender);
     return sameOwner(state.owner, sender) ? state : undefined;
-  }
-
-  #tells(peer: Peer): boolean {
-    return this.#telling.get(peer) === peer.boot;
   }
 
   #acknowledge(peer: Peer, positions: Position[]): void {

@@ -26,7 +26,7 @@ describe('a stream', () => {
   it.each([
     ['it is idle', () => [end(5, 5), end(5, 5)]],
     ['it is slow', (step) => [end(900, 5), end(5, 1 + step)]],
-    ['the peer is of a release that does not count frames', () => [end(5, 5), undefined]],
+    ['the peer takes this pod for a stranger, and sends no counts', () => [end(5, 5), undefined]],
   ])('is not stuck if %s', (_title, endsAt) => {
     expect(watched(endsAt).isStuck).toBe(false);
   });
