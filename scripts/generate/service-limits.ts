@@ -10,7 +10,8 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
   {
     what: 'failures of one service in a row',
     constant: ['proxy/b2bua/hooks/hook-gate.ts', 'FAILURES_BEFORE_PAUSE'],
-    beyond: 'The pod pauses the service for 5 s, and requests follow `onFailure` at once.',
+    beyond:
+      'The pod pauses the service for 5 s, and requests follow `onFailure` at once. The timeouts of a hook do not count.',
   },
   {
     what: 'the answer of a hook',

@@ -138,11 +138,12 @@ test(
 );
 
 nightlyTest(
-  'without their hook, new calls take the target of their route',
+  'without a hook that has onFailure Default, new calls take the target of their route',
   async () => {
     const hook = await startService();
     await start({
-      configure: (config) => (config.routes[0].hook = { url: `http://127.0.0.1:${hook.port}/` }),
+      configure: (config) =>
+        (config.routes[0].hook = { url: `http://127.0.0.1:${hook.port}/`, onFailure: 'Default' }),
     });
     hook.stop();
     for (let round = 0; round < 5; round++) live.push(...(await newCalls()));

@@ -23,7 +23,7 @@ export const REFUSAL_RULES = {
   unavailable: 'no pod can take it now',
   service_reject: 'the hook or the redirect server of its route rejects it',
   service_failure:
-    'the hook or the redirect server of its route gave no usable answer, and onFailure is Reject',
+    'the hook or the redirect server of its route gave no usable answer, and onFailure is Reject or the answer has an invalid maxDuration',
   target_choice: 'no target was chosen for it',
   no_address: 'no target of its route has an address that the pod can send to',
   insecure_target: 'it is for a SIPS URI, and its target has no address with TLS',

@@ -1,4 +1,6 @@
+import { isPlainObject } from '../../common/plain-object.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
+import { didYouMean } from '../base/did-you-mean.ts';
 import { DocumentPosition } from '../base/document-position.ts';
 import type { Parsed } from '../base/problem.ts';
 import { checkHeaderName, checkRewrite } from './rewrite-checks.ts';
@@ -99,7 +101,7 @@ export const hookAnswerSchema = object({
   version: { schema: version, doc: 'Version of this format.', optional: true },
   reject: {
     schema: rejection,
-    doc: 'The sender gets this response. Of the other fields, only `headers` and `fields` may be set.',
+    doc: 'The sender gets this response, whatever else the answer has. Of the other fields, only `headers` and `fields` are used.',
     optional: true,
     mayBeEmpty: true,
   },
@@ -119,7 +121,7 @@ export const hookAnswerSchema = object({
   },
   maxDurationMs: {
     schema: callDuration,
-    doc: 'The call ends this long after its answer at the latest: a number of seconds, or a text such as `5m`.',
+    doc: 'The call ends this long after its answer at the latest: a number of seconds, or a text such as `5m`. It holds whatever else the answer has. With a value that is invalid, such as 0, the sender gets 503.',
     optional: true,
   },
   fields: {
@@ -137,10 +139,46 @@ export const hookAnswerSchema = object({
 export type HookRequest = ValueOf<typeof hookRequestSchema>;
 export type HookAnswer = ValueOf<typeof hookAnswerSchema>;
 
-/** Reads the JSON of an answer: all its problems, or the answer. */
+const ANSWER_KEYS = Object.keys(hookAnswerSchema.json.properties ?? {});
+/** The status of a rejection whose own status cannot be used. */
+const FORBIDDEN = 403;
+
+/** The rejection in the JSON of an answer, if it has one, without the parts that are invalid. */
+export function rejectionIn(document: unknown): HookAnswer | undefined {
+  if (!isPlainObject(document) || (document['reject'] ?? false) === false) return undefined;
+  const { fields, headers, reject } = document;
+  const { reason, status } = isPlainObject(reject) ? reject : { reason: undefined, status: reject };
+  const valid = (part: object): HookAnswer | undefined => {
+    const parsed = parseHookAnswer(part);
+    return parsed.ok ? parsed.value : undefined;
+  };
+  return {
+    reject: { status: FORBIDDEN },
+    ...(valid({ reject: { status, reason } }) ?? valid({ reject: { status } })),
+    ...valid({ headers }),
+    ...valid({ fields }),
+  };
+}
+
+/** The `maxDuration` in the JSON of an answer, if it has one, in ms. */
+export function durationLimitIn(document: unknown): number | 'unreadable' | undefined {
+  const given = isPlainObject(document) ? (document['maxDuration'] ?? undefined) : undefined;
+  return given === undefined ? undefined : (callDuration.sanitise(given) ?? 'unreadable');
+}
+
+/**
+ * Reads the JSON of an answer: all its problems, or the answer. An unknown field may be the service's own word for a
+ * rejection, so it is ignored only beside a `maxDuration`, which allows the call, and only if it is no typing error.
+ */
 export function parseHookAnswer(document: unknown): Parsed<HookAnswer> {
+  const isMistyped = (key: string): boolean => (didYouMean(key, ANSWER_KEYS) ?? key) !== key;
+  const isKept = ([key]: [string, unknown]): boolean => ANSWER_KEYS.includes(key) || isMistyped(key);
+  const isAllowed = isPlainObject(document) && durationLimitIn(document) !== undefined;
   const at = new DocumentPosition();
-  const draft = hookAnswerSchema.read(document, at);
+  const draft = hookAnswerSchema.read(
+    isAllowed ? Object.fromEntries(Object.entries(document).filter(isKept)) : document,
+    at,
+  );
   // Without problems the draft is complete.
   if (at.problems.length === 0) checkAnswer(draft as HookAnswer, at);
   return at.result(draft);
@@ -148,8 +186,6 @@ export function parseHookAnswer(document: unknown): Parsed<HookAnswer> {
 
 function checkAnswer(answer: HookAnswer, at: DocumentPosition): void {
   checkRejection(answer.reject, at.key('reject'));
-  for (const key of ['targets', 'rewrite', 'hashKey'] as const)
-    if (answer.reject && answer[key] !== undefined) at.key(key).conflict('cannot be combined with reject');
   for (const name of Object.keys(answer.headers ?? {}))
     checkHeaderName(headerName.read(name, at.key('headers')), at.key('headers'));
   for (const name of Object.keys(answer.fields ?? {}))

@@ -5,7 +5,7 @@ import { Invalid, list, MAX_ENTRIES, object, type Draft, type Schema, type Value
 import { choice, headerName, line, objectName, targetName, text, withoutRule } from '../base/schema-value.ts';
 
 /** Defaults of `hook.timeout` and `ask.timeout`, in ms. A redirect server over UDP gets its INVITE three times by then. */
-export const HOOK_TIMEOUT_MS = 500;
+const HOOK_TIMEOUT_MS = 2_000;
 export const ASK_TIMEOUT_MS = 2_000;
 /** The longest `hook.timeout` or `ask.timeout`, in ms. */
 export const MAX_SERVICE_TIMEOUT_MS: number = 10 * SECOND_MS;
@@ -37,19 +37,20 @@ const timeout = duration(10, MAX_SERVICE_TIMEOUT_MS);
 export const headerNames: Schema<readonly string[]> = list(headerName, { maxItems: MAX_HEADERS });
 const targetNames = list(withoutRule(targetName), { maxItems: MAX_ENTRIES });
 
-const onFailure = {
-  schema: choice('Default', 'Reject'),
-  doc: 'What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503. Without the setting, Default.',
-  optional: true,
-} as const;
+const onFailure = { schema: choice('Default', 'Reject'), optional: true } as const;
+const ON_FAILURE_DOC =
+  'What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503.';
 
 const hookFields = {
   url: {
     schema: serviceUrl,
     doc: 'HTTP or HTTPS URL that gets a POST for each request that the route takes.',
   },
-  timeoutMs: { schema: timeout, doc: 'Time for the whole answer. Default: 500ms.', optional: true },
-  onFailure,
+  timeoutMs: { schema: timeout, doc: 'Time for the whole answer. Default: 2s.', optional: true },
+  onFailure: {
+    ...onFailure,
+    doc: `${ON_FAILURE_DOC} Without the setting, Reject, but Default on a route with \`admitFirst\`.`,
+  },
   targets: {
     schema: targetNames,
     doc: 'Targets that an answer may name, besides the targets of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.',
@@ -109,7 +110,7 @@ export const ask = {
   schema: object({
     target: { schema: withoutRule(targetName), doc: 'Name of the target with the redirect servers.' },
     timeoutMs: { schema: timeout, doc: 'Time for the final response. Default: 2s.', optional: true },
-    onFailure,
+    onFailure: { ...onFailure, doc: `${ON_FAILURE_DOC} Without the setting, Default.` },
     copyHeaders: {
       schema: headerNames,
       doc: 'Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Headers with these names from the caller are removed, except P-Asserted-Identity.',
@@ -127,6 +128,18 @@ export const ask = {
 
 export type HookSettings = ValueOf<typeof podHook>;
 export type ClusterHookSettings = ValueOf<typeof clusterHookSchema>;
+type HookTerms = Pick<HookSettings, 'onFailure' | 'timeoutMs'>;
+
+/** The timeout and `onFailure` of a route's hook, with their defaults. Emergency calls must not depend on a service. */
+export function hookTerms(route: {
+  readonly admitFirst?: boolean;
+  readonly hook?: HookTerms;
+}): Required<HookTerms> {
+  return {
+    timeoutMs: route.hook?.timeoutMs ?? HOOK_TIMEOUT_MS,
+    onFailure: route.hook?.onFailure ?? (route.admitFirst === true ? 'Default' : 'Reject'),
+  };
+}
 
 /** The host of a valid URL as it is written there, with its port if it has one. */
 export function hostOf(hookUrl: string): string {

@@ -21,9 +21,19 @@ test('pods get the Secrets of a hook as files', () => {
   expect(routes[0].hook).toEqual({
     url: URL,
     timeout: '300ms',
+    onFailure: 'Reject',
     tokenFile: '/etc/rehome/credentials/a/token',
     caFile: '/etc/rehome/tls/b/ca.crt',
   });
+});
+
+test.each([
+  [{}, 'Reject'],
+  [{ admitFirst: true }, 'Default'],
+])('pods get the defaults of the hook of the route %j written out', (route, onFailure) => {
+  const spec = specWith({ ...route, hook: { url: URL } });
+  const { routes } = JSON.parse(configMap({ name: 'edge' }, spec, [], []).data[SHARED_CONFIG]);
+  expect(routes[0].hook).toEqual({ url: URL, timeout: '2s', onFailure });
 });
 
 test('a hook replaces pods only if it has a new Secret', () => {

@@ -1652,14 +1652,14 @@ spec:
                             maxLength: 1024
                             type: string
                           timeout:
-                            description: "Time for the whole answer. Default: 500ms. A duration from 10ms to 10s."
+                            description: "Time for the whole answer. Default: 2s. A duration from 10ms to 10s."
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.01
                             maximum: 10
                             x-kubernetes-preserve-unknown-fields: true
                           onFailure:
-                            description: "What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503. Without the setting, Default. Values: Default, Reject."
+                            description: "What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503. Without the setting, Reject, but Default on a route with `admitFirst`. Values: Default, Reject."
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:

@@ -1,17 +1,38 @@
 import { jsonIn } from '../../../common/plain-object.ts';
 import { IDENTITY_HEADERS, withLastingPrivacy } from '../../../dialog/lasting-privacy.ts';
 import type { Rewrite } from '../../../dialog/rewrite.ts';
-import { parseHookAnswer, type HookAnswer } from '../../../schema/routing/hook-messages.ts';
+import {
+  durationLimitIn,
+  parseHookAnswer,
+  rejectionIn,
+  type HookAnswer,
+} from '../../../schema/routing/hook-messages.ts';
 import type { HeaderLine } from '../../../sip/index.ts';
 import type { Route, RouteTable } from '../../routing/routes/routes.ts';
 import { amended, refusal, targetsOf } from './amended-route.ts';
-import { failure, type ServiceReply } from './hook-gate.ts';
+import { failure, type ServiceFailure, type ServiceReply } from './hook-gate.ts';
 
-/** What the body of a hook's response means for a request on this route. An empty body changes nothing. */
-export function readHookAnswer(body: string, route: Route, routes: RouteTable): ServiceReply {
+/**
+ * What a hook's response means for a request on this route. An empty body changes nothing. A rejection or a limit on
+ * the duration holds even in a response that is otherwise a failure.
+ */
+export function readHookAnswer(
+  response: string | ServiceFailure,
+  route: Route,
+  routes: RouteTable,
+): ServiceReply {
+  const [body = '', failed] = typeof response === 'string' ? [response] : [response.body, response];
   // `trim` also removes a byte order mark.
   const document = jsonIn(body.trim() || '{}');
-  if (document === undefined) return failure('invalid', 'the answer is not JSON');
+  if (document === undefined) return failed ?? failure('invalid', 'the answer is not JSON');
+  const rejection = rejectionIn(document);
+  if (rejection) return follow(rejection, route, routes);
+  const reply = failed ?? replyTo(document, route, routes);
+  const limit = durationLimitIn(document);
+  return reply.kind === 'failure' && limit !== undefined ? { ...reply, limit } : reply;
+}
+
+function replyTo(document: unknown, route: Route, routes: RouteTable): ServiceReply {
   const parsed = parseHookAnswer(document);
   if (parsed.ok) return follow(parsed.value, route, routes);
   const problems = parsed.problems.map(({ message, path }) => `${path || 'the answer'}: ${message}`);

@@ -1,5 +1,5 @@
 import type { Rewrite } from '../../../dialog/rewrite.ts';
-import { ASK_TIMEOUT_MS, HOOK_TIMEOUT_MS, shownUrl } from '../../../schema/config/proxy-config.ts';
+import { ASK_TIMEOUT_MS, hookTerms, shownUrl } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { LiveConfig } from '../../base/live-config.ts';
 import type { Route, RouteTable } from '../../routing/routes/routes.ts';
@@ -81,11 +81,12 @@ export class HookChooser implements TargetChooser {
     const json = JSON.stringify(hookRequest(route, request, flow));
     const question: Question = (settle) =>
       this.#hooks.post(hook, json, (body) => {
-        settle(typeof body === 'string' ? readHookAnswer(body, route, routes) : body);
+        settle(readHookAnswer(body, route, routes));
       });
     const name = shownUrl(hook.url);
     runtime.decisions.aboutRequest(request, 'held', `holds the ${request.method} for the hook ${name}`);
-    const stop = this.#gateOf('hook', name).ask(question, hook.timeoutMs ?? HOOK_TIMEOUT_MS, (reply) => {
+    const { timeoutMs } = hookTerms(route.origin.config);
+    const stop = this.#gateOf('hook', name).ask(question, timeoutMs, (reply) => {
       this.#parts.hookReach.note(name, reply);
       const choice = withFallback(reply, 'hook', route, routes);
       if (choice.kind === 'route') stopAsking = this.#askRedirectServer(choice.route, request, use);
@@ -130,8 +131,10 @@ export function withFallback(
 ): TargetChoice {
   if (reply.kind !== 'failure') return reply;
   const note = `${kind} failed (${reply.why})`;
-  if (route.origin.config[kind]?.onFailure === 'Reject')
+  const { config } = route.origin;
+  const { onFailure } = kind === 'hook' ? hookTerms(config) : { ...config.ask };
+  if (onFailure === 'Reject' || reply.limit === 'unreadable')
     return refusal(route, note, { status: 503, rule: 'service_failure' });
   const rewrite: Rewrite | undefined = kind === 'ask' ? verstatRules(route) : undefined;
-  return amended(routes, route, { note, rewrite });
+  return amended(routes, route, { note, rewrite, maxDurationMs: reply.limit });
 }

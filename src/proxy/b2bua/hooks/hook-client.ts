@@ -17,6 +17,7 @@ import { failure, type ServiceFailure } from './hook-gate.ts';
 /** A connection without a request is closed after this time, in ms, or earlier if the Keep-Alive of the service says so. */
 const IDLE_MS = 30_000;
 const KEEP_ALIVE = { keepAlive: true, timeout: IDLE_MS, noDelay: true };
+const TOO_LONG = failure('invalid', `more than ${String(MAX_ANSWER_BYTES)} bytes`);
 
 /** Gets the body of a successful response, or why there is none. */
 export type UseBody = (body: string | ServiceFailure) => void;
@@ -111,18 +112,13 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
 
 function readBody(response: IncomingMessage, use: UseBody): void {
   const chunks: Buffer[] = [];
-  let bytes = 0;
   const refused = failureOf(response.statusCode ?? 0);
-  const tooLong = (): ServiceFailure => failure('invalid', `more than ${String(MAX_ANSWER_BYTES)} bytes`);
-  response.on('data', (chunk: Buffer) => {
-    bytes += chunk.length;
-    chunks.push(chunk);
-    if (bytes <= MAX_ANSWER_BYTES) return;
-    use(refused ?? tooLong());
-    response.destroy();
-  });
+  response.on('data', (chunk: Buffer) => chunks.push(chunk));
   response.on('end', () => {
-    use(refused ?? Buffer.concat(chunks).toString());
+    const bytes = Buffer.concat(chunks);
+    const body = bytes.toString();
+    const failed = refused ?? (bytes.length > MAX_ANSWER_BYTES ? TOO_LONG : undefined);
+    use(failed ? { ...failed, body } : body);
   });
   response.on('error', () => {
     use(refused ?? failure('unreachable', 'the connection ended within the answer'));

@@ -23,6 +23,10 @@ export interface ServiceFailure {
   readonly why: string;
   /** The HTTP status, if that is the cause of the failure. */
   readonly status?: number;
+  /** The body of a hook's response that counts as a failure. */
+  readonly body?: string;
+  /** The `maxDuration` in an invalid answer, in ms. It holds whatever `onFailure` says. */
+  readonly limit?: number | 'unreadable';
 }
 
 export type ServiceReply = TargetChoice | ServiceFailure;
@@ -121,13 +125,15 @@ export class HookGate {
 
   /**
    * Counts the failures in a row, and pauses or resumes the service. An invalid answer does not count, since it may
-   * concern only one number, and should not take the service away from all calls.
+   * concern only one number, and should not take the service away from all calls. Nor does the timeout of a hook, which
+   * may only be slow.
    */
   #judge(reply: ServiceReply): void {
     const { log, monotonicMs } = this.#runtime;
     const wasFailing = this.#isFailing;
     const service = this.#name;
     this.#lastFailure = reply.kind === 'failure' ? { why: reply.why, atMs: monotonicMs() } : undefined;
+    if (this.#kind === 'hook' && reply.kind === 'failure' && reply.result === 'timeout') return;
     this.#failuresInRow =
       reply.kind === 'failure' && reply.result !== 'invalid' ? this.#failuresInRow + 1 : 0;
     if (this.#isFailing) this.#pausedUntilMs = monotonicMs() + SERVICE_PAUSE_MS;

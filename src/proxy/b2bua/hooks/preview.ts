@@ -8,7 +8,7 @@ import { readRedirectAnswer } from './redirect-answer.ts';
 import { withFallback } from './hook-chooser.ts';
 import { failure } from './hook-gate.ts';
 
-/** The answers that a preview assumes. Without one, the service counts as failed. */
+/** The answers that a preview assumes. Without one, a hook has no objection, and a redirect server counts as failed. */
 export interface AssumedAnswers {
   readonly hook: string | undefined;
   readonly ask: SipMessage | undefined;
@@ -31,7 +31,7 @@ export function previewChoice(
   const { route } = choice;
   const { ask } = route.origin.config;
   if (!ask) return choice;
-  say(`The redirect server ${ask.target} is not asked. ${whatCounts(answers.ask)}`);
+  say(`The redirect server ${ask.target} is not asked. ${whatCounts(answers.ask, 'its onFailure applies')}`);
   const reply = answers.ask ? readRedirectAnswer(answers.ask, { route, invite }, parts) : NOT_ASKED;
   return withFallback(reply, 'ask', route, parts.routes);
 }
@@ -44,14 +44,14 @@ function afterHook(
   const { flow, invite, parts, route } = call;
   const { hook } = route.origin.config;
   if (!hook) return { kind: 'route', route };
-  say(`The hook ${shownUrl(hook.url)} is not asked. ${whatCounts(answer)} A pod would post:`);
+  say(
+    `The hook ${shownUrl(hook.url)} is not asked. ${whatCounts(answer, 'the answer {} is assumed')} A pod would post:`,
+  );
   say(JSON.stringify(hookRequest(route, invite, flow)));
-  const reply = answer === undefined ? NOT_ASKED : readHookAnswer(answer, route, parts.routes);
+  const reply = readHookAnswer(answer ?? '', route, parts.routes);
   return withFallback(reply, 'hook', route, parts.routes);
 }
 
-function whatCounts(answer: unknown): string {
-  return answer === undefined
-    ? 'Without --answer, its onFailure applies.'
-    : 'The file in --answer stands for it.';
+function whatCounts(answer: unknown, otherwise: string): string {
+  return answer === undefined ? `Without --answer, ${otherwise}.` : 'The file in --answer stands for it.';
 }

@@ -53,7 +53,9 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     ...route,
     match: { methods: ['INVITE'] },
     ...(traits.has('table') ? { numbers: { file: 'numbers.csv' } } : { to: 'pbx' }),
-    ...(traits.has('hook') && { hook: { url: 'http://hook.test/', onFailure: 'Default', targets: ['pbx'] } }),
+    ...(traits.has('hook') && {
+      hook: { url: 'http://hook.test/', timeout: '500ms', onFailure: 'Default', targets: ['pbx'] },
+    }),
     ...(traits.has('relays') && { media: 'relays' }),
     ...(traits.has('timeouts') && {
       timeouts: { ringing: `${TIMEOUTS.ringingMs}ms`, answer: `${TIMEOUTS.answerMs}ms` },

@@ -24,7 +24,7 @@ describe('a waiting call whose target is removed', () => {
   test.each([{}, failure('unreachable', 'down')])(
     'takes the new route after the reply %j of its hook',
     (reply) => {
-      const pod = waitingDuringChange({ hook: HOOK }, { to: 'agents' });
+      const pod = waitingDuringChange({ hook: { ...HOOK, onFailure: 'Default' } }, { to: 'agents' });
       pod.posted[0].answer(reply);
       pod.posted[1].answer(reply);
       expect(pod.posted.map(({ request }) => request.target)).toEqual(['pbx', 'agents']);

@@ -102,7 +102,7 @@ describe('a hook has failed', () => {
     ['with a redirect', (response) => response.writeHead(307, { location: '/other' }).end(), 'invalid'],
     ['with 401', (response) => response.writeHead(401).end('{}'), 'invalid'],
     ['with 500', (response) => response.writeHead(500).end('{}'), 'error'],
-    ['with an endless body', endless, 'invalid'],
+    ['with an endless body', endless, 'error'],
     [
       'with many interim responses',
       ({ socket }) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'.repeat(9)),
@@ -129,6 +129,14 @@ describe('a hook has failed', () => {
       answer(response);
     });
     expect([await post({ url }), requests]).toMatchObject([{ result }, 1]);
+  });
+
+  test.each([
+    [402, '{"reject":{"status":603}}'],
+    [200, '{"reject":{"status":603}}'.padEnd(20_000)],
+  ])('with the status %i or a long answer, whose body is kept for its rejection', async (status, body) => {
+    const url = await serve((_request, response) => response.writeHead(status).end(body));
+    expect(await post({ url })).toMatchObject({ result: 'invalid', body });
   });
 
   test('if its token cannot be sent', async () => {

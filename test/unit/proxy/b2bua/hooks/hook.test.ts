@@ -141,10 +141,8 @@ describe('the answer of a hook', () => {
     [{ targets: ['agents', 'nobody'] }, 'nobody is not in hook.targets'],
     [{ targets: ['signer'] }, 'signer is not in hook.targets'],
     [{ targets: ['sip:192.0.2.66'] }, 'name of a target'],
-    [{ reject: { status: 200 } }, 'from 400 to 699'],
-    [{ reject: { status: 407 } }, 'password'],
-    [{ reject: { status: 403, reason: 'a\r\nVia: b' } }, 'reject.reason'],
-    [{ reject: { status: 403 }, targets: ['agents'] }, 'cannot be combined'],
+    [{ allow: false }, 'unknown setting'],
+    [{ maxDuration: 60, Reject: { status: 603 } }, 'did you mean reject?'],
     [{ headers: { 'X-A': 'a\nVia: b' } }, 'one line'],
     [{ headers: { 'X-A': 'a\0' } }, 'one line'],
     [{ headers: { 'X-A\r\nVia': 'a' } }, 'name of a header'],
@@ -157,7 +155,7 @@ describe('the answer of a hook', () => {
       'at most 64',
     ],
   ])('%j is invalid: nothing of it counts, and the trace says why', async (answer, why) => {
-    const pod = asked({ targets: ['agents'] });
+    const pod = asked({ targets: ['agents'], onFailure: 'Default' });
     pod.posted[0].answer(answer);
     expect(pod.inviteAt(PBX).has(H.CallId)).toBe(true);
     expect(pod.decisions.find((text) => text.includes('hook failed'))).toContain(why);
@@ -165,13 +163,74 @@ describe('the answer of a hook', () => {
   });
 });
 
+describe('whatever else an answer has, and even with onFailure Default,', () => {
+  const withStatus = (status, answer) => ({
+    ...failure('invalid', `HTTP status ${status}`),
+    status,
+    body: JSON.stringify(answer),
+  });
+
+  test.each([
+    [{ reject: { status: 603 }, message: 'no credit' }, 603],
+    [{ reject: { status: 603, code: 7 }, version: 2 }, 603],
+    [{ reject: { status: 486, reason: 'a\r\nVia: b' } }, 486],
+    [{ reject: { status: 486 }, targets: ['nobody'], headers: { v: 'a' }, fields: [] }, 486],
+    [{ reject: 603 }, 603],
+    [{ reject: { status: 200 } }, 403],
+    [{ reject: { status: 407 } }, 403],
+    [{ reject: true }, 403],
+    [withStatus(402, { reject: { status: 603 } }), 603],
+    [{ maxDuration: 0 }, 503],
+    [{ maxDuration: 'soon' }, 503],
+  ])('%j rejects the call with %i', (answer, status) => {
+    const pod = asked({ onFailure: 'Default' });
+    pod.posted[0].answer(answer);
+    expect([pod.statuses, pod.inviteAt(PBX)]).toEqual([[100, status], undefined]);
+  });
+
+  test.each([
+    { maxDuration: 5, targets: ['nobody'] },
+    { maxDuration: 5, headers: { v: 'a' } },
+    withStatus(404, { maxDuration: 5 }),
+  ])('%j ends the call after 5 s', async (answer) => {
+    expect(await byesAfterFourAndSixSeconds({ onFailure: 'Default' }, answer)).toEqual([0, 1]);
+  });
+});
+
+async function byesAfterFourAndSixSeconds(hook, answer) {
+  const pod = new AskingPod({ hook: { ...HOOK, ...hook } });
+  await pod.pod.start();
+  pod.clock.advance(100);
+  pod.call();
+  pod.posted[0].answer(answer);
+  pod.respond(PBX, 200, [H.Contact, `<sip:${PBX}>`]);
+  return [4_000, 2_100].map((ms) => {
+    pod.clock.advance(ms);
+    return pod.sentTo(PBX, 'BYE').length;
+  });
+}
+
+test('an unknown field beside maxDuration is ignored', async () => {
+  expect(await byesAfterFourAndSixSeconds({}, { maxDuration: 5, credit: 0.25 })).toEqual([0, 1]);
+});
+
+test.each([
+  [{}, {}, [100, 503]],
+  [{}, { admitFirst: true }, [100]],
+  [{ onFailure: 'Reject' }, { admitFirst: true }, [100, 503]],
+])('if the hook %j of the route %j fails, the caller gets %j', (hook, route, statuses) => {
+  const pod = asked(hook, route);
+  pod.posted[0].answer(failure('unreachable', 'refused'));
+  expect([pod.statuses, pod.sentTo(PBX, 'INVITE').length]).toEqual([statuses, 2 - statuses.length]);
+});
+
 describe('a hook that does not answer', () => {
   test.each([
     ['Default', [100], 1],
     ['Reject', [100, 503], 0],
-  ])('is given up after 500 ms, and onFailure %s applies', async (onFailure, statuses, calls) => {
+  ])('is given up after 2 s, and onFailure %s applies', async (onFailure, statuses, calls) => {
     const pod = asked({ onFailure });
-    pod.clock.advance(480);
+    pod.clock.advance(1_980);
     expect([pod.statuses, pod.inviteAt(PBX)]).toEqual([[100], undefined]);
     pod.clock.advance(60);
     pod.posted[0].answer({ targets: ['agents'] });
@@ -181,7 +240,7 @@ describe('a hook that does not answer', () => {
       undefined,
     ]);
     expect([pod.posted[0].isStopped, await pod.questions('hook', 'timeout')]).toEqual([true, 1]);
-    expect(pod.decisions.join()).toContain('hook failed (no answer within 500 ms)');
+    expect(pod.decisions.join()).toContain('hook failed (no answer within 2000 ms)');
   });
 
   test('loses the request of a call that is cancelled', async () => {
@@ -203,7 +262,7 @@ describe('a hook that does not answer', () => {
 
 describe('after five failures in a row', () => {
   function failing(reply): AskingPod {
-    const pod = new AskingPod({ hook: HOOK });
+    const pod = new AskingPod({ hook: { ...HOOK, onFailure: 'Default' } });
     for (let call = 0; call < FAILURES_BEFORE_PAUSE; call++) {
       pod.call();
       pod.posted[call].answer(reply);
@@ -224,6 +283,13 @@ describe('after five failures in a row', () => {
     pod.call();
     pod.call();
     expect(pod.posted).toHaveLength(3);
+  });
+
+  test('timeouts do not pause it, since it may only be slow', () => {
+    const pod = failing(failure('timeout', 'no answer'));
+    pod.call();
+    pod.call();
+    expect(pod.posted).toHaveLength(2);
   });
 
   test('wrong answers do not pause it, since a caller might provoke them', () => {
