@@ -5183,7 +5183,7 @@ spec:
             - name: REHOME_LOG_LEVEL
               value: "info"
             - name: REHOME_POLICY
-              value: "{\"capabilities\":[],\"hostNetwork\":false,\"priorityClasses\":[],\"privileged\":false,\"secrets\":[],\"serviceAccounts\":[]}"
+              value: "{\"capabilities\":[],\"hooks\":[],\"hostNetwork\":false,\"priorityClasses\":[],\"privileged\":false,\"secrets\":[],\"serviceAccounts\":[],\"siteSecrets\":[],\"volumeClaims\":[]}"
           ports:
             - { name: http, containerPort: 9090, protocol: TCP }
             # First vote port for clusters of two pods.

@@ -93,7 +93,7 @@ function specRow(path: string, field: Field): string[] {
   return [`\`spec.${path}\``, type, defaultText(field), withAdvice(path, field.doc + reference + change)];
 }
 
-/** docs/operate/upgrading.md has the deprecated fields. */
+/** Leaves out the fields that are only read from stored objects. */
 function statusRows({ properties = {} }: StructuralSchema, path: string): string[][] {
   return Object.entries(properties).flatMap(([key, field]) => {
     const { description = '' } = field;

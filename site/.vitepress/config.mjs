@@ -59,8 +59,6 @@ export default defineConfig({
   description: 'High availability for live SIP calls',
   base: process.env.SITE_BASE ?? '/',
   srcDir: '../docs',
-  // These two only keep the links of old alerts working.
-  srcExclude: ['operations.md', 'troubleshooting.md'],
   rewrites: asIndex,
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   markdown: { anchor: { slugify: (heading) => slug(heading) }, attrs: { disable: true }, config: likeGitHub },

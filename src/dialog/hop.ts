@@ -59,7 +59,7 @@ export function viaOver(request: string, transport: Transport): string {
   return new MessageEdit(message).setAll(H.Via, vias).toString();
 }
 
-/** The `contactUser` of a leg whose endpoint must not see who the other one is. Pods of 0.2 and 0.3 show it in place of the number. */
+/** The `contactUser` of a leg whose endpoint must not see who the other one is. */
 export const WITHHELD_USER = 'withheld';
 
 /** The Contact of an endpoint: in a message, or as its leg has it. */

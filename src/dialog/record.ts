@@ -407,7 +407,7 @@ export interface DialogRecord extends RecordPart {
   readonly subscription: Subscription | undefined;
   /** Set if a server has said whether it may be replaced, or its target replaces servers. */
   readonly replacement: Replacement | undefined;
-  /** Like `replacement`, for the caller's leg. Pods of 0.3 skip this field, and so never take it for the callee's. */
+  /** Like `replacement`, for the caller's leg. */
   readonly callerReplacement: Replacement | undefined;
   readonly transfer: Transfer | undefined;
   /** What the call had with the referrer, from the commit of its transfer until the remaining party has responded. */

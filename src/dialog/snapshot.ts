@@ -232,7 +232,7 @@ const leg: FieldType<Leg> = struct(legFields, emptyLeg);
 const consent: FieldType<Consent | undefined> = optional(
   struct<Consent>({ key: [1, text], cseq: [2, uint] }),
 );
-/** Pods of 0.6 know a relay only as the config lists it. So `relay` has the host name, if there is one, and `resolved` the address. */
+/** The stored form of a session: `relay` has the host as the config lists it, and `resolved` the address of a host name. */
 const storedMedia = struct<Omit<MediaSession, 'name'> & { resolved?: string | undefined }>({
   target: [1, text],
   relay: [2, peer],
@@ -444,7 +444,7 @@ const recordFields: Fields<Stored<DialogRecord>> = {
   ],
   mediaName: [64, mediaName],
   remainingTarget: [96, optional(text)],
-  // 65 is reserved: release 0.5 decodes it as the state of an operation.
+  // 65 is reserved: stored records may have it with another meaning.
   clock: [21, optional(clockReading)],
 };
 
@@ -464,7 +464,10 @@ export function encodeRecord(value: DialogRecord): Uint8Array {
 /** Decodes a record; undefined if the bytes are malformed or of another version. */
 export function decodeRecord(bytes: Uint8Array): EditableRecord | undefined {
   const value = decode(dialogRecord, bytes);
-  return typeof value !== 'string' && isComplete(value) ? value : undefined;
+  if (typeof value === 'string' || !isComplete(value)) return undefined;
+  // A record that release 0.2 has stored has the target of the callee only in the record itself.
+  if (!value.replacement?.dialled) value.legs[1].target ||= value.target;
+  return value;
 }
 
 /** Nobody else has a record that was just decoded, so a complete one may be edited. */

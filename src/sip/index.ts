@@ -69,6 +69,7 @@ export {
   withoutHold,
   withoutMirroredHold,
 } from './stream-direction.ts';
+export { StreamFraming } from './stream-framing.ts';
 export { inOrderOf } from './stream-order.ts';
 export {
   asRequestUri,

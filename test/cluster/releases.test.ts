@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { ClusterRecording } from '../releases/local-cluster.ts';
-import { pathOf, recorded, RELEASES } from '../releases/recordings.ts';
+import { LAST_RELEASE, pathOf, recorded, RELEASES } from '../releases/recordings.ts';
 import { ChartApi } from './chart-api.ts';
 import { outputOf, untilCrdsEstablished } from './chart-tools.ts';
 
@@ -15,14 +15,14 @@ afterAll(async () => {
   await api.stop();
 });
 
-describe.each(RELEASES)('the definitions accept of release %s', (release) => {
-  test('all manifests', async () => {
-    const files = readdirSync(pathOf(release, 'examples')).filter((file) => file.endsWith('.yaml'));
-    const options = files.flatMap((file) => ['-f', pathOf(release, `examples/${file}`)]);
-    const { code, stderr } = await api.kubectl(['create', '--dry-run=server', ...options]);
-    expect([code, stderr]).toEqual([0, '']);
-  });
+test('the definitions accept all manifests of the last release', async () => {
+  const files = readdirSync(pathOf(LAST_RELEASE, 'examples')).filter((file) => file.endsWith('.yaml'));
+  const options = files.flatMap((file) => ['-f', pathOf(LAST_RELEASE, `examples/${file}`)]);
+  const { code, stderr } = await api.kubectl(['create', '--dry-run=server', ...options]);
+  expect([code, stderr]).toEqual([0, '']);
+});
 
+describe.each(RELEASES)('the definitions accept of release %s', (release) => {
   test.each(['SipCluster', 'DialogShard'])('a stored %s, and keep all its fields', async (kind) => {
     const { objects } = recorded<ClusterRecording>(release, 'cluster.json');
     const { status, ...rest } = objects.find((each) => each.kind === kind) as never as Record<string, object>;

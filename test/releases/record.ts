@@ -30,6 +30,7 @@ function json(value: unknown, depth: number): string {
   return `{\n${lines.join(',\n')}\n}`;
 }
 
+const formats = Object.entries(await formatsOf(root));
 const files: Record<string, string> = {
   'version.json': json(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version, 0),
   'surface.json': json(surfaceOf(root), 2),
@@ -38,33 +39,20 @@ const files: Record<string, string> = {
   'pod.json': json(await runSinglePod(root), 2),
   'cluster.json': json(await runLocalCluster(root), 2),
   'voter.json': json(await voterFileOf(root, VOTER), 0),
+  'messages.json': json(Object.fromEntries(formats.map(([name, format]) => [name, samplesOf(format)])), 2),
+  'envelopes.json': json({ ...(await envelopesOf(root)), voter: await voterFileOf(root, RESET_VOTER) }, 1),
+  'data.json': json(await dataDirectoryOf(root), 2),
+  'cdrs.json': json(await cdrStoresOf(root), 2),
+  'customers.json': json(await customerPodOf(root), 2),
 };
-
-// The first release has other messages, and cannot share a mesh with later ones.
-if (existsSync(join(root, 'src/common/codec.ts'))) {
-  const formats = Object.entries(await formatsOf(root));
-  files['messages.json'] = json(
-    Object.fromEntries(formats.map(([name, format]) => [name, samplesOf(format)])),
-    2,
-  );
-  files['envelopes.json'] = json(
-    { ...(await envelopesOf(root)), voter: await voterFileOf(root, RESET_VOTER) },
-    1,
-  );
-}
-
-if (existsSync(join(root, 'src/mesh/node/call-file.ts')))
-  files['data.json'] = json(await dataDirectoryOf(root), 2);
-if (existsSync(join(root, 'src/proxy/cdr/history-files.ts')))
-  files['cdrs.json'] = json(await cdrStoresOf(root), 2);
-if (['accounts', 'b2bua/registrar'].some((folder) => existsSync(join(root, 'src/proxy', folder))))
-  files['customers.json'] = json(await customerPodOf(root), 2);
 
 mkdirSync(pathOf(release, ''));
 for (const [file, text] of Object.entries(files)) writeFileSync(pathOf(release, file), `${text}\n`);
-// The files of further pods differ only in names and addresses, and surface.json has the values of charts.
+// The files of further pods differ only in names and addresses, recipes are no whole configs, and surface.json has the values of charts.
 cpSync(join(root, 'examples'), pathOf(release, 'examples'), {
   recursive: true,
   filter: (path) =>
-    !/\.(?:xml|mjs|service)$|\/(?:one-address|two-sites|voice-agent)$|-(?:[1-9]|values)\.yaml$/.test(path),
+    !/\.(?:xml|mjs|service)$|\/(?:one-address|two-sites|voice-agent)$|(?:-[1-9]|-values|kustomization)\.yaml$|\/recipes\/[^/]+\.yaml$/.test(
+      path,
+    ),
 });

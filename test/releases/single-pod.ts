@@ -36,15 +36,8 @@ const INVITE = [
   'Content-Length: 0\r\n\r\n',
 ].join('\r\n');
 
-interface Options {
-  /** The voter file to start with, in base64. */
-  voter?: string;
-  /** Runs while the pod has its call; `log` returns what it has written. */
-  during?: (log: () => string) => Promise<void>;
-}
-
-/** Runs the checkout in a folder as a cluster of one pod, and places a call. */
-export async function runSinglePod(root: string, { during, voter }: Options = {}): Promise<PodRecording> {
+/** Runs the checkout in a folder as a cluster of one pod, and places a call. `voter` is a voter file to start with, in base64. */
+export async function runSinglePod(root: string, voter?: string): Promise<PodRecording> {
   const folder = mkdtempSync(join(tmpdir(), 'rehome-release-'));
   if (voter !== undefined) writeFileSync(join(folder, 'voter'), voter, 'base64');
   writeFileSync(join(folder, 'config.json'), JSON.stringify(configOf(folder)));
@@ -61,7 +54,6 @@ export async function runSinglePod(root: string, { during, voter }: Options = {}
     const pages = await Promise.all(
       PAGES.map(async (page) => [page, JSON.parse(await read(page)) as object]),
     );
-    await during?.(() => log);
     return {
       routes: (await read('/')).match(/\/\S+/g) ?? [],
       pages: Object.fromEntries(pages) as PodRecording['pages'],

@@ -19,11 +19,15 @@ const bytesOf = (base64 = ''): Buffer => Buffer.from(base64, 'base64');
 const RENAMED = {
   doubtful: 'isStale',
   isInDoubt: 'isUnconfirmed',
-  siteStanding: 'siteStatus',
-  standing: 'status',
 };
 
 const WITH_FORMER_NAMES = ['35dc2ae6', 'e3e6ba27', 'af154165'];
+
+/** What pods of 0.8 send only for older pods, and never read from each other. The ids stay reserved. */
+const DROPPED = {
+  leaves: /^(?:notes\.0\.isUnanswered$|facts\.(?:targets|refusals)\.)/,
+  ids: /^(?:40: 1\.8 |172: 1\.[34]\.)/,
+};
 
 function byPresentNames(release: string, leaves: object): [string, unknown][] {
   if (!WITH_FORMER_NAMES.includes(release)) return Object.entries(leaves);
@@ -38,7 +42,9 @@ function byPresentNames(release: string, leaves: object): [string, unknown][] {
 function changedFields(before: Uint8Array, now: Uint8Array, hasKind = false): string[] {
   if (before[0] !== WIRE_VERSION || now[0] !== before[0]) return [];
   const present = wireLines(Buffer.from(now), hasKind);
-  return wireLines(Buffer.from(before), hasKind).filter((line) => !present.includes(line));
+  return wireLines(Buffer.from(before), hasKind).filter(
+    (line) => !present.includes(line) && !DROPPED.ids.test(line),
+  );
 }
 
 test.each(RELEASES)('the voter file of %s is read whole', (release) => {
@@ -55,7 +61,9 @@ describe.each(releasesWith('messages.json'))('release %s', (release) => {
         expect(samples).not.toEqual([]);
         for (const { base64, leaves } of samples)
           expect(Object.entries(leavesOf(format?.decode(bytesOf(base64))))).toEqual(
-            expect.arrayContaining(byPresentNames(release, leaves)),
+            expect.arrayContaining(
+              byPresentNames(release, leaves).filter(([path]) => !DROPPED.leaves.test(path)),
+            ),
           );
       });
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 
@@ -26,17 +26,13 @@ interface Definition {
 
 /** The surface of the checkout in a folder. */
 export function surfaceOf(root: string): Surface {
-  const read = (file: string): string =>
-    existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : '';
-  const schema = (file: string): Record<string, string> => fieldsOf(JSON.parse(read(file) || '{}') as Schema);
+  const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+  const schema = (file: string): Record<string, string> => fieldsOf(JSON.parse(read(file)) as Schema);
   const resource = (plural: string): Record<string, string> => {
     const { spec } = parse(read(`crds/${plural}.sip.rehome.dev.yaml`), { maxAliasCount: -1 }) as Definition;
     const root = spec.versions[0]?.schema.openAPIV3Schema ?? {};
     return { 'short names': spec.names.shortNames.join(' '), ...fieldsOf(root) };
   };
-  // Up to 0.7, some tables were on other pages.
-  const either = (page: string, former: string): string =>
-    read(`docs/${former}.md`) || read(`docs/${page}.md`);
   const firstCells = (page: string): string => matches(page, /^\| `([^`]+)`/gm).join(' ');
   // The chart passes `spec` on to the SipCluster, and its schema is made from that of the resource.
   const values = Object.entries(schema('helm/rehome-cluster/values.schema.json'));
@@ -50,10 +46,10 @@ export function surfaceOf(root: string): Surface {
     'answer of a hook': schema('docs/reference/hook-answer.schema.json'),
     metrics: metricsIn(read('docs/reference/metrics.md')),
     other: {
-      'control API': firstCells(either('internals/control', 'reference/control')).replaceAll(' /', '/'),
-      'fields and causes of CDRs': firstCells(either('configure/cdrs', 'reference/cdr')),
+      'control API': firstCells(read('docs/internals/control.md')).replaceAll(' /', '/'),
+      'fields and causes of CDRs': firstCells(read('docs/configure/cdrs.md')),
       'annotations and labels': matches(
-        either('reference/crds', 'reference/reasons'),
+        read('docs/reference/crds.md'),
         /^\| `(sip\.rehome\.dev\/[^`]+)`/gm,
       ).join(' '),
       'exports of rehome/sip': [...new Set(exportsOf(sipEntryOf(root)))].join(' '),
@@ -64,13 +60,9 @@ export function surfaceOf(root: string): Surface {
 /** The source file of `rehome/sip`. */
 export function sipEntryOf(root: string): string {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-    exports: { './sip': string | { default: string } };
+    exports: { './sip': { default: string } };
   };
-  const entry = exports['./sip'];
-  return join(
-    root,
-    typeof entry === 'string' ? entry : entry.default.replace(/build\/lib(.*)\.js$/, 'src$1.ts'),
-  );
+  return join(root, exports['./sip'].default.replace(/build\/lib(.*)\.js$/, 'src$1.ts'));
 }
 
 /** For each object of a schema, its fields. `NAME=VALUE` is a value of an enum, `NAME<N` and `NAME>N` are bounds, included. */

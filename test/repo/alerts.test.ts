@@ -5,37 +5,6 @@ import { readFile } from '../../scripts/repository.ts';
 
 const FOLDER = 'helm/rehome-operator/files/monitoring';
 
-/** The alerts of releases, without the prefix Rehome. */
-const OF_0_2 = [
-  'AnswersUnprotected',
-  'CallsLost',
-  'CertificateExpiring',
-  'CopiesMissing',
-  'MajorityLost',
-  'MediaRelayDown',
-  'MemberDead',
-  'OperatorFailing',
-  'OperatorMissing',
-  'ShardsUnowned',
-  'TargetDown',
-  'TargetUnregistered',
-];
-const OF_0_3 = [
-  ...OF_0_2,
-  'CallsNotSaved',
-  'CdrsLost',
-  'ClusterDegraded',
-  'NodeHasMajority',
-  'NoPodsReady',
-  'ReceiveBufferCapped',
-  'RemoteCopiesMissing',
-  'RolloutStuck',
-  'ServiceFailing',
-  'SpecRejected',
-  'VoteNotWritable',
-];
-const UP_TO_0_7 = [...OF_0_3, 'CdrsDropped', 'CdrsWaiting', 'CriticalProblem', 'NumberTableRefused'];
-
 const rules = alertRules();
 
 /** Names of metrics in a string, without the suffixes of a histogram. */
@@ -54,22 +23,6 @@ describe('the alerts', () => {
       );
       expect(facts).toContain(`**Alert:** \`${rule.alert}\``);
       expect(facts.includes('**What to do:**') || writtenTextOf(page, name) !== '').toBe(true);
-    },
-  );
-
-  test.each([
-    ['0.2', 'docs/operations.md', 'reference', OF_0_2],
-    ['0.3', 'docs/troubleshooting.md', 'reference', OF_0_3],
-    ['0.4 to 0.7', 'docs/operate/troubleshooting.md', '../reference', UP_TO_0_7],
-  ])(
-    'of release %s link to anchors in %s, which lead on to their entries',
-    (_release, page, folder, names) => {
-      const links = names.map((name) => {
-        const rule = rules.find(({ alert }) => alert === `Rehome${name}`);
-        return `<a id="rehome${name.toLowerCase()}"></a>[Rehome${name}](${folder}/problems.md#${entryOf(rule)})`;
-      });
-      const text = readFile(page);
-      expect(links.filter((link) => !text.includes(link))).toEqual([]);
     },
   );
 });

@@ -15,7 +15,7 @@ import { IS_NIGHTLY } from '../nightly.ts';
 import { commandAt } from './console.ts';
 import { Kamailio, kamailioThere, PASSWORD } from './kamailio.ts';
 import { testNetwork } from './network.ts';
-import { LAST_RELEASE, Releases } from './releases.ts';
+import { Releases } from './releases.ts';
 import { untilReplicated } from './replication.ts';
 import { strictRegistrarConfig } from './strict-registrar.ts';
 
@@ -31,8 +31,6 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
     let kamailio: Kamailio;
     let cluster: StaticCluster;
     let edge;
-    /** Pods of the last release send by themselves, and may be refused. So the log counts from the end of the upgrade. */
-    let logStart = 0;
     let pstn: Phone;
     let pbx: Phone;
     /** The end of each call at the PBX, and that at the carrier. */
@@ -44,7 +42,7 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
       pstn = await Phone.open(at(network, 1, 5060));
       pbx = await Phone.open(at(network, 2, 5060));
       kamailio = new Kamailio(edge, strictRegistrarConfig(edge, pstn.local));
-      if (version === 'released') releases = new Releases(LAST_RELEASE);
+      if (version === 'released') releases = new Releases();
       cluster = await StaticCluster.start({
         program: releases?.install('released'),
         callees: [hostPort(pbx.local)],
@@ -134,7 +132,6 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
           await expectCallsAt(await holder());
           const byes = await Promise.all(calls.splice(0).map(({ inside }) => inside.bye()));
           expect(byes.map(({ status }) => status)).toEqual(Array(6).fill(200));
-          logStart = kamailio.log.length;
         },
         2 * TIMEOUT_MS,
       );
@@ -145,7 +142,7 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
         const first = await holder();
         await callThrough(cluster.pods);
         await expectCallsAt(first);
-        expect(kamailio.log.slice(logStart)).not.toContain('refused');
+        expect(kamailio.log).not.toContain('refused');
         const isSound = async () => (await command('status', runStatus, '--check')).code === 0;
         await until(isSound, WITHIN_MS, 'a sound status');
       },
@@ -161,7 +158,7 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
         await command('uncordon', runUncordon, former.name);
         await cluster.ready();
         await callThrough(cluster.pods);
-        expect(kamailio.log.slice(logStart)).not.toContain('refused');
+        expect(kamailio.log).not.toContain('refused');
       },
       TIMEOUT_MS,
     );

@@ -3,28 +3,21 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { LAST_RELEASE } from '../releases/recordings.ts';
 
-export const LAST_RELEASE = '34f32e6e';
-/** The releases whose pods must be able to share a cluster with today's. */
-const MESH_RELEASES = ['35dc2ae6', 'e3e6ba27', 'af154165', '8dca6d6f', 'c927c5e2', LAST_RELEASE];
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-
-/** The releases from which tests upgrade: all at night, and otherwise the oldest and the last three. */
-export function releasesToUpgrade(isNightly: boolean): string[] {
-  return isNightly ? MESH_RELEASES : [...MESH_RELEASES.slice(0, 1), ...MESH_RELEASES.slice(-3)];
-}
 
 export type Version = 'released' | 'current';
 
-/** A release, unpacked from the history of the clone, beside the current code. Both run on the packages of the clone. */
+/** The last release, unpacked from the history of the clone, beside the current code. Both run on the packages of the clone. */
 export class Releases {
   readonly #folder = mkdtempSync(join(tmpdir(), 'rehome-release-'));
   readonly #released = join(this.#folder, 'released');
 
-  constructor(release: string) {
+  constructor() {
     const archive = join(this.#folder, 'release.tar');
     const paths = ['bin', 'src', 'workbench', 'package.json', 'tsconfig.json'];
-    execFileSync('git', ['archive', '--output', archive, release, ...paths], { cwd: ROOT });
+    execFileSync('git', ['archive', '--output', archive, LAST_RELEASE, ...paths], { cwd: ROOT });
     mkdirSync(this.#released);
     execFileSync('tar', ['-xf', archive, '-C', this.#released]);
     symlinkSync(join(ROOT, 'node_modules'), join(this.#released, 'node_modules'));

@@ -6,10 +6,9 @@ import { TalkLedger } from '../../workbench/phones/talk-ledger.ts';
 import { Talk } from '../../workbench/phones/talk.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
-import { IS_NIGHTLY } from '../nightly.ts';
 import { ENDS, Fleet, type HeldCall } from './fleet.ts';
 import { PATIENT } from './patient-phones.ts';
-import { LAST_RELEASE, Releases, releasesToUpgrade, type Version } from './releases.ts';
+import { Releases, type Version } from './releases.ts';
 import { untilProtected } from './replication.ts';
 
 const CALLS_PER_STEP = 4;
@@ -17,13 +16,13 @@ const WITHIN_MS = 90_000;
 /** A call file is written each second. */
 const SAVED_AFTER_MS = 3_000;
 
-describe.each(releasesToUpgrade(IS_NIGHTLY))('static pods of release %s, with live calls,', (release) => {
+describe('static pods of the last release, with live calls,', () => {
   const calls: HeldCall[] = [];
   let releases: Releases;
   let fleet: Fleet;
 
   beforeAll(async () => {
-    releases = new Releases(release);
+    releases = new Releases();
     fleet = await Fleet.start({
       program: releases.install('released'),
       caller: { timing: PATIENT },
@@ -105,7 +104,7 @@ describe.each(releasesToUpgrade(IS_NIGHTLY))('static pods of release %s, with li
 });
 
 test('calls go on from the call files of the last release, and from the current ones after a rollback', async () => {
-  const releases = new Releases(LAST_RELEASE);
+  const releases = new Releases();
   const phone = { timing: PATIENT };
   const fleet = await Fleet.start({ program: releases.install('released'), caller: phone, callee: phone });
   try {

@@ -16,7 +16,7 @@ export function startRelays(network: number, engine?: RelayEngineName): MediaRel
   return HOSTS.map((host) => new MediaRelay(at(network, host, CONTROL_PORT), engine));
 }
 
-/** The `mediaRelays` of a target with these relays. Pods of earlier releases know no `engine`. */
+/** The `mediaRelays` of a target with these relays. */
 export function relaySettings(relays: readonly MediaRelay[]): { engine?: RelayEngineName } {
   return relays.some(({ engine }) => engine === 'RTPProxy') ? { engine: 'RTPProxy' } : {};
 }

@@ -58,8 +58,8 @@ export class StaticCluster {
     const pods = places.map((place, index) => {
       mkdirSync(join(dir, place.pod));
       const config = staticConfig(plan, place);
-      // Tests and measurements expect shards to stay where they are. Earlier releases would refuse the setting.
-      if (options.program === undefined) config['rebalance'] = { enabled: false };
+      // Tests and measurements expect shards to stay where they are.
+      config['rebalance'] = { enabled: false };
       options.configure?.(config, place);
       const file = join(dir, `${place.pod}.json`);
       writeFileSync(file, JSON.stringify(config, undefined, 2));

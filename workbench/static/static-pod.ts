@@ -88,11 +88,9 @@ export class StaticPod {
     return this.#exited;
   }
 
-  /** Whether the pod reports that it is ready and has its copies. Before 0.6, readiness said both. */
+  /** Whether the pod reports that it is ready and has its copies. */
   async ready(): Promise<boolean> {
-    const settled = await this.#fetch('/settledz');
-    const response = settled?.status === 404 ? await this.#fetch('/readyz') : settled;
-    return response?.ok ?? false;
+    return (await this.#fetch('/settledz'))?.ok ?? false;
   }
 
   /** The pod's status report; undefined when it does not respond. */

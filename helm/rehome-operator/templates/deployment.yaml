@@ -90,9 +90,8 @@ spec:
               value: {{ .Values.watchNamespace | quote }}
             - name: REHOME_LOG_LEVEL
               value: {{ .Values.logLevel | quote }}
-            {{- /* An image of release 0.2 refuses `hooks` and `siteSecrets`, and one before 0.6 `volumeClaims`, even an empty list. */}}
             - name: REHOME_POLICY
-              value: {{ omit .Values.policy "admission" (ternary "hooks" "" (empty .Values.policy.hooks)) (ternary "siteSecrets" "" (empty .Values.policy.siteSecrets)) (ternary "volumeClaims" "" (empty .Values.policy.volumeClaims)) | toJson | quote }}
+              value: {{ omit .Values.policy "admission" | toJson | quote }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

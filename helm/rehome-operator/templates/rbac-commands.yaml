@@ -1,4 +1,4 @@
-{{- /* After `helm upgrade --reuse-values` from 0.3, the value is missing. */}}
+{{- /* After `helm upgrade --reuse-values`, the value may be missing. */}}
 {{- if and .Values.rbac.create (dig "commands" true .Values.rbac) }}
 # For people who run `rehome status`, `calls`, `registrations`, `trace` and `ui`. It is no part of `view`: its holder can send a GET to
 # any port of any pod in the namespace, and so read calls and drain servers. `rehome hangup` also needs the right to patch the SipCluster.

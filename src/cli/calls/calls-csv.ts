@@ -20,9 +20,9 @@ export function endedCallsCsv(reports: readonly CdrsReport[]): string {
   return csv(['caller', 'callee', ...Object.keys(cdrSchema.json.properties ?? {})], rows);
 }
 
-/** A field as JSON; '' if it is empty, or missing as in CDRs of earlier releases. */
-function jsonOf(value: object | undefined): string {
-  return Object.keys(value ?? {}).length === 0 ? '' : JSON.stringify(value);
+/** A field as JSON; '' if it is empty. */
+function jsonOf(value: object): string {
+  return Object.keys(value).length === 0 ? '' : JSON.stringify(value);
 }
 
 /** Live calls as CSV. */

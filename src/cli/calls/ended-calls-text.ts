@@ -2,12 +2,10 @@ import { sortedBy } from '../../common/order.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { diagnosisText, spoilsCall } from '../../schema/reports/diagnoses.ts';
-import { audioFaultOf } from '../../schema/reports/packets.ts';
 import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from '../output/list-text.ts';
 import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from '../output/table.ts';
 
-/** The columns of the table. They must cope with CDRs of earlier releases, which lack some fields. */
 const COLUMNS: Columns<Cdr> = {
   BEGAN: ({ start }) => localTimeText(new Date(start), new Date()),
   TALK: talkOf,
@@ -38,7 +36,7 @@ function detailsOf(cdr: Cdr): string[] {
   return lines.map((facts) => namedFacts(facts).join('  '));
 }
 
-function triedIn({ attempts = [] }: Partial<Cdr>): string {
+function triedIn({ attempts }: Cdr): string {
   return attempts.length < 2 ? '' : attempts.map(({ status, target }) => `${target} ${status}`).join(', ');
 }
 
@@ -46,7 +44,7 @@ function triedIn({ attempts = [] }: Partial<Cdr>): string {
 export function newestCdrs(reports: readonly CdrsReport[]): Cdr[] {
   const all = sortedBy(
     reports.flatMap(({ cdrs }) => cdrs),
-    ({ revision }) => [revision || 0],
+    ({ revision }) => [revision],
   );
   return sortedBy(new Map(all.map((cdr) => [cdr.cdr, cdr])).values(), ({ start }) => [Date.parse(start)]);
 }
@@ -57,10 +55,8 @@ export function reasonIn({ reason }: Cdr): string {
   return /text="([^"]*)"/.exec(reason)?.[1] ?? reason;
 }
 
-/** What was wrong with an answered call; '' for nothing. Without a diagnosis, as before 0.7, only its packets tell. */
-export function faultIn(cdr: Cdr): string {
-  const { diagnosis, suspect = '' } = cdr as Partial<Cdr>;
-  if (!diagnosis) return audioFaultOf(cdr);
+/** What was wrong with an answered call; '' for nothing. */
+export function faultIn({ diagnosis, suspect }: Cdr): string {
   return spoilsCall(diagnosis) ? diagnosisText(diagnosis, suspect) : '';
 }
 

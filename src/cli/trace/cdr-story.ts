@@ -37,7 +37,7 @@ export function storyOfCdr(cdr: Cdr, left: CallStory | undefined): CallStory {
  * The step with the diagnosis from a CDR; none if the call was normal, or if the pod still has its own such decision.
  */
 function diagnosisSteps(
-  { diagnosis = 'normal', suspect = '' }: Partial<Cdr>,
+  { diagnosis, suspect }: Cdr,
   left: CallStory | undefined,
   { atMs, callIds, pod }: OutlinedStep,
 ): DecisionStep[] {

@@ -6,7 +6,7 @@
 // 1. A wait that prevents an outage has no deadline. A wait for calls has one if Kubernetes is waiting for the pod.
 // 2. A broken pod waits for no other pod, so a change that repairs a broken cluster always gets through.
 // 3. The moves of a drain unsettle the cluster, so a drain that has begun is stopped only by an outage.
-// 4. What is not known holds nothing up, such as the paths of a pod of release 0.6.
+// 4. What is not known holds nothing up, such as a path that no pod has tried.
 //
 // Example: a carrier admits only A and B, and the nodes of all three pods are drained. A may leave, since B reaches the carrier. B then waits
 // for the successor of A to be ready, and after that with `OnlyPath` until the carrier admits another pod. C may leave meanwhile.

@@ -25,7 +25,7 @@ export interface ContactEvidence {
 export function contactReach({ hasWorked, isOnLink, others, own }: ContactEvidence): ContactReach {
   const all = [own, ...others];
   if (all.some((each) => each?.state === 'reached')) return 'reached';
-  // A pod of 0.6 shares no entry, and answers the test like a stranger.
+  // The test of a pod that has no result yet may still arrive.
   if (all.some((each) => each === undefined || each.state === 'unknown')) return 'untested';
   if (own.state === 'refused') return 'foreign';
   return hasWorked || isOnLink ? 'silent' : 'untested';

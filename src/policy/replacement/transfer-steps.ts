@@ -85,7 +85,7 @@ export function settleParty(
   if (!isAccepted) return before && exchange(record, leg, before);
   record[leg === 0 ? 'callerHolds' : 'calleeHolds'] = false;
   if (leg === 1 && replacement?.dialled) {
-    // Target and rules are copied to the record's own fields, because pods of 0.3 do not know `dialled`.
+    // The call now counts with the target that was dialled, and follows its rules.
     record.target = replacement.dialled.target;
     record.rewrites = replacement.dialled.rewrites;
     record.balanceKey = '';

@@ -59,8 +59,7 @@ function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | st
 }
 
 function factsOf(cdr: Cdr): CallFacts {
-  // CDRs of earlier releases lack these fields.
-  const { account = '', calledNumber = '', callingNumber = '' } = cdr as Partial<Cdr>;
+  const { account, calledNumber, callingNumber } = cdr;
   const [source = '', destination = ''] = [cdr.source, cdr.destination].map(
     (each) => splitHostPort(each)?.host,
   );
@@ -68,7 +67,6 @@ function factsOf(cdr: Cdr): CallFacts {
     shard: cdr.shard,
     callIds: [cdr.callId, cdr.calleeCallId],
     from: [cdr.from, cdr.assertedIdentity, callingNumber],
-    // A CDR that a pod of an earlier release has made has no sentRequestUri.
     to: [cdr.to, dialledIn(cdr.requestUri), dialledIn(cdr.sentRequestUri), calledNumber],
     source,
     endpoints: [source, destination],

@@ -81,7 +81,7 @@ export class PodClock {
   /**
    * The offset in ms that converts the times of a record with this stamp to this pod's steady clock. Without a comparison
    * with the record's clock, as after a restart of all pods, the system clocks have to be trusted. A record without a stamp
-   * comes from an older release, which used the system clock.
+   * counts by the system clock.
    */
   shiftFrom(stamp: ClockReading | undefined): number {
     if (stamp?.id === this.#id) return 0;

@@ -55,7 +55,7 @@ export interface RingingCall<Record extends DialogRecord = DialogRecord> {
 
 interface EncodedCall extends Omit<RingingCall, 'record'> {
   record: Uint8Array;
-  /** The INVITE of a refused call. It is not in `invite`, because pods before 0.5 would then start the call again. */
+  /** The INVITE of a refused call. `invite` is stored only for a call that still rings. */
   refusedInvite?: string | undefined;
 }
 

@@ -62,8 +62,6 @@ export class ServerCalls {
 
   #serverOf({ [EDIT]: record, servers }: Call, index: LegIndex): Server | undefined {
     const leg = record.legs[index];
-    // Pods of release 0.2 write the target of the callee only into the record itself.
-    if (index === 1 && !record.replacement?.dialled) leg.target ||= record.target;
     // A leg that has logged in with an account has no server, or its address would become a source that needs no
     // password.
     if (leg.target === '' || leg.login !== '') return undefined;
@@ -82,7 +80,7 @@ export class ServerCalls {
     return former?.server && this.#servers.get(former.target, former.server, former);
   }
 
-  /** The server of a leg that does not name it: the caller of a new call, or either endpoint in a record of release 0.2. */
+  /** The server of a leg that does not name one, such as the caller of a new call. */
   #find({ legs, state, target }: EditableRecord, index: LegIndex): PeerAddress | undefined {
     const leg = legs[index];
     const source = leg.firstPeer ?? leg.peer;

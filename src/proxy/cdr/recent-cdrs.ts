@@ -88,8 +88,8 @@ export class RecentCdrs {
   }
 
   /**
-   * Adds a block of another process, unless it is known, or too old to fit into the memory. A block of release 0.4
-   * mixes answered and unanswered calls, and is split. Returns false if the block is damaged.
+   * Adds a block of another process, unless it is known, or too old to fit into the memory. A stored block that
+   * mixes answered and unanswered calls is split. Returns false if the block is damaged.
    */
   add(block: Omit<CdrBlock, 'count'>): boolean {
     const { id, isOpen = false, lastMs } = block;

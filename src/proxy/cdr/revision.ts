@@ -19,7 +19,7 @@ export function revisionFor({ answeredMs }: DialogRecord, isGuess: boolean): num
   return answeredMs === 0 ? REVISIONS.lostRinging : REVISIONS.guess;
 }
 
-/** The revision in the line of a CDR. A CDR of release 0.3 or earlier has none, and counts as a guess. */
+/** The revision in the line of a CDR. A stored CDR without one counts as a guess. */
 export function revisionIn(line: string): number {
   return Number(/,"revision":(\d+)/.exec(line)?.[1] ?? REVISIONS.guess);
 }

@@ -1,7 +1,9 @@
 import { isPlainObject } from '../../common/plain-object.ts';
 import { cdrSchema, type Cdr } from '../../schema/reports/cdr.ts';
+import { audioFault } from '../../schema/reports/packets.ts';
+import { REVISIONS } from './revision.ts';
 
-/** The fields that CDRs of all releases have. Readers know that the others may be missing. */
+/** The fields that CDRs of all releases have. A stored CDR may lack the others. */
 const ALWAYS: ReadonlySet<string> = new Set<keyof Cdr>([
   'cdr',
   'start',
@@ -34,14 +36,27 @@ const TYPES = Object.entries(cdrSchema.json.properties ?? {}).map(([name, { item
   isRequired: ALWAYS.has(name),
 }));
 
-/** The CDR in a line of the history; undefined if the line is damaged. */
+/** The value of a missing field, by its type. */
+const EMPTY: Readonly<Record<string, unknown>> = { string: '', number: 0, boolean: false, object: {} };
+
+/** The CDR in a line of the history, with all of today's fields; undefined if the line is damaged. */
 export function storedCdr(line: string): Cdr | undefined {
   const value = parsed(line);
   if (!isPlainObject(value)) return undefined;
-  for (const { isRequired, name, type } of TYPES)
-    if (value[name] === undefined ? isRequired : !hasType(value[name], type)) return undefined;
+  value['revision'] ??= REVISIONS.guess;
+  for (const { isRequired, name, type } of TYPES) {
+    if (value[name] === undefined && !isRequired) value[name] = EMPTY[type] ?? [];
+    if (!hasType(value[name], type)) return undefined;
+  }
   const cdr = value as Cdr;
+  cdr.diagnosis ||= diagnosisByPackets(cdr);
   return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
+}
+
+/** The diagnosis of a CDR that was stored without one. No packets at all say nothing, since the relay may not have reported them. */
+function diagnosisByPackets(cdr: Cdr): Cdr['diagnosis'] {
+  const isOneWay = cdr.callerPackets + cdr.calleePackets > 0 && audioFault(cdr, cdr.durationMs) !== '';
+  return isOneWay ? 'one_way_audio' : 'normal';
 }
 
 function parsed(line: string): unknown {

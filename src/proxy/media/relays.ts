@@ -450,7 +450,7 @@ function hashOf(call: string, relay: PeerAddress): number {
   return fnv1a(`${call} ${nameOfRelay(relay)}`);
 }
 
-/** A pod of 0.6 writes the host name of a relay into its calls. That name stands for each of its addresses. */
+/** Whether two relays are the same. A record may have only the host name of its relay, which stands for each of its addresses. */
 function isAt(one: RelayAddress, other: RelayAddress): boolean {
   const isSameHost =
     one.address === other.address || one.address === other.name || one.name === other.address;

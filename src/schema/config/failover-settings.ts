@@ -48,7 +48,6 @@ export const failoverFields = {
   warmUp: {
     schema: flag,
     doc: 'Whether a pod of a busy cluster simulates takeovers, so that their code is compiled before another pod dies. This takes up to 10% of a core for a few minutes, and some memory. Without it, the first takeover of a pod is slower. Default: true.',
-    // The API server would write a default into every SipCluster, and the operator of release 0.2 rejects settings that it does not know.
     optional: true,
   },
 } as const;

@@ -72,7 +72,7 @@ export interface LadderOutcome {
   text: string;
   /** Present if the call is open or an endpoint has hung up, but it has a fault. */
   hasFault?: true;
-  /** The diagnosis, as in the CDR; absent if the call is open or was normal, or if a pod before 0.7 has ended it. */
+  /** The diagnosis, as in the CDR; absent if the call is open or was normal. */
   diagnosis?: string;
   /** What may be wrong although no message says so; absent if nothing is. */
   hints?: string[];

@@ -43,8 +43,8 @@ export type PodProblem = ValueOf<typeof podProblemSchema>;
 export type ClusterProblem = ValueOf<typeof clusterProblemSchema>;
 
 /**
- * A finding that needs no action, and that a healthy cluster may have too. Notes have a list of their own, because
- * earlier releases take every problem for a fault.
+ * A finding that needs no action, and that a healthy cluster may have too. Notes have a list of their own, so that
+ * every entry of the list of problems is a fault.
  */
 export type PodNote = ValueOf<typeof podNoteSchema>;
 export type ClusterNote = PodNote & Pick<ClusterProblem, 'pods'>;

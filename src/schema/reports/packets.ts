@@ -12,11 +12,3 @@ export function audioFault({ calleePackets, callerPackets }: Packets, talkMs: nu
   if (callerPackets + calleePackets === 0) return 'no audio: no packets from either side';
   return `one-way audio: no packets from the ${callerPackets === 0 ? 'caller' : 'callee'}`;
 }
-
-/**
- * The audio fault of an ended call. No packets at all count as no fault, since a CDR also has none if the relay did not
- * report them.
- */
-export function audioFaultOf(cdr: Packets & Pick<Cdr, 'durationMs'>): string {
-  return cdr.callerPackets + cdr.calleePackets > 0 ? audioFault(cdr, cdr.durationMs) : '';
-}

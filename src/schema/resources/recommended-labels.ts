@@ -1,4 +1,4 @@
-// The labels that Kubernetes recommends for all objects. They only inform: objects of earlier releases lack them, so no selector of the
+// The labels that Kubernetes recommends for all objects. They only inform: stored objects may lack them, so no selector of the
 // operator may use them.
 
 const COMMON = { 'app.kubernetes.io/part-of': 'rehome', 'app.kubernetes.io/managed-by': 'rehome-operator' };

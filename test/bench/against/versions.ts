@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LAST_RELEASE } from '../../sipp/releases.ts';
+import { LAST_RELEASE } from '../../releases/recordings.ts';
 import { UsageError } from '../options.ts';
 import { differingPackages, type LockFile } from './packages.ts';
 import type { Version } from './rounds.ts';

@@ -3,20 +3,19 @@ import type { Pod } from '../../../src/kube/objects.ts';
 import { VERSION } from '../../../src/runtime/version.ts';
 import type { TalkCall } from '../../../workbench/phones/talk.ts';
 import { until } from '../../../workbench/until.ts';
-import { IS_NIGHTLY } from '../../nightly.ts';
-import { Releases, releasesToUpgrade, type Version } from '../releases.ts';
+import { Releases, type Version } from '../releases.ts';
 import { LocalFleet } from './local-fleet.ts';
 
 const CALLS = 12;
 const WITHIN_MS = 240_000;
 
-describe.each(releasesToUpgrade(IS_NIGHTLY))('a SipCluster of release %s, with live calls,', (release) => {
+describe('a SipCluster of the last release, with live calls,', () => {
   let releases: Releases;
   let fleet: LocalFleet;
   let calls: TalkCall[];
 
   beforeAll(async () => {
-    releases = new Releases(release);
+    releases = new Releases();
     // The operator has the image `rehome`.
     const programs = {
       rehome: releases.install('released'),
@@ -26,8 +25,7 @@ describe.each(releasesToUpgrade(IS_NIGHTLY))('a SipCluster of release %s, with l
     const REHOME_LOCAL_IMAGES = Object.entries(programs)
       .map((entry) => entry.join('='))
       .join();
-    // The operator of 0.2 refuses the newer parts of the default policy.
-    const env = { REHOME_LOCAL_IMAGES, REHOME_POLICY: '{}' };
+    const env = { REHOME_LOCAL_IMAGES };
     fleet = await LocalFleet.start({ spec: '  image: rehome:released', env });
     calls = await fleet.hold(CALLS);
   });

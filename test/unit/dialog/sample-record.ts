@@ -163,6 +163,7 @@ export function sampleWithPrivacy(): DialogRecord {
 export function sampleAfterHangUp(): DialogRecord {
   const record = sampleRecord();
   record.legs[1].firstPeer = { address: '192.0.2.20', port: 5060 };
+  record.legs[1].target = 'pbx';
   return {
     ...record,
     ringMs: 1_500,

@@ -240,7 +240,7 @@ export class InheritedInvite {
       else settle();
     };
     const [open] = record.open;
-    // A copy of an earlier release has neither the exchange nor what a relay has made of the offer.
+    // Without the open exchange, the copy does not say what a relay has made of the offer.
     if (!open) settle();
     else
       this.#callee.ask({

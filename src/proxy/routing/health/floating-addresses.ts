@@ -12,7 +12,7 @@ export interface Holding {
   readonly address: string;
   /** The names of the pods whose machines have the address. */
   readonly holders: string[];
-  /** Whether every pod has said if it has the address. A pod that is down, or of release 0.7, has not. */
+  /** Whether every pod has said if it has the address. A pod that is down has not. */
   readonly isComplete: boolean;
   /** Whether this pod has ever seen a holder. Until then, the address may be that of a load balancer in the same subnet. */
   readonly wasHeld: boolean;

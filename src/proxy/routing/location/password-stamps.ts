@@ -30,10 +30,7 @@ export class PasswordStamps {
       : { ...flow, passwordStamp };
   }
 
-  /**
-   * Whether the stamp of a flow can be compared. A pod of 0.5 makes no stamps, and a stamp's key may have left the
-   * ring.
-   */
+  /** Whether a flow has a stamp that can be compared. The key of a stamp may have left the ring. */
   isReadable({ passwordStamp }: Flow): boolean {
     return passwordStamp !== undefined && this.#parts.tokens.ids.includes(keyIn(passwordStamp));
   }

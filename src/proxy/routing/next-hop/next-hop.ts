@@ -372,10 +372,7 @@ export class NextHops {
 }
 
 function receiverAt(record: Addressed, index: LegIndex): Receiver {
-  const leg = record.legs[index];
-  // Pods of release 0.2 write the target of the callee only into the record itself.
-  if (index === 1) leg.target ||= record.target;
-  return { index, leg, record };
+  return { index, leg: record.legs[index], record };
 }
 
 /** Whether the endpoint of a leg has no flow that is tied to a pod, and will get none. */

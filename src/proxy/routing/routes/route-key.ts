@@ -11,7 +11,7 @@ export function routeKey({
   const { assertedIdentity, headers, methods, requestUri, requestUris, source } = match;
   const conditions = [from, methods, requestUri, source];
   const further = [requestUris, match.from, match.to, assertedIdentity, headers && sorted(headers)];
-  // The further conditions count only if set, so that the keys in the records of earlier releases still match.
+  // The further conditions count only if set, so that a new kind of condition changes no key in a stored record.
   if (further.some((each) => each !== undefined)) conditions.push(JSON.stringify(further));
   if (numbers) conditions.push(tableKey(numbers));
   if (match.account !== undefined) conditions.push(JSON.stringify({ account: match.account }));

@@ -52,7 +52,7 @@ type ReachedSites = Pick<Sites, 'own' | 'reaches'>;
 
 /** The addresses of all targets that this pod reaches. Names count by what they resolve to. */
 export class TargetHosts {
-  /** Resolves a name that reaches a socket, because it had no address yet, or comes from the record of an older pod. */
+  /** Resolves a name that reaches a socket, because it had no address yet, or comes from a stored record. */
   readonly find: FindAddresses;
   readonly #watched: WatchedNames;
   #literals: ReadonlySet<string> = new Set();

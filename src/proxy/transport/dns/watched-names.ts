@@ -37,7 +37,7 @@ const UNWATCHED = { count: 1_000, ms: 300_000 };
 export type NameUse =
   'collector' | 'contact' | 'hook' | 'member' | 'receiver' | 'relay' | 'source' | 'target';
 
-/** The uses whose names fall back to the system's resolver. Earlier releases used it, and it has other sources than DNS. */
+/** The uses whose names fall back to the system's resolver, which has other sources than DNS. */
 const OF_SYSTEM: readonly NameUse[] = ['collector', 'hook', 'member', 'receiver'];
 
 /** A name whose last lookup has failed. */
