@@ -165,7 +165,7 @@ export const cdrSchema = object({
   },
   callerPackets: {
     schema: count,
-    doc: 'RTP packets from the caller at that relay. If only one side has 0, the other one heard nothing.',
+    doc: 'RTP packets from the caller at that relay. If only one side has 0, the other one heard nothing. Both are also 0 if the relay has reported no counts.',
   },
   calleePackets: { schema: count, doc: 'RTP packets from the callee at that relay.' },
   mos: {

@@ -15,14 +15,15 @@ type Dictionary = Readonly<Record<string, unknown>>;
 const MOS_SCALE = 10;
 const MAX_MOS = 5;
 
-/** The measurements in a relay's reply to `delete`; 0 for what is missing. */
-export function qualityIn(reply: unknown): MediaQuality {
+/** The measurements in a relay's reply to `delete` or `query`; undefined if the reply has no counts of either endpoint. */
+export function qualityIn(reply: unknown): MediaQuality | undefined {
   const tags = fieldOf(reply, 'tags');
+  const [caller, callee] = [statisticsOf(fieldOf(tags, 'caller')), statisticsOf(fieldOf(tags, 'callee'))];
+  if (caller.length + callee.length === 0) return undefined;
   const averages = entriesOf(fieldOf(reply, 'SSRC'))
     .flat()
     .map((source) => numberOf(fieldOf(source, 'average MOS'), 'MOS') / MOS_SCALE)
     .filter((mos) => mos >= 1 && mos <= MAX_MOS);
-  const [caller, callee] = [fieldOf(tags, 'caller'), fieldOf(tags, 'callee')];
   const errors = { caller: countOf(caller, 'errors'), callee: countOf(callee, 'errors') };
   return {
     callerPackets: countOf(caller, 'packets'),
@@ -42,15 +43,20 @@ export function turned({ calleePackets, callerPackets, errors, mos }: MediaQuali
   };
 }
 
-/** Sums a counter over all RTP streams of one tag. After a server was replaced, the callee's tag has several endpoints. */
-function countOf(endpoints: unknown, counter: 'errors' | 'packets'): number {
+/** The counters of each RTP stream of one tag. After a server was replaced, the callee's tag has several endpoints. */
+function statisticsOf(endpoints: unknown): unknown[] {
   const streams = [endpoints]
     .flat()
     .flatMap((endpoint) => entriesOf(fieldOf(endpoint, 'medias')))
     .flatMap((media) => entriesOf(fieldOf(media, 'streams')));
   return streams
     .filter((stream) => entriesOf(fieldOf(stream, 'flags')).includes('RTP'))
-    .reduce((sum: number, stream) => sum + numberOf(fieldOf(stream, 'stats'), counter), 0);
+    .map((stream) => fieldOf(stream, 'stats'))
+    .filter((counters) => counters !== undefined);
+}
+
+function countOf(statistics: readonly unknown[], counter: 'errors' | 'packets'): number {
+  return statistics.reduce((sum: number, counters) => sum + numberOf(counters, counter), 0);
 }
 
 function fieldOf(value: unknown, name: string): unknown {

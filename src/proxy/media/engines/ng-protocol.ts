@@ -19,8 +19,8 @@ export interface NgReply {
   readonly reason?: string;
   /** The session description for the other endpoint. */
   readonly sdp: string;
-  /** What the relay has measured; in the reply to `delete` or `query`. */
-  readonly quality: MediaQuality;
+  /** What the relay has measured; undefined in a reply without counts. */
+  readonly quality: MediaQuality | undefined;
 }
 
 /** The ng protocol of rtpengine, in bencode. Its JSON form takes only UTF-8, which a session description need not be (RFC 8866 §6.10). */

@@ -15,7 +15,7 @@ export class RtpengineSounds implements RelaySounds {
 
   count({ id, relay }: RelaySession, from: LegIndex, settled: (packets: number) => void): void {
     this.#channel.ask(relay, NG, { command: 'query', 'call-id': id }, (reply) => {
-      settled(reply?.quality[from === 0 ? 'callerPackets' : 'calleePackets'] ?? 0);
+      settled(reply?.quality?.[from === 0 ? 'callerPackets' : 'calleePackets'] ?? 0);
     });
   }
 

@@ -1,4 +1,4 @@
-import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
+import { otherLeg, type PeerAddress } from '../../../dialog/record.ts';
 import { flat } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
@@ -99,7 +99,8 @@ export class Rtpengine implements RelayEngine {
   }
 
   end({ id, relay }: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
-    this.#channel.ask(relay, NG, deletionOf(id, 0), (reply) => {
+    // The command names no endpoint, since version 12.5 would remove that one and its partner before it reports their counts.
+    this.#channel.ask(relay, NG, deletionOf(id), (reply) => {
       settled(reply?.quality);
     });
   }
@@ -133,16 +134,16 @@ function reopeningSteps(session: RelaySession, offer: Description, branch: strin
   );
   const commands = [
     { ...translating, 'to-tag': branch, 'via-branch': branch },
-    deletionOf(session.id, to),
+    { ...deletionOf(session.id), 'from-tag': TAGS[to] },
     { ...answer, 'via-branch': branch, sdp: withoutAddresses(forRelay(media, sdp)) },
     translating,
   ];
   return { commands, translating };
 }
 
-/** Deletes an endpoint, and any other that is left alone. By default, the relay would keep the ports for another 30 s. */
-function deletionOf(id: string, leg: LegIndex): NgCommand {
-  return { command: 'delete', 'call-id': id, 'from-tag': TAGS[leg], 'delete-delay': 0 };
+/** Deletes a session at once. By default, the relay would keep the ports for another 30 s. */
+function deletionOf(id: string): NgCommand {
+  return { command: 'delete', 'call-id': id, 'delete-delay': 0 };
 }
 
 /** The flags for DTMF. An endpoint that sends DTMF by INFO may not offer telephone-event, so the relay adds it. */

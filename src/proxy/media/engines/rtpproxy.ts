@@ -92,7 +92,7 @@ export class RtpProxy implements RelayEngine {
     if (queries.length === 0) settled(undefined);
     else
       this.#askAll(session.relay, queries, (replies) => {
-        settled(replies.every((reply) => reply?.startsWith('E') === false) ? qualityIn(replies) : undefined);
+        settled(qualityIn(replies));
       });
   }
 
@@ -165,8 +165,9 @@ function shownTo(side: RelaySide, given: RelayPort, relay: PeerAddress): PeerAdd
   return { kind: 'failed', reason: 'no IP address in the reply: start the relay with -l' };
 }
 
-/** Sums the packet counts of all streams. RTPProxy computes no mean opinion score. */
-function qualityIn(replies: readonly (string | undefined)[]): MediaQuality {
+/** Sums the packet counts of all streams; undefined unless each stream has some. RTPProxy computes no mean opinion score. */
+function qualityIn(replies: readonly (string | undefined)[]): MediaQuality | undefined {
+  if (replies.length === 0 || replies.some((reply) => reply?.startsWith('E') !== false)) return undefined;
   const counts = replies.map((reply) => packetsIn(reply ?? ''));
   return {
     callerPackets: counts.reduce((sum, [packets]) => sum + packets, 0),

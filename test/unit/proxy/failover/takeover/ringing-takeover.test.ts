@@ -278,9 +278,7 @@ describe('a call that rang when its pod died', () => {
     ring();
     takeOver();
     cancelled();
-    expect(next.relayed).toMatchObject([
-      { relay: { address: '10.0.0.31' }, command: { command: 'delete', 'from-tag': 'caller' } },
-    ]);
+    expect(next.relayed).toMatchObject([{ relay: { address: '10.0.0.31' }, command: { command: 'delete' } }]);
   });
 
   test('can be cancelled by its caller at any pod', () => {

@@ -16,11 +16,23 @@ test('the packets of both endpoints and the score of the worse direction are rea
   expect(qualityIn(reply)).toEqual({ callerPackets: 270, calleePackets: 300, mos: 3.1 });
 });
 
+test('streams without packets are measured as silent', () => {
+  const tags = { caller: endpoint(stream(0, 'RTP')), callee: endpoint(stream(0, 'RTP')) };
+  expect(qualityIn({ tags })).toEqual({ callerPackets: 0, calleePackets: 0, mos: 0 });
+});
+
+test.each([
+  { result: 'ok', SSRC: {}, tags: {} },
+  { result: 'ok', tags: { caller: { medias: [] }, callee: endpoint({ flags: ['RTP'] }) } },
+  { result: 'error', 'error-reason': 'Unknown call-id' },
+])('the reply %j has no counts, so nothing is known', (reply) => {
+  expect(qualityIn(reply)).toBeUndefined();
+});
+
 test('any other reply has no measurements', () => {
-  const nothing = { callerPackets: 0, calleePackets: 0, mos: 0 };
   fc.assert(
     fc.property(fc.jsonValue(), (reply) => {
-      expect(qualityIn(reply)).toEqual(nothing);
+      expect(qualityIn(reply)).toBeUndefined();
     }),
   );
 });
