@@ -223,12 +223,6 @@ describe('rehome proxy', () => {
     expect(ended.stdout).toContain('no problems');
   });
 
-  test('--check warns about a listener that refuses callers because it has no sources', async () => {
-    const ended = await rehome(['proxy', '--check', '--config', write(sampleDocument())]);
-    expect(ended.code).toBe(0);
-    expect(ended.stderr).toContain('warning: listener public has no sources');
-  });
-
   test('exits with 1 and names the address when a port is in use', async () => {
     const holder = createServer();
     await new Promise<void>((resolve) => holder.listen(HTTP_PORT, HOST, resolve));

@@ -9,20 +9,20 @@ import { readFile, ROOT } from '../../scripts/repository.ts';
 /** ARCHITECTURE.md: the folders that each may import, apart from itself and `common`. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   common: [],
-  compat: ['sip'],
+  migrations: [],
   sip: [],
   dialog: ['sip'],
-  'mesh/protocol': [],
+  'mesh/protocol': ['migrations'],
   'policy/rehoming': ['sip', 'dialog', 'mesh/protocol'],
   'policy/replacement': ['sip', 'dialog'],
   'policy/sites': ['dialog', 'mesh/protocol'],
   'policy/reach': [],
-  schema: [],
+  schema: ['migrations'],
   runtime: [],
   'mesh/node': ['mesh/protocol', 'schema', 'runtime'],
   reconcile: ['schema'],
   kube: ['schema', 'runtime'],
-  operator: ['schema', 'mesh/protocol', 'mesh/node', 'reconcile', 'kube', 'runtime', 'compat'],
+  operator: ['schema', 'mesh/protocol', 'mesh/node', 'reconcile', 'kube', 'runtime', 'migrations'],
   proxy: [
     'sip',
     'dialog',
@@ -34,9 +34,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'schema',
     'runtime',
     'mesh/node',
-    'compat',
   ],
-  cli: ['sip', 'policy/reach', 'schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
+  cli: ['sip', 'policy/reach', 'schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime'],
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
 const PURE = [
@@ -50,8 +49,8 @@ const PURE = [
   'policy/reach',
   'schema',
   'reconcile',
+  'migrations',
 ];
-const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
 const TARGETS: Readonly<Record<string, string>> = { schema: 'reports/pod-report' };
 
@@ -107,10 +106,6 @@ beforeAll(() => {
     join(dir, 'src/sip/there.ts'),
     "export { here } from './here.ts';\nexport const there = 1;\n",
   );
-  for (const part of PURE_COMPAT) {
-    mkdirSync(join(dir, 'src/compat', part));
-    writeFileSync(join(dir, 'src/compat', part, 'of-node.ts'), "export { readFileSync } from 'node:fs';\n");
-  }
   for (const from of [...PROXY, ...UNLISTED]) {
     const up = '../'.repeat(from.split('/').length);
     const write = (file, text) => writeFileSync(join(dir, 'src/proxy', from, file), text);
@@ -150,10 +145,6 @@ describe.each(FOLDERS)('src/%s', (from) => {
   test(`${PURE.includes(from) ? 'may not' : 'may'} import Node’s own modules`, () => {
     expect(isRefused(`${from}/of-fs`)).toBe(PURE.includes(from));
   });
-});
-
-test.each(PURE_COMPAT)('src/compat/%s may not import Node’s own modules', (part) => {
-  expect(isRefused(`compat/${part}/of-node`)).toBe(true);
 });
 
 function foldersIn(folder: string): string[] {

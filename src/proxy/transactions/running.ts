@@ -17,7 +17,7 @@ export interface Transmitter {
   receive(response: SipMessage): void;
 }
 
-/** A transaction with its timers and its user.  */
+/** A transaction with its timers and its user. */
 export interface Running {
   /** The table that it is in. */
   readonly table: TransientMap<Running>;

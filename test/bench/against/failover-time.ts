@@ -23,9 +23,6 @@ import {
 /** The clusters of this many rounds warm up at the same time. More would leave no CPU time for it. */
 const MAX_WARM_ROUNDS = 5;
 
-/** Right after its first calls, release 0.2 is faster, because its warm-up is not limited to a tenth of a core. */
-const COLD_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.35 } };
-
 /** Time from `kill -9` of one of three pods with default settings until its calls have moved, after the pods have finished their warm-up. */
 export async function compareWarmFailover(
   versions: Pair<Version>,
@@ -70,7 +67,7 @@ export async function compareColdFailover(
   const failovers = await inRounds(versions, rounds, (side) =>
     failOverNewCluster({ calls, signal: 'SIGKILL', program: versions[side].program, isBrief: true }),
   );
-  return figuresOf(`kill -9 during the warm-up, ${calls} held calls`, versions, failovers, COLD_ALLOWANCE);
+  return figuresOf(`kill -9 during the warm-up, ${calls} held calls`, versions, failovers, ALLOWANCE);
 }
 
 async function inRounds(

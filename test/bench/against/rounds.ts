@@ -20,8 +20,8 @@ export const SIDES: readonly Side[] = ['commit', 'tree'];
 /** What the working tree may cost, as a multiple of the commit. A short run is too noisy for the real bar. */
 export const ALLOWANCE: Pick<Figure, 'bar' | 'shortRunBar'> = { bar: { atMost: 1.1 }, shortRunBar: 2 };
 
-/** The same for the CPU time of a call. Since 0.4, each INVITE waits for a copy, and a smaller heap is collected more often. */
-export const CALL_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.2, aim: 1.05 } };
+/** The same for the CPU time of a call. */
+export const CALL_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.1, aim: 1.05 } };
 
 /** Runs a turn for each side. The order alternates with the round, so that a drift in the speed of the machine favours neither. */
 export async function inTurns<Value>(

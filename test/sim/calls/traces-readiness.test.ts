@@ -75,7 +75,7 @@ describe('a pod whose mesh path passes only small packets', () => {
     ]);
   });
 
-  it('counts as no copy, and has none, in the fields that operators and commands of 0.5 read', async () => {
+  it('counts as no copy, and has none, in its status', async () => {
     await start();
     await lowerMtu('A');
     const copies = run.pods.map((pod) => reportOf(pod).shards.find(({ role }) => role === 'owner'));

@@ -30,17 +30,9 @@ describe('with --url', () => {
   });
 
   test('cordon names the trouble of each pod if none takes the order', async () => {
-    const urls = await urlsOf(
-      [404, 'unknown page; the pages are /livez /readyz'],
-      [403, 'no access'],
-      [200, '<p>'],
-    );
+    const urls = await urlsOf([404, 'unknown page'], [403, 'no access'], [200, '<p>']);
     const { code, stderr } = await cluster.run('cordon', runCordon, ['edge-1', ...urls]);
-    const causes = [
-      'this pod is of an earlier release, which takes no orders',
-      'HTTP 403 no access',
-      'the answer is not JSON',
-    ];
+    const causes = ['HTTP 404 unknown page', 'HTTP 403 no access', 'the answer is not JSON'];
     expect([code, stderr]).toEqual([
       1,
       pods.map(({ url }, at) => `error: ${url}: ${causes[at] ?? ''}\n`).join(''),

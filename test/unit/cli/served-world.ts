@@ -7,8 +7,6 @@ import { TestCluster, type Ran } from './cluster.ts';
 /** Three simulated pods with real HTTP servers. Their time passes while a command pauses. */
 export class ServedWorld extends CallWorld {
   readonly addresses: Record<string, string> = {};
-  /** Whether the pods list calls as those of 0.4 do, which tell no partial matches. */
-  listsAsReleased = false;
   readonly #servers = new Map<string, AdminServer>();
 
   async serve(): Promise<this> {
@@ -19,10 +17,7 @@ export class ServedWorld extends CallWorld {
       const source = {
         details: () => ({ pod: name, members, shards: [], httpAddresses: this.addresses }),
         dialogs: (filter) => reportDialogs(pod, filter, pod.runtime.wallMs()),
-        candidates: (filter) => ({
-          ...reportCandidates(pod, filter, pod.runtime.wallMs()),
-          ...(this.listsAsReleased && { partial: undefined }),
-        }),
+        candidates: (filter) => reportCandidates(pod, filter, pod.runtime.wallMs()),
         hangUps: { request: (keys, client) => loop.timer(() => pod.hangUps.request(keys, client)) },
         traces: pod.traces,
         endedCalls: () => ({ pod: name, total: 0, cdrs: [] }),

@@ -5,6 +5,7 @@ import { clusterView } from '../../../src/cli/ui/cluster-view.ts';
 import { extended } from '../../../src/cli/ui/page/history.ts';
 import { TestCluster } from './cluster.ts';
 import { FakePod } from './fake-pod.ts';
+import { IDLE_POD } from './idle-pod.ts';
 
 const MEMBERS = ['ams-0', 'ams-1', 'fra-0', 'fra-1', 'par-0'];
 const AT_HOME = { 'ams-a': 'ams-0', 'fra-a': 'fra-0', 'fra-b': 'fra-1' };
@@ -16,6 +17,7 @@ const roleOf = (name: string) => (name === 'par-0' ? 'witness' : 'proxy');
 /** The status of a pod that does not hear the sites in `silent`. */
 function report(pod: string, { owners = AT_HOME, silent = [], epoch = 1, ...more } = {}) {
   return {
+    ...IDLE_POD,
     pod,
     cluster: 'edge',
     role: roleOf(pod),

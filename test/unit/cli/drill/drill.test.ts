@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { Drill } from '../../../../src/cli/drill/drill.ts';
 import { verdictText } from '../../../../src/cli/drill/drill-report.ts';
+import { IDLE_POD } from '../idle-pod.ts';
 
 const PODS = ['edge-0', 'edge-1', 'edge-2'];
 const answering = (...statuses) =>
@@ -46,9 +47,8 @@ async function drill({
     transport: 'UDP',
   });
   const status = (pod) => ({
+    ...IDLE_POD,
     pod,
-    role: 'proxy',
-    ready: true,
     shards: [{ acting: true }],
     targets: [{ target: 'pbx', reach: [{ hasConnected: pod === 'edge-0' }] }],
     ...pods[pod],
@@ -151,12 +151,6 @@ describe('A drill with a carrier at which one pod registers', () => {
     const { text, verdict } = await drill({ caller, registers: (pod) => (pod === 'edge-2' ? '403' : '') });
     expect(verdict).toBe('failed');
     expect(text).toContain('has not accepted the REGISTER of edge-2: 403');
-  });
-
-  it('leaves the registration where it is during an upgrade, and says so', async () => {
-    const { moves, text } = await drill({ caller, pods: { 'edge-1': { version: '0.7.0' } } });
-    expect(moves.slice(0, 2)).toEqual(['edge-1', 'edge-2']);
-    expect(text).toContain('Not tested: a move of the registration');
   });
 });
 

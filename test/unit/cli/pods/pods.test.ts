@@ -40,7 +40,7 @@ describe('rehome cordon', () => {
     expect(again.stdout).toBe('pod/edge-0 already uncordoned\n');
   });
 
-  test.each(['node-0', 'node/node-0', 'no node-0'])(
+  test.each(['node-0', 'node/node-0', 'no/node-0'])(
     'cordons and uncordons the node in "%s"',
     async (words) => {
       const isCordoned = async (): Promise<unknown> =>

@@ -4,6 +4,7 @@ import { clusterView } from '../../../../src/cli/ui/cluster-view.ts';
 import { PROBLEM_KINDS } from '../../../../src/schema/reports/problem-kinds.ts';
 import { TestCluster } from '../cluster.ts';
 import { FakePod } from '../fake-pod.ts';
+import { IDLE_POD } from '../idle-pod.ts';
 
 const PODS = ['edge-0', 'edge-1', 'edge-2'];
 
@@ -25,6 +26,7 @@ function report(pod, { silent = [], ...more } = {}) {
   const others = PODS.filter((each) => each !== pod);
   const server = { health: 'up', state: 'up', calls: 1200, why: '', paused: false };
   return {
+    ...IDLE_POD,
     pod,
     cluster: 'edge',
     role: 'proxy',

@@ -4,6 +4,7 @@ import { runStatus } from '../../../../src/cli/status/command.ts';
 import { PODS } from '../../../../src/kube/kinds.ts';
 import { TestCluster, type Ran } from '../cluster.ts';
 import { FakePod } from '../fake-pod.ts';
+import { IDLE_POD } from '../idle-pod.ts';
 
 function run(argv: readonly string[]): Promise<Ran> {
   return new TestCluster().run('status', runStatus, argv);
@@ -37,14 +38,10 @@ function shard(changes: Partial<ShardStatus>): ShardStatus {
 
 function report(pod: string, changes: Partial<PodDetails> = {}): PodDetails {
   return {
+    ...IDLE_POD,
     pod,
     cluster: 'edge',
-    role: 'proxy',
-    version: '0.4.1',
     boot: 'b',
-    ready: true,
-    reason: '',
-    draining: false,
     roster: { number: 1, majority: 2, conflict: false },
     members: [
       { pod: 'edge-1', role: 'proxy', alive: true, linked: true, voter: true },
@@ -71,13 +68,13 @@ describe('rehome status', () => {
     const ran = await run(['--url', url, '-o', 'wide']);
     expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('edge-1: was not asked') });
     expect(ran.stdout.split('\n')).toEqual([
-      'Pods of an earlier release do not say whether calls work.',
+      expect.stringMatching(/^Calls work, but are not protected/),
       '',
       'Calls: 41 answered, 2 ringing, not counting edge-1, edge-2. Pods: 1 of 3 ready, 1 unknown.',
       expect.stringContaining('may still send to their former pod: 6'),
       '',
       'POD     ROLE   READY    ANSWERED  RINGING  TO RE-INVITE  SHARDS  OTHER PODS UP  VERSION  REASON',
-      'edge-0  proxy  yes      41        2        6             1       1 of 2         0.4.1',
+      'edge-0  proxy  yes      41        2        6             1       1 of 2         0.9.0',
       expect.stringMatching(/^edge-1 +proxy +unknown +was not asked/),
       expect.stringMatching(/^edge-2 +proxy +down /),
       '',
@@ -259,7 +256,7 @@ test('rehome status shows targets, registrations and relays, and names the pods 
       targets: [{ ...carrier, health: 'down', state: 'unready', why: 'no answer' }, pbx, agent],
       mediaRelays,
     }),
-    { ...report('edge-2'), targets: undefined },
+    report('edge-2'),
   ];
   const urls = await Promise.all(reports.map((each) => serve(200, JSON.stringify(each))));
   const { code, stdout } = await run(['--url', urls.join(','), '-o', 'wide']);
@@ -278,7 +275,6 @@ test('rehome status shows targets, registrations and relays, and names the pods 
     ['agents', '192.0.2.1:5060', '7', 'draining (cordoned)'],
     ['MEDIA RELAYS', 'ADDRESS', 'HEALTH'],
     ['relays', '192.0.2.7:2223', 'up'],
-    ['Pods of an earlier release list no targets and media relays: edge-2'],
   ]);
 });
 

@@ -114,17 +114,17 @@ describe('rehome trace', () => {
     ]);
   });
 
-  test('names pods that are too old, unreachable or without a buffer, and shows what the others have', async () => {
-    const old = await FakePod.start(404, 'unknown page; the pages are /livez /readyz');
+  test('names pods that refuse, are unreachable or have no buffer, and shows what the others have', async () => {
+    const closed = await FakePod.start(403, 'no access');
     const gone = await FakePod.start(200, '');
-    const urls = `${old.url},${gone.url}`;
+    const urls = `${closed.url},${gone.url}`;
     await gone.stop();
     const without = new TracedPhones({ capture: { recent: 0 } });
     const { code, stderr, stdout } = await trace([heldCall().pod, without.pod], ['--url', urls]);
-    await old.stop();
+    await closed.stop();
     expect([code, stdout]).toEqual([1, expect.stringContaining('The caller hung up after 3 s.')]);
     expect(stderr.split('\n')).toEqual([
-      expect.stringContaining('earlier release'),
+      expect.stringContaining('HTTP 403'),
       expect.stringContaining('ECONNREFUSED'),
       'a: keeps no messages, because capture.recent is 0',
       '',

@@ -1,6 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ClusterWatch } from '../../../../src/cli/ui/cluster-watch.ts';
 import { extended } from '../../../../src/cli/ui/page/history.ts';
+import { IDLE_POD } from '../idle-pod.ts';
 
 let nowMs: number;
 let watch: ClusterWatch;
@@ -11,6 +12,7 @@ let listFailure: Error | undefined;
 function reporting(pod: string, owner: string, epoch: number, more = {}) {
   const isOwner = owner === pod;
   const status = {
+    ...IDLE_POD,
     pod: `${pod}.0a1b2c3d`,
     cluster: 'edge',
     role: 'proxy',

@@ -81,14 +81,6 @@ describe('a pod that sees the end of a call', () => {
     expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'b', 'c']);
   });
 
-  test('sends it once to an owner of a release that confirms nothing', () => {
-    pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
-    pod.mesh.lose(SHARD, 'b');
-    close();
-    pod.clock.advance(100_000);
-    expect([pod.mesh.sent.length, pod.cdrs]).toEqual([1, []]);
-  });
-
   test('writes the CDR itself after a minute', () => {
     pod.mesh.hasLease = false;
     close();

@@ -69,7 +69,7 @@ test('a name is looked up again when one of its relays falls silent, and not oth
   expect(listed()).toEqual([OTHER, '10.0.0.33']);
 });
 
-test('the replica of a call has the name where a pod of 0.6 reads its relay', () => {
+test('the replica of a call has the host name in the field of its relay', () => {
   const { relay } = setUp();
   const bytes = encodeRecord(onlyCall().record);
   expect(decodeRecord(bytes).media).toEqual({
@@ -86,7 +86,7 @@ test('the replica of a call has the name where a pod of 0.6 reads its relay', ()
   ).toBe(true);
 });
 
-test('a call of a pod of 0.6, which has only the name, stays where it is', async () => {
+test('a call that 0.6 has stored with only the name stays where it is', async () => {
   setUp();
   onlyCall().record.media = { target: 'relays', relay: { address: NAME, port: 2223 } };
   await wait(12_000);

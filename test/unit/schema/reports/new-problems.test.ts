@@ -11,7 +11,7 @@ test.each([
   ['PathBroken', 'warning'],
   ['RelayDown', 'warning'],
   ['TlsFailing', 'warning'],
-])('%s, which halted the rollouts of 0.7, still does as a %s', (kind, severity) => {
+])('%s halts a rollout also as a %s', (kind, severity) => {
   expect(halts(kind, severity)).toBe(true);
 });
 

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { warningsAbout } from '../../../../../src/proxy/base/config-warnings/config-warnings.ts';
-import { AskingPod, HOOK, PBX, SIGNER } from './asking-pod.ts';
+import { AskingPod, HOOK } from './asking-pod.ts';
 
 const rewrite = { setHeaders: [{ name: 'x-REHOME-State', value: 'other' }] };
 
@@ -14,10 +13,7 @@ test.each([{ headers: { 'X-Rehome-Attempt': '9' } }, { rewrite }])(
   },
 );
 
-test('a config that sets or copies X-Rehome-State gets warnings, and the header is not sent', () => {
-  const pod = new AskingPod({ rewrite, ask: { target: 'signer', copyHeaders: ['X-Rehome-State'] } });
-  pod.call();
-  pod.respond(SIGNER, 302, ['X-Rehome-State', 'other']);
-  expect(pod.inviteAt(PBX).text).not.toMatch(/x-rehome/i);
-  expect(warningsAbout(pod.config).filter((each) => each.includes('never sent'))).toHaveLength(2);
+test('a config that sets or copies X-Rehome-State is refused', () => {
+  const ask = { target: 'signer', copyHeaders: ['X-Rehome-State'] };
+  expect(() => new AskingPod({ rewrite, ask })).toThrow(/setHeaders.*never sent.*copyHeaders.*never sent/);
 });

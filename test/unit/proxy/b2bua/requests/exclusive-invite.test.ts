@@ -80,12 +80,6 @@ describe('an INVITE that a pod reads after a stall', () => {
     expect(pod.pod.calls.size).toBe(0);
   });
 
-  test('does not wait for a pod of a release that answers no claims', () => {
-    pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
-    pod.clock.advance(300);
-    expect(rings()).toBe(1);
-  });
-
   test('reaches the callee after 8 s if a living pod never answers', () => {
     pod.clock.advance(7_900);
     expect(rings()).toBe(0);

@@ -34,7 +34,7 @@ beforeEach(() => {
     if (stream.isOpen) sentKeys.push(...notes.map(({ key }) => key));
     return stream.isOpen;
   };
-  const messenger = { isOutdated: () => false, send };
+  const messenger = { send };
   sharing = new ReachSharing({ inbox: new PodInbox(runtime), mesh: mesh.view, messenger, reach, runtime });
   for (const name of ['one', 'two']) reach.add({ kind: 'hook', name });
   sharing.heard('b');

@@ -8,12 +8,12 @@ function twoPods() {
   const seen = { nowMs: 0, messages: 0 };
   const common = { monotonicMs: () => seen.nowMs, orders: { digest: 'digest' } };
   const other = new PodStatuses({ ...common, mesh: { pod: 'edge-1' } });
-  const send = (_pod, status) => {
+  const broadcast = (status) => {
     seen.messages++;
     other.learn('edge-0', status);
   };
-  const mesh = { pod: 'edge-0', alivePods: () => ['edge-1'] };
-  const own = new PodStatuses({ ...common, mesh, messenger: { isOutdated: () => false, send } });
+  const mesh = { pod: 'edge-0' };
+  const own = new PodStatuses({ ...common, mesh, messenger: { broadcast } });
   return { own, other, seen };
 }
 

@@ -147,9 +147,9 @@ describe('the server at which a pod has registered', () => {
 });
 
 describe('another pod', () => {
-  function announce(level?: number): void {
+  function announce(): void {
     const clock = owner.runtime.clock.read();
-    owner.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, level });
+    owner.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock });
   }
 
   test('keeps the server and the route until the registration expires, though it hears no more', () => {
@@ -172,21 +172,14 @@ describe('another pod', () => {
 
   test('that starts later is told as soon as it announces itself', () => {
     owner.mesh.sent.length = 0;
-    announce(1);
-    expect(wayOf(hear(newPod()))).toEqual([SECOND, ROUTE]);
-  });
-
-  test('of a release without the message does not get it', () => {
-    owner.mesh.sent.length = 0;
     announce();
-    renew(200, SERVICE_ROUTE);
-    expect(owner.mesh.sent.filter(({ message }) => message.kind === 'registered')).toEqual([]);
+    expect(wayOf(hear(newPod()))).toEqual([SECOND, ROUTE]);
   });
 
   test('hears nothing more from a former owner, which itself goes on using the route', () => {
     owner.pod.targetRegistrations.stop();
     owner.mesh.sent.length = 0;
-    announce(1);
+    announce();
     expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([
       [SECOND, ROUTE],
       [FIRST, []],
