@@ -4,11 +4,11 @@
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { maskSecrets } from '../dialog/mask-secrets.ts';
+import { AtomicFile } from '../mesh/node/atomic-file.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
 import { TUNED_SECTIONS } from '../mesh/node/mesh-config.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
-import { VoterFile } from '../mesh/node/voter-file.ts';
 import { sharedClock, systemClock } from '../runtime/clock.ts';
 import { Descriptors } from '../runtime/descriptors.ts';
 import { FollowedFile, type ReadFile } from '../runtime/followed-file.ts';
@@ -150,7 +150,7 @@ async function startSteering({ admin, control, pod }: ProxyProcess): Promise<voi
   const { config } = pod;
   const { readiness, reports } = admin;
   if (config.role === 'witness') return;
-  const store = new VoterFile(join(config.dataDir, ORDERS_FILE));
+  const store = new AtomicFile(join(config.dataDir, ORDERS_FILE));
   await pod.startSteering({ readiness, reports, store, isPaused: () => control?.isPaused === true });
 }
 
@@ -282,7 +282,7 @@ async function restore(
   written: ProxyConfig,
   log: Logger,
 ): Promise<{ addresses: NonNullable<ControlState['addresses']>; config: ProxyConfig; saved: SavedState }> {
-  const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
+  const saved = new SavedState(new AtomicFile(join(written.dataDir, STATE_FILE)), log);
   const state = written.managed ? await saved.read() : undefined;
   const config = state ? mountedConfig(withState(written, state), new Mounts()) : written;
   for (const warning of warningsAbout(config)) log.warn(warning, { code: 'CONFIG_WARNING' });
@@ -371,7 +371,7 @@ function openMesh(
     keys: keys.mesh,
     names: hostNames.of('member'),
     store: voterFile,
-    listsStore: followsLists(config) ? new VoterFile(join(config.dataDir, LISTS_FILE)) : undefined,
+    listsStore: followsLists(config) ? new AtomicFile(join(config.dataDir, LISTS_FILE)) : undefined,
     savedCalls: {
       store: new CallFile(join(config.dataDir, CALL_FILE)),
       isEnabled: config.replication.saveToDisk !== false,

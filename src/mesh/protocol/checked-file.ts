@@ -14,13 +14,19 @@ export function encodeCheckedFile<T>(magic: number, type: MessageType<T>, value:
   return file;
 }
 
-/** The message in such a file; undefined if the file is damaged or of another kind. */
+/**
+ * The message in such a file; undefined if the file is damaged or of another kind. Zeros may follow the checksum, if a
+ * power cut came after the file was extended, and before it was overwritten.
+ */
 export function contentOf(magic: number, file: Uint8Array): Uint8Array | undefined {
-  const end = file.length - CHECKSUM_LENGTH;
-  if (end < MAGIC_LENGTH) return undefined;
   const view = new DataView(file.buffer, file.byteOffset, file.byteLength);
-  const isIntact = view.getUint32(0) === magic && view.getUint32(end) === checksum(file.subarray(0, end));
-  return isIntact ? file.subarray(MAGIC_LENGTH, end) : undefined;
+  const zerosFrom = file.findLastIndex((byte) => byte !== 0) + 1;
+  // The checksum itself may end in zeros.
+  const lastEnd = Math.min(zerosFrom, file.length - CHECKSUM_LENGTH);
+  for (let end = Math.max(MAGIC_LENGTH, zerosFrom - CHECKSUM_LENGTH); end <= lastEnd; end++)
+    if (view.getUint32(0) === magic && view.getUint32(end) === checksum(file.subarray(0, end)))
+      return file.subarray(MAGIC_LENGTH, end);
+  return undefined;
 }
 
 /** CRC-32 as in gzip (RFC 1952 §8). */

@@ -23,5 +23,5 @@ export { savedPart, type SavedPart } from './saved-part.ts';
 export type { VoterAddress } from './lists-file.ts';
 export type { SiteList } from './site-list.ts';
 export type { ListsReport } from './site-lists.ts';
-export { decodeVoterFile, encodeVoterFile, type VoterState } from './voter-file.ts';
+export { decodeVoterFile, encodeVoterFile, padVoterFile, type VoterState } from './voter-file.ts';
 export type { FrameRange } from './message.ts';

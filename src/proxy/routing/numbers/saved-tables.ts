@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { VoterFile } from '../../../mesh/node/voter-file.ts';
+import { AtomicFile } from '../../../mesh/node/atomic-file.ts';
 import { DIGEST_LENGTH, openTable, type TableVersion } from '../../../numbers/table-version.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 import { NewestWrites } from '../../../runtime/newest-writes.ts';
@@ -61,8 +61,8 @@ export class SavedTables {
       if (FILE_NAME.test(name) && !kept.has(name)) await rm(join(this.#directory, name));
   }
 
-  #fileOf(source: string): VoterFile {
-    return new VoterFile(join(this.#directory, fileNameOf(source)));
+  #fileOf(source: string): AtomicFile {
+    return new AtomicFile(join(this.#directory, fileNameOf(source)));
   }
 
   #warn(event: string, error: unknown): void {

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import {
   decodeVoterFile,
   encodeVoterFile,
+  padVoterFile,
   type VoterState,
 } from '../../../../src/mesh/protocol/voter-file.ts';
 
@@ -34,9 +35,35 @@ describe('decodeVoterFile', () => {
     }
   });
 
+  it('skips zeros after the checksum, also if that ends in a zero', () => {
+    const files = Array.from({ length: 2000 }, (_, id) => encodeVoterFile({ ...STATE, voterId: `v${id}` }));
+    for (const file of [files[0], files.find((each) => each.at(-1) === 0)]) {
+      expect(decodeVoterFile(file)).toBeDefined();
+      expect(decodeVoterFile(Buffer.concat([file, Buffer.alloc(100)]))).toEqual(decodeVoterFile(file));
+    }
+  });
+
   it('still reads a file of the first version', () => {
     const file = Buffer.from('524856460100000007000000010901150801000076f3a65fd9', 'hex');
     const roster = { number: 1, resets: 0, members: [], lost: [] };
     expect(decodeVoterFile(file)).toEqual({ voterId: 'v', roster, grants: [], floor: [] });
+  });
+});
+
+describe('padVoterFile', () => {
+  const file = encodeVoterFile(STATE);
+
+  it('gives a file any length from two bytes more, and keeps its state', () => {
+    for (let length = file.length + 2; length < file.length + 600; length++) {
+      const padded = padVoterFile(file, length);
+      expect(padded).toHaveLength(length);
+      expect(decodeVoterFile(padded)).toEqual(STATE);
+      expect(padVoterFile(padded)).toHaveLength(file.length);
+    }
+  });
+
+  it('returns undefined if the state does not fit, or the file is damaged', () => {
+    expect(padVoterFile(file, file.length - 1)).toBeUndefined();
+    expect(padVoterFile(file.subarray(1), 4096)).toBeUndefined();
   });
 });
