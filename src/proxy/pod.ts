@@ -145,6 +145,7 @@ async function stop(pod: Pod): Promise<void> {
   pod.dispatcher.flush();
   // The last batch of messages may end calls, and the CDRs of those may wait for a media relay.
   await pod.wire.close();
+  pod.cdrs.completePostponed();
   await pod.relays.stop();
   pod.cdrs.flush();
 }

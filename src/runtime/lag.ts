@@ -29,6 +29,8 @@ export const READS_PER_TURN = 32;
 const QUIET_STEPS = 2;
 /** More messages than the sockets hold. A process that never finds them empty has read by then what was in them before. */
 const SOCKET_CAPACITY = 10_000;
+/** A socket holds at least this many datagrams, even with the default buffer of Linux. */
+const SMALL_SOCKET = 64;
 
 /** A time in which the process did not run. */
 export interface Stall {
@@ -61,6 +63,7 @@ export class Lag {
   #busySinceMs = Infinity;
   #stalledMs = 0;
   #lastStall: Stall | undefined;
+  #lastOverflow: Stall | undefined;
 
   /** `idleMs`: how long the event loop has waited for input so far. It waits only when all sockets are empty. */
   constructor(wheel: TimingWheel, nowMs: () => number, idleMs: () => number = () => 0) {
@@ -84,6 +87,11 @@ export class Lag {
   get lastStall(): Stall | undefined {
     this.#noteDelay(this.#wheel.overdueMs);
     return this.#lastStall;
+  }
+
+  /** The last stall after which so many messages were waiting that a socket may have dropped others. */
+  get lastOverflow(): Stall | undefined {
+    return this.#lastOverflow;
   }
 
   /** The sum of all stalls so far. */
@@ -144,10 +152,12 @@ export class Lag {
   }
 
   #fallBehind(sinceMs: number): void {
-    const startMs = this.#nowMs();
+    const [startMs, messages] = [this.#nowMs(), this.#messages];
     this.#sinceMs = sinceMs;
     this.#afterReading(() => {
       const stall = this.#lastStall;
+      if (stall && stall.untilMs > sinceMs && this.#messages - messages >= SMALL_SOCKET)
+        this.#lastOverflow = stall;
       // Another stall may have filled the sockets since they were found empty.
       if (stall && stall.untilMs - startMs >= STALL_MS) this.#fallBehind(Math.max(stall.fromMs, startMs));
       else this.#sinceMs = Infinity;

@@ -19,6 +19,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { Measured, MediaSessions } from '../media/media-sessions.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import { ByeReceipts } from './bye-receipts.ts';
 import { signsAtEnd } from './call-signs.ts';
 import type { CallWriter } from './call-writer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
@@ -29,7 +30,7 @@ import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import { RecordEnds } from './record-ends.ts';
-import { mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
+import { acknowledgedUntilMs, mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
 import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
 import type { TransferredCalls } from './transferred-calls.ts';
 
@@ -49,6 +50,9 @@ const FOUND_ENDED: readonly EndCause[] = [
   'server_lost',
   'site_lost',
 ];
+
+/** The causes with which the pod ends a call that may have been over for long. Only an endpoint that accepts the BYE rules that out. */
+const MAYBE_STALE: readonly EndCause[] = ['max_duration', 'hangup'];
 
 /** Why an answered call ended, in CDR and metrics. */
 export type EndCause = (typeof END_CAUSES)[number];
@@ -72,9 +76,9 @@ export interface Arrival {
 }
 
 /**
- * A listener for the end of a call. With `awaitMedia`, it can ask for the statistics of the call's media relay, if any.
+ * A listener for the billing of a call. With `awaitMedia`, it can ask for the statistics of the call's media relay, if any.
  */
-type CloseListener = (record: EditableRecord, end: CallEnd, awaitMedia: (measured: Measured) => void) => void;
+type BillListener = (record: EditableRecord, end: CallEnd, awaitMedia: (measured: Measured) => void) => void;
 
 export interface CallCloserParts extends ServiceGapsParts {
   readonly calls: CallTable;
@@ -95,7 +99,8 @@ export class CallCloser {
   readonly #parts: CallCloserParts;
   readonly #ends: RecordEnds;
   readonly #gaps: ServiceGaps;
-  readonly #listeners: CloseListener[] = [];
+  readonly #closeListeners: ((record: EditableRecord) => void)[] = [];
+  readonly #billListeners: BillListener[] = [];
   /**
    * The earliest time at which a BYE may have arrived, for calls whose BYE was read late. A response that was read
    * after that time may have been delayed, too, so it does not prove that the call was still up.
@@ -110,8 +115,13 @@ export class CallCloser {
   }
 
   /** Calls `listener` for each answered call that ends here. */
-  onClosed(listener: CloseListener): void {
-    this.#listeners.push(listener);
+  onClosed(listener: (record: EditableRecord) => void): void {
+    this.#closeListeners.push(listener);
+  }
+
+  /** Calls `listener` for each answered call that has ended here, as soon as its end is settled for the CDR. */
+  onBilled(listener: BillListener): void {
+    this.#billListeners.push(listener);
   }
 
   /** An endpoint has sent a BYE or CANCEL, or has refused the call. */
@@ -166,11 +176,16 @@ export class CallCloser {
    * attempt is over.
    */
   hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
+    const receipts = MAYBE_STALE.includes(cause) ? new ByeReceipts(legs.length) : undefined;
+    const tried = (leg: LegIndex, status?: number): void => {
+      receipts?.note(status);
+      answered?.(leg);
+    };
     call.outbox.add(() => {
       for (const leg of legs)
-        this.#parts.requests.hangUp(call, leg, { reason, tried: () => answered?.(leg) });
+        this.#parts.requests.hangUp(call, leg, { reason, tried: tried.bind(undefined, leg) });
     });
-    this.close(call, cause, reason);
+    this.close(call, cause, reason, receipts);
   }
 
   /** Passes on the BYE of an endpoint that could not leave when it came. */
@@ -217,8 +232,11 @@ export class CallCloser {
     this.#parts.mesh[EDIT].end(shard, id, 0);
   }
 
-  /** Ends a call for all pods. `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. */
-  close(call: Call, cause: EndCause, reason = ''): void {
+  /**
+   * Ends a call for all pods. `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. With `receipts`,
+   * the CDR waits for the responses to the pod's BYEs.
+   */
+  close(call: Call, cause: EndCause, reason = '', receipts?: ByeReceipts): void {
     const { calls, cdrs, lateByes, media, transfers } = this.#parts;
     const record = call[EDIT];
     noteMissingAck(call);
@@ -236,14 +254,30 @@ export class CallCloser {
     this.#ends.end(record.shard, record);
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
-    const end = { ...this.#endOf(call, knownCause(record, cause), reason), signs: signsAtEnd(call) };
+    const end = this.#endOf(call, knownCause(record, cause), reason);
     if (end.cause === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(end.cause);
     this.#countIfLost(call, cause);
+    for (const listener of this.#closeListeners) listener(record);
+    if (receipts) this.#billLater(record, end, receipts);
+    else this.#bill(record, end);
+  }
+
+  /** Bills a call that the pod has hung up. Unless an endpoint accepts its BYE, the call only counts as found ended. */
+  #billLater(record: EditableRecord, end: CallEnd, receipts: ByeReceipts): void {
+    const atMs = this.#runtime.wallMs();
+    const found = { ...end, atMs, isGuess: true, aliveMs: lastAliveOf(record, end.aliveMs ?? atMs, true) };
+    const bill = (): void => {
+      this.#bill(record, receipts.isAccepted ? { ...end, atMs } : found);
+    };
+    receipts.wait(this.#runtime, this.#parts.cdrs.postpone(record, found, bill));
+  }
+
+  #bill(record: EditableRecord, end: CallEnd): void {
     const others: Measured[] = [];
     const awaitMedia = (measured: Measured): number => others.push(measured);
-    for (const listener of this.#listeners) listener(record, end, awaitMedia);
-    cdrs.answered(record, end, others);
+    for (const listener of this.#billListeners) listener(record, end, awaitMedia);
+    this.#parts.cdrs.answered(record, end, others);
   }
 
   #countIfLost({ rehomed }: Call, cause: EndCause): void {
@@ -256,11 +290,17 @@ export class CallCloser {
     const { record } = call;
     const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
     const heardMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
-    const aliveMs = Math.min(heardMs, this.#earliestByeMs.get(call) ?? Infinity);
-    if (mayBeSecondAnswer(call, endMs, this.#gaps))
-      return { cause, status: 200, reason, isGuess: true, aliveMs: Math.min(aliveMs, endMs - UNWANTED_MS) };
-    const isGuess = endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);
-    return { cause, status: 200, reason, isGuess, aliveMs };
+    const signs = signsAtEnd(call);
+    const isSecond = mayBeSecondAnswer(call, endMs, this.#gaps);
+    const lacksAck = signs.lacksAck === true && endMs - record.answeredMs > CERTAIN_MS;
+    const aliveMs = Math.min(
+      heardMs,
+      this.#earliestByeMs.get(call) ?? Infinity,
+      isSecond ? endMs - UNWANTED_MS : Infinity,
+      lacksAck ? acknowledgedUntilMs(record, endMs) : Infinity,
+    );
+    const isGuess = isSecond || lacksAck || endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);
+    return { cause, status: 200, reason, isGuess, aliveMs, signs };
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */

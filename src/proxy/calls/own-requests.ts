@@ -24,8 +24,8 @@ import { withChangedLeg } from './invented-dialog.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
 import {
   OwedByes,
-  type ByeFailure,
   type ByeOptions,
+  type ByeOutcome,
   type EndedDialog,
   type OwedByesParts,
 } from './owed-byes.ts';
@@ -154,7 +154,7 @@ export class OwnRequests {
     logIns: readonly (readonly HeaderLine[])[],
     dialog: EndedDialog,
     isPrivate: boolean,
-    done: (failure?: ByeFailure) => void,
+    done: ByeOutcome,
   ): void {
     const { by, reason } = dialog.hangUp;
     const leg = otherLeg(by);
@@ -164,7 +164,7 @@ export class OwnRequests {
     const user: OwnRequestUser = {
       response: ({ status }, _flow, credentials) => {
         if (status < 200) return;
-        if (credentials === undefined || logIns.length >= MAX_CHALLENGES) done();
+        if (credentials === undefined || logIns.length >= MAX_CHALLENGES) done(undefined, status);
         else this.#sendBye([...logIns, credentials], dialog, isPrivate, done);
       },
       failed: (_flow, failure) => {

@@ -1,4 +1,5 @@
 import { lacksFirstAck } from '../../dialog/open-request.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
 import type { Call } from './call.ts';
 import type { ServiceGaps } from './service-gaps.ts';
 
@@ -21,6 +22,8 @@ const HELD_MS = 4_000;
  * its ACK therefore gains no more than this in the CDR.
  */
 export const UNWANTED_MS = 32_000;
+/** A callee that gets no ACK has hung up within this time, in ms, even if its first BYEs are lost. */
+const GIVEN_UP_MS = 45_000;
 
 /**
  * Notes on a call that the caller's first ACK never came, if so. Call it as the call begins to end: after that, its
@@ -28,6 +31,15 @@ export const UNWANTED_MS = 32_000;
  */
 export function noteMissingAck(call: Call): void {
   if (lacksFirstAck(call.record)) call.ackDelayMs = Infinity;
+}
+
+/**
+ * Until when a call whose caller has sent no ACK is safe to bill. The caller may never have got the answer, unless it has
+ * hung up or responded within the call. A call that outlasts the callee's patience is real, with or without an ACK.
+ */
+export function acknowledgedUntilMs({ hangUp, legs: [caller] }: DialogRecord, endMs: number): number {
+  if (hangUp?.by === 0) return endMs;
+  return Math.max(caller.isUnconfirmed ? 0 : caller.aliveMs, endMs - GIVEN_UP_MS);
 }
 
 /**

@@ -13,6 +13,8 @@ import type { Flow } from '../transport/flow.ts';
 
 /** The next retransmission of a lost BYE comes within this time, in ms: T2 and a little more (RFC 3261 §17.1.2.2). */
 const NEXT_COPY_MS = 4_500;
+/** The first retransmission comes within this time, in ms: T1 and a little more. */
+const FIRST_COPY_MS = 700;
 
 /** A Service or load balancer may lead to a dead pod for this long, in ms. */
 const DEAD_ENDPOINT_MS = 4_000;
@@ -67,15 +69,16 @@ export class ServiceGaps {
   }
 
   /**
-   * The endpoint of a leg hangs up. If the first transmission of its BYE may have reached no pod, or waited at one,
-   * notes on the leg since when the call may have been over.
+   * The endpoint of a leg hangs up. If the first transmission of its BYE may have reached no pod, or waited at another
+   * one, notes on the leg since when the call may have been over. A stall of this pod only counts if it may have lost
+   * messages: a BYE that has just waited in the socket is read with the backlog, and has the age of that backlog.
    */
   noteBye(leg: EditableLeg, { via }: Flow): void {
     const { lag, monotonicMs, wallMs } = this.#parts.runtime;
     const nowMs = monotonicMs();
-    const stall = lag.lastStall;
+    const stall = lag.lastOverflow;
     const gaps = [
-      stall && { fromMs: stall.fromMs, untilMs: stall.untilMs + NEXT_COPY_MS },
+      stall && gapOf(stall.fromMs, stall.untilMs),
       this.#isolation,
       via === undefined ? undefined : this.#returned.get(via),
       hasStableContact(leg) ? this.#lastDeath : undefined,
@@ -132,11 +135,19 @@ export class ServiceGaps {
     for (const pod of mesh.alivePods()) {
       const fromMs = this.#deathsMs.get(pod);
       if (fromMs === undefined) continue;
-      const gap = { fromMs, untilMs: nowMs + NEXT_COPY_MS };
+      const gap = gapOf(fromMs, nowMs);
       this.#deathsMs.delete(pod);
       this.#returned.set(pod, gap);
       if (mesh.isolations > this.#isolations) this.#isolation = gap;
     }
     this.#isolations = mesh.isolations;
   }
+}
+
+/**
+ * The gap of an outage. The pauses between retransmissions double, so each is T1 longer than the age of the request,
+ * and a BYE that was first sent in the outage is repeated within its length and T1.
+ */
+function gapOf(fromMs: number, endMs: number): Gap {
+  return { fromMs, untilMs: endMs + Math.min(NEXT_COPY_MS, endMs - fromMs + FIRST_COPY_MS) };
 }

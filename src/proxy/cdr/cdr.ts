@@ -46,6 +46,8 @@ export interface CallEnd {
   readonly calleeStatusLine?: string;
   /** The caller's session description, which the record has only after an answer to it. */
   readonly offer?: string;
+  /** When the pod has ended the call; now by default. */
+  readonly atMs?: number;
   /** The call may have ended earlier, unseen by this pod. */
   readonly isGuess?: boolean;
   /** If `isGuess` is set: when the call was last known to be up. The default is the time of its answer. */
@@ -267,10 +269,10 @@ function ownDiagnosis(status: number): Cdr['diagnosis'] {
 
 function endOf(
   { answeredMs, hangUp }: DialogRecord,
-  { isGuess }: CallEnd,
+  { atMs: endedMs, isGuess }: CallEnd,
   { maxDurationMs = 0, nowMs }: CdrContext,
 ): number {
-  const atMs = hangUp?.atMs ?? nowMs;
+  const atMs = hangUp?.atMs ?? endedMs ?? nowMs;
   return isGuess === true && answeredMs > 0 && maxDurationMs > 0
     ? Math.min(atMs, answeredMs + maxDurationMs)
     : atMs;

@@ -35,7 +35,7 @@ export function buildTransfers(given: Given): TransfersServices {
   const referrals = new Referrals({ ...parts, newTransfer: (running) => new CallTransfer(parts, running) });
   lostCalls.register(referrals);
   operations.register(referrals);
-  closer.onClosed(endDialledLegs.bind(undefined, given));
+  closer.onBilled(endDialledLegs.bind(undefined, given));
   inbox.on('party', answerForParty.bind(undefined, given));
   inbox.on('partyQuestion', leftParties.asked.bind(leftParties));
   inbox.on('partyReport', leftParties.reported.bind(leftParties));
