@@ -239,7 +239,7 @@ const SPECS = {
         help: 'maximum calls per second on each pod; as fast as "rehoming" allows by default',
       },
       'dry-run': { help: 'only list the calls that would move' },
-      yes: { short: 'y', help: 'move partial matches without asking' },
+      yes: { short: 'y', help: 'ask nothing, and move only whole matches' },
       pause: { help: 'pause the move' },
       resume: { help: 'continue a paused move' },
       cancel: { help: 'end the move; calls that have moved stay there' },
@@ -265,7 +265,7 @@ const SPECS = {
     options: {
       ...ACTION_OPTIONS,
       count: { value: 'N', choices: ['1'], help: '1: if several calls match, take one of them at random' },
-      yes: { short: 'y', help: 'take a partial match without asking' },
+      yes: { short: 'y', help: 'ask nothing, and take only a whole match' },
       strict: { help: 'exit with 1 also if the drill is incomplete' },
       output: { short: 'o', value: 'FORMAT', choices: ['json'], help: 'json: the steps and the verdict' },
       ...CHANGE_OPTIONS,
@@ -285,7 +285,7 @@ const SPECS = {
       ...ACTION_OPTIONS,
       account: { value: 'NAME', help: 'only calls from or to this account' },
       'dry-run': { help: 'only list the calls that would end' },
-      yes: { short: 'y', help: 'end several calls and partial matches without asking' },
+      yes: { short: 'y', help: 'end several calls without asking, but only whole matches' },
       ...CHANGE_OPTIONS,
     },
     notes: [

@@ -23,6 +23,7 @@ export const PARTY_FILTERS: readonly string[] = ['from', 'to', 'party'];
 export const ACTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...SELECTION_OPTIONS,
   exact: { help: 'only calls whose whole number, user or USER@HOST is the TEXT of --from, --to and --party' },
+  partial: { help: 'with --yes, also the calls that match only in part' },
   count: { value: 'N', help: 'only this many of these calls, chosen at random' },
 };
 

@@ -6,7 +6,7 @@ import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { OrderError } from '../pods/give-order.ts';
 import { askForAction, checkCountries, onlyCalls } from '../moves/movable-calls.ts';
-import { confirmPartial, PartialMatches } from '../calls/partial-matches.ts';
+import { confirmPartial, PartialMatches, wantsWholeMatches } from '../calls/partial-matches.ts';
 import { WATCH_EVERY_MS } from '../pods/show-reports.ts';
 
 /** The one answered call that a command line selects. On a terminal, waits for it. Rejects with OrderError and UsageError. */
@@ -32,6 +32,7 @@ async function findCall(
   context: ConsoleContext,
 ): Promise<DialogReport | undefined> {
   const query = selectedCalls(line);
+  const isExact = wantsWholeMatches(line);
   query.set('state', 'confirmed');
   const { failures, reports } = await askForAction<DialogsReport>(pods, '/debug/dialogs', query);
   if (failures.length > 0) throw new OrderError(failures.join('\n'));
@@ -39,7 +40,7 @@ async function findCall(
   const partial = new PartialMatches(query, reports);
   const owned = onlyCalls(
     reports,
-    (dialog, pod) => dialog.owner === pod && !(line.has('exact') && partial.has(dialog)),
+    (dialog, pod) => dialog.owner === pod && !(isExact && partial.has(dialog)),
   );
   const calls = owned.flatMap(({ dialogs }) => dialogs);
   if (calls.length > 1 && !line.has('count'))

@@ -10,6 +10,7 @@ import { OrderError } from '../pods/give-order.ts';
 import { plural } from '../output/list-text.ts';
 import { wideCallsText } from '../calls/live-calls-text.ts';
 import { movableCalls } from './movable-calls.ts';
+import { wantsWholeMatches } from '../calls/partial-matches.ts';
 import { limitToConsent } from './move-consent.ts';
 import { WATCH_EVERY_MS } from '../pods/show-reports.ts';
 import { table } from '../output/table.ts';
@@ -62,9 +63,10 @@ async function start(
   const { to } = destination;
   const query = selectedCalls(line);
   const [count, rate] = ['count', 'rate'].map((option) => numberIn(line, option));
-  const wanted = { query, destination, count, isExact: line.has('exact') };
+  const wanted = { query, destination, count, isExact: wantsWholeMatches(line) };
   const listed = await movableCalls(await last.pods(), wanted, context);
   const { calls, partial } = listed;
+  context.stderr.write(partial.leftOutText(line));
   if (line.has('dry-run')) {
     context.stdout.write(wideCallsText(calls));
     context.stderr.write(partial.textFor(calls));
