@@ -1,4 +1,4 @@
-import { MAGIC_COOKIE, maskCredentials, masked } from '../sip/index.ts';
+import { MAGIC_COOKIE, maskCredentials, masked, maskInputAndKeys } from '../sip/index.ts';
 import { MAC_DIGITS, SECRET_DIGITS, SIGNED_DIGITS } from './token.ts';
 
 /** A pattern for that many hex digits. V8 matches a repeated character class several times faster than `{n}`. */
@@ -28,6 +28,14 @@ const IDENTIFIER = new RegExp(
  */
 export function maskSecrets(text: string): string {
   return maskCredentials(maskTokens(text));
+}
+
+/**
+ * Like `maskSecrets`, but also overwrites keyed digits, and all headers and fields that are named like a secret. CDRs
+ * keep those, since they have only the ones that the config asks for, and a bill may depend on them.
+ */
+export function maskForTrace(text: string): string {
+  return maskInputAndKeys(maskSecrets(text));
 }
 
 /** Like `maskSecrets`, but overwrites only the secret parts of tokens. */

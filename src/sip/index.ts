@@ -25,7 +25,7 @@ export { isGroupAddress, parseHostPort } from './host.ts';
 export { identifyingPart } from './identifying-part.ts';
 export { keyPressIn, type KeyPress } from './key-press.ts';
 export { masked, maskCredentials, maskEncoded } from './mask-credentials.ts';
-export { maskInput } from './mask-input.ts';
+export { maskInput, maskInputAndKeys } from './mask-input.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
 export { MessageEdit } from './message-edit.ts';
 export type { MessageSource } from './message-source.ts';

@@ -2,8 +2,31 @@
 const MASK = 'x';
 /** Parts of the names of headers and parameters that hold credentials. */
 const SECRET_NAME = 'authorization|password|passwd|secret|token|api[-_]?key|cookie';
+/** Matches these parts, and the names of a phone's address at its push service (RFC 8599 §8.7). */
+const SECRET_PART = new RegExp(`${SECRET_NAME}|pn-prid|pn-tok|pwd`, 'i');
+/** Matches words that name a secret only at their end, such as `accesskey`, but not `keyword` or `mapping`. */
+const SECRET_WORD =
+  /(?:(?<!mon|hoc|tur)key|(?<!^s)pin|(?<!by|com)pass|auth|credential|signature|^(?:jwt|otp|psk|pw|sig))(?:s|code|phrase|no|number)?$/i;
+/** The places between the words of a name: at anything but a letter, and before a capital in camel case. */
+const BETWEEN_WORDS = /[^A-Za-z]+|(?<=[a-z])(?=[A-Z])/;
+
+/** Finds names, as its first group, and then the value that follows. */
+export interface NamedValue {
+  readonly name: RegExp;
+  readonly value: RegExp;
+}
+
+/**
+ * A parameter or an attribute, also escaped in a URI. A quote before a comma or a bracket ends a string of JSON, and
+ * opens no value.
+ */
+export const PARAMETER: NamedValue = {
+  name: /(?<![\w.-])([\w.-]+)[ \t]*(?:=|%(?:25)?3d)[ \t]*(?:\\?["'](?![,}\]]))?/gi,
+  value: /(?<=")[^"\\\r\n]+|(?<=')[^'"\\\r\n]+|[^\s;&>,"\\]+/y,
+};
+
 /** The rest of a line, with its continuation lines (RFC 3261 §7.3.1). */
-const FOLDED = String.raw`.*(?:\r?\n[ \t].*)*`;
+export const FOLDED: string = String.raw`.*(?:\r?\n[ \t].*)*`;
 
 /**
  * Each pattern has two groups: what announces a secret, and the secret. They need no parsed message, so they also find
@@ -16,8 +39,6 @@ const SECRETS: readonly RegExp[] = [
   new RegExp(
     String.raw`((?:${SECRET_NAME})(?<=^[ \t]*[\w-]{1,64})[\w-]{0,40}[ \t]*:(?!\s*digest\s)(?:\s*(?:basic|bearer)\b)?)(${FOLDED})`,
   ),
-  // Parameters, including the address of a phone at its push service (RFC 8599 §8.7).
-  new RegExp(String.raw`([;?&][\w.-]{0,40}(?:${SECRET_NAME}|pn-prid|pn-tok|pwd)=(?:\\?")?)([^\s;&>,"\\]+)`),
   // The password in a URI (RFC 3261 §19.1.1).
   /((?:sips?:|:\/\/)[^\s:@<>"]*:)([^\s:;?/@<>"]+)(?=@)/,
   // SDP: keys of SRTP (RFC 4568 §6.1), ICE (RFC 8839 §5.4), MIKEY (RFC 4567 §3.1) and k= (RFC 4566 §5.12).
@@ -34,7 +55,28 @@ const EMPTY_LINE = /\n\r?\n/g;
 export function maskCredentials(text: string): string {
   let result = maskEncoded(text);
   for (const pattern of SECRETS) result = result.replace(pattern, maskSecondGroup);
-  return result;
+  return maskNamed(result, PARAMETER, isSecretName);
+}
+
+/** Whether a header, parameter or field is named like a key, a PIN or a password. */
+export function isSecretName(name: string): boolean {
+  return SECRET_PART.test(name) || name.split(BETWEEN_WORDS).some((word) => SECRET_WORD.test(word));
+}
+
+/** Overwrites the values whose names `isSecret` selects. It takes linear time. */
+export function maskNamed(
+  text: string,
+  { name, value }: NamedValue,
+  isSecret: (name: string) => boolean,
+): string {
+  let result = '';
+  for (const { 0: before, 1: found = '', index } of text.matchAll(name)) {
+    if (index < result.length || !isSecret(found)) continue;
+    const start = index + before.length;
+    value.lastIndex = start;
+    result += text.slice(result.length, start) + masked(value.exec(text)?.[0] ?? '');
+  }
+  return result + text.slice(result.length);
 }
 
 /** Overwrites each character of a secret, except for spaces and line breaks. */

@@ -13,7 +13,7 @@ export const TRACE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   full: { help: 'show the text of each message' },
   follow: { short: 'f', help: 'wait for matching calls, and show each when it has changed, until Ctrl-C' },
   'show-secrets': {
-    help: 'do not mask digest responses, SDP keys, ICE passwords and, with http.adminToken, tokens',
+    help: 'do not mask passwords, keys, PINs, keyed digits and, with http.adminToken, tokens',
   },
   output: {
     short: 'o',

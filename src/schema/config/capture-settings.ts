@@ -58,7 +58,7 @@ export const capture = {
     },
     maskInput: {
       schema: flag,
-      doc: 'Masks the bodies of INFO requests and the digits of KPML, which may be PINs, and `X-Rehome-State`, before a message is kept for traces or sent as HEP. Default: false.',
+      doc: 'Masks keyed digits and `X-Rehome-State` before a message is kept, so that not even `rehome trace --show-secrets` reveals them. Default: false.',
       optional: true,
     },
     hep: {

@@ -8,6 +8,9 @@ import { reasonOf } from './wording.ts';
 /** Pause between two questions about a call, while it is open. */
 const FOLLOW_PAUSE_MS = 2000;
 
+const SHARING =
+  'Saved files mask passwords, keys, PINs and keyed digits, but show numbers, names and addresses. The link has the secret of this page: whoever can open it sees all calls. To share one call, save it.';
+
 /** The query or fragment of a URL that names a call. */
 export function linkTo(callId: string): string {
   return new URLSearchParams({ callId }).toString();
@@ -42,6 +45,7 @@ export function CallView({ callId }: { callId: string }): ComponentChild {
     'div',
     { class: 'card call' },
     h('nav', null, h('p', { class: 'dim' }, note), ladder && links),
+    ladder && h('p', { class: 'dim' }, SHARING),
     ladder && h(LadderView, { ladder }),
   );
 }

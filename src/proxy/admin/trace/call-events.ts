@@ -1,5 +1,5 @@
 import { fnv1a } from '../../../common/fnv.ts';
-import { maskSecrets } from '../../../dialog/mask-secrets.ts';
+import { maskForTrace } from '../../../dialog/mask-secrets.ts';
 import type { DialogRecord } from '../../../dialog/record.ts';
 import type {
   LegOutline,
@@ -157,6 +157,6 @@ export class CallEvents {
 
   #shown(text: string): string {
     const allowed = this.#reader?.text(text) ?? text;
-    return this.#fetch.showsSecrets ? allowed : maskSecrets(allowed);
+    return this.#fetch.showsSecrets ? allowed : maskForTrace(allowed);
   }
 }

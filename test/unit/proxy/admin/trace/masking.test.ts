@@ -44,21 +44,24 @@ test.each([
   ['INFO', 'Subject: x', 'Signal=7777\r\nDuration=160'],
   ['INFO', 'x-rehome-state :\r\n 7777', ''],
   ['NOTIFY', 'Event: kpml', '<kpml-response digits="7777"/>'],
-])('only capture.maskInput masks %s with %j and the body %j', (method, header, body) => {
-  const text = requestText(method, 'sip:a@b').replace('Contact', `${header}\r\nContact`) + body;
-  const [plain, masked] = [false, true].map((maskInput) => {
-    const pod = new TestPod(proxyConfig({ capture: { maskInput } }));
-    const texts: string[] = [];
-    pod.pod.events.listener = (event) => texts.push(event.text);
-    pod.pod.events.received(text, {
-      listener: 'public',
-      transport: 'UDP',
-      address: '192.0.2.1',
-      port: 5060,
+])(
+  'only with capture.maskInput, the pod does not keep the secret in %s with %j and the body %j',
+  (method, header, body) => {
+    const text = requestText(method, 'sip:a@b').replace('Contact', `${header}\r\nContact`) + body;
+    const [plain, masked] = [false, true].map((maskInput) => {
+      const pod = new TestPod(proxyConfig({ capture: { maskInput } }));
+      const texts: string[] = [];
+      pod.pod.events.listener = (event) => texts.push(event.text);
+      pod.pod.events.received(text, {
+        listener: 'public',
+        transport: 'UDP',
+        address: '192.0.2.1',
+        port: 5060,
+      });
+      return texts[0];
     });
-    return texts[0];
-  });
-  expect(plain).toBe(text);
-  expect(masked).not.toContain('7777');
-  expect(masked).toHaveLength(text.length);
-});
+    expect(plain).toBe(text);
+    expect(masked).not.toContain('7777');
+    expect(masked).toHaveLength(text.length);
+  },
+);

@@ -82,9 +82,10 @@ describe('HepSender', () => {
   test.each(['UDP', 'TCP', 'TLS'] as const)('sends masked packets in order over %s', async (transport) => {
     const collector = await collectorOn(transport, { tls });
     const sender = senderTo(collector, { transport, ca: authority.certificate });
-    for (const payload of ['one', 'a=ice-pwd:secret', 'three']) sender.send(content(payload));
+    for (const payload of ['one', 'a=ice-pwd:secret', 'INFO a\r\nX-Auth: b\r\n\r\n7'])
+      sender.send(content(payload));
     await until(() => collector.packets.length === 3, WITHIN_MS, 'the packets');
-    expect(collector.payloads).toEqual(['one', 'a=ice-pwd:xxxxxx', 'three']);
+    expect(collector.payloads).toEqual(['one', 'a=ice-pwd:xxxxxx', 'INFO a\r\nX-Auth: x\r\n\r\nx']);
     expect([await counted('sent'), await counted('failed')]).toEqual([3, 0]);
   });
 
