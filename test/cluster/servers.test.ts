@@ -19,7 +19,11 @@ nightlyDescribe('all pods', () => {
   const scene = openScene();
 
   async function urls(path: string): Promise<string[]> {
-    return (await scene.fleet.pods()).map(({ status }) => `http://${status?.podIP ?? ''}:9090${path}`);
+    return (await scene.fleet.pods()).map(({ metadata, status }) => {
+      const url = new URL(path, `http://${status?.podIP ?? ''}:9090`);
+      url.searchParams.set('token', metadata.uid ?? '');
+      return url.href;
+    });
   }
 
   /** Waits until all pods show the state and the calls of the server of a target like this. */

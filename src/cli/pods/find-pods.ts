@@ -69,11 +69,18 @@ export async function directPods(
   const token = REHOME_TOKEN || null;
   const ofConfig = async (file: string): Promise<DirectPod[]> =>
     (await import('./local-pods.ts')).podsOfConfig(file, token).filter(isIn(scope));
-  if (line.has('url')) return podsAt(line.texts('url').join(), token);
+  const atUrls = async (list: string): Promise<DirectPod[]> => {
+    const pods = podsAt(list, token);
+    const file = line.has('config') ? line.text('config') : LOCAL_CONFIG;
+    return token === null && existsSync(file)
+      ? (await import('./local-pods.ts')).withTokenOf(file, pods)
+      : pods;
+  };
+  if (line.has('url')) return atUrls(line.texts('url').join());
   if (line.has('config')) return ofConfig(line.text('config'));
   if (sipCluster !== undefined || KUBERNETES_OPTIONS.some((name) => line.offers(name) && line.has(name)))
     return [];
-  if (REHOME_URL !== '') return podsAt(REHOME_URL, token);
+  if (REHOME_URL !== '') return atUrls(REHOME_URL);
   return isProxyMachine(KUBECONFIG) ? ofConfig(LOCAL_CONFIG) : [];
 }
 

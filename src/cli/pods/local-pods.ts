@@ -27,6 +27,18 @@ export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   ];
 }
 
+/** Gives the token of a config file to those of these pods that are its own pod or in its roster. No other host may learn it. */
+export function withTokenOf(file: string, pods: readonly DirectPod[]): DirectPod[] {
+  const read = readProxyConfig(file, process.env);
+  const http = read.ok ? read.value.http : readHttpSection(file, process.env);
+  if (!http) return [...pods];
+  const own = ownPod(http, null);
+  const hosts = [own.url.host, ...(read.ok ? Object.values(httpAddresses(read.value)) : [])];
+  return pods.map((pod) =>
+    pod.token === null && hosts.includes(pod.url.host) ? podAt(pod.name, own.token) : pod,
+  );
+}
+
 function ownPod({ adminToken, bind, token }: ProxyConfig['http'], given: string | null): DirectPod {
   const host = ['0.0.0.0', '::'].includes(bind.address) ? '127.0.0.1' : bind.address;
   return podAt(formatHostPort(host, bind.port), given ?? adminToken ?? token ?? null);

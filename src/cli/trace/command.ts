@@ -26,7 +26,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
 };
 
 const FOR_READER =
-  'Tokens stay masked, and tags and branches have stand-ins: the real ones need http.adminToken, or no token on the machine of the pod.\n';
+  'Tokens stay masked, and tags and branches have stand-ins: the real ones need http.adminToken.\n';
 
 /** `rehome trace` */
 export async function runTrace(line: CommandLine, context: ConsoleContext): Promise<number> {

@@ -24,9 +24,9 @@ export interface Client {
   readonly hasToken: boolean;
   /** Whether the address is that of a proxy in between, which gives no rights. */
   readonly isForwarded: boolean;
-  /** Whether the client has a token, or runs on the machine of the pod. */
+  /** Whether the client has a token. A pod without tokens accepts the clients on its machine instead. */
   readonly hasAccess: boolean;
-  /** Whether the client has `http.adminToken`, or runs on the machine of the pod and shows no token. */
+  /** Whether the client has `http.adminToken`. A pod without one accepts the clients on its machine that have access. */
   readonly isAdmin: boolean;
 }
 
@@ -36,29 +36,30 @@ export interface AccessRules {
   readonly token?: string | undefined;
   /** Gives the same access as `token`, and also allows ending calls. */
   readonly adminToken?: string | undefined;
-  /** The pod has the network of a Kubernetes node, so a client at its own address may be any program on that node. */
-  readonly sharesNode?: boolean;
+  /** An operator manages the pod. Everybody who may read the pod knows its token, so no client is an admin. */
+  readonly isManaged?: boolean;
 }
 
 /** Finds out what rights the sender of a request has. `given` is the token in the request. */
 export function clientOf(
   request: IncomingMessage,
   given: string | null,
-  { adminToken, sharesNode = false, token }: AccessRules,
+  { adminToken, isManaged = false, token }: AccessRules,
 ): Client {
   const { localAddress, remoteAddress = '' } = request.socket;
   const isOnMachine = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
   const isPassedOn = isForwarded(request);
-  const isLocal = isOnMachine && !isPassedOn && !sharesNode;
+  const isLocal = isOnMachine && !isPassedOn && !isManaged;
   const has = (secret?: string): boolean =>
     given !== null && secret !== undefined && areEqualSecrets(given, secret);
   const hasToken = has(token) || has(adminToken);
+  const hasAccess = (token ?? adminToken) === undefined ? isLocal : hasToken;
   return {
     request,
     hasToken,
     isForwarded: isPassedOn,
-    hasAccess: isLocal || hasToken,
-    isAdmin: has(adminToken) || (isLocal && given === null),
+    hasAccess,
+    isAdmin: adminToken === undefined ? isLocal && hasAccess : has(adminToken),
   };
 }
 
@@ -67,9 +68,9 @@ export function refusalOf(page: Protection, client: Client): string | undefined 
   if (page.isPrivate && client.isForwarded && !client.hasToken)
     return `a request through a proxy needs the http.${page.endsCalls ? 'adminToken' : 'token'} of the pod`;
   if (page.endsCalls && !client.isAdmin)
-    return 'only with the http.adminToken of the pod, or from its machine without a token';
+    return 'only with the http.adminToken of the pod, or from its machine if it has none; commands read REHOME_TOKEN';
   if (page.isPrivate && !client.hasAccess)
-    return 'only for clients on the machine of the pod, or with its token (http.token; commands read REHOME_TOKEN)';
+    return 'only with the http.token of the pod, or from its machine if it has none; commands read REHOME_TOKEN';
   return refusalOfBrowser(page, client);
 }
 

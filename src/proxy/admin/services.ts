@@ -84,10 +84,8 @@ export function buildAdmin(
     limitReached: limitReports.add.bind(limitReports),
   };
   const server = new AdminServer(source, runtime.log);
-  const { HOST_IP, POD_IP } = process.env;
-  const sharesNode = config.managed && HOST_IP !== undefined && HOST_IP === POD_IP;
   live.follow(['http'], ({ http: { adminToken, token } }) => {
-    server.access = { adminToken, sharesNode, token };
+    server.access = { adminToken, isManaged: config.managed, token };
   });
   return { readiness, reports, server };
 }

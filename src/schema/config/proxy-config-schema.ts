@@ -144,12 +144,12 @@ export const httpSchema = object({
   bind: { schema: hostPort, doc: 'host:port to bind.', restart: BINDS_SOCKET, default: '127.0.0.1:9090' },
   token: {
     schema: secret,
-    doc: 'Token for /debug, /log and /orders. Clients on other machines add ?token=TOKEN to their requests. Without this setting, only clients on the machine of the pod have access.',
+    doc: 'Token for /debug, /log and /orders. Clients add ?token=TOKEN to their requests, also on the machine of the pod. A pod without any token gives access only to the clients on its machine.',
     optional: true,
   },
   adminToken: {
     schema: secret,
-    doc: 'A second token, which also allows `rehome hangup` and `rehome restart`, and shows tokens, tags and branches in traces. Without it, only the machine of the pod has these rights.',
+    doc: 'A second token, which also allows `rehome hangup` and `rehome restart`, and shows tokens, tags and branches in traces. Without it, the clients on the machine of the pod have these rights, if they give `http.token` or that is not set.',
     optional: true,
   },
 });

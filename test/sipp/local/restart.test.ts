@@ -68,7 +68,7 @@ nightlyDescribe('while the operator is frozen,', () => {
 
   /** The status report of a pod; undefined when it does not respond. */
   async function statusOf(pod: Pod): Promise<PodStatus | undefined> {
-    const url = `http://${hostPort(podAt(pod, HTTP_PORT))}/debug/status`;
+    const url = `http://${hostPort(podAt(pod, HTTP_PORT))}/debug/status?token=${pod.metadata.uid ?? ''}`;
     const answer = await fetch(url).catch(() => undefined);
     return (await answer?.json()) as PodStatus | undefined;
   }

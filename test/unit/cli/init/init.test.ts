@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { runInit } from '../../../../src/cli/init/command.ts';
 import { UNIT } from '../../../../src/cli/init/systemd-unit.ts';
-import { podsOfConfig } from '../../../../src/cli/pods/local-pods.ts';
+import { podAt } from '../../../../src/cli/pods/ask-pods.ts';
+import { podsOfConfig, withTokenOf } from '../../../../src/cli/pods/local-pods.ts';
 import { setupWarnings } from '../../../../src/cli/config-file/named-files-check.ts';
 import { readProxyConfig } from '../../../../src/cli/config-file/proxy-config-file.ts';
 import { warningsAbout } from '../../../../src/proxy/base/config-warnings/config-warnings.ts';
@@ -168,6 +169,21 @@ test('commands find all pods and the token in a config, with its variables and k
   expect(podsOfConfig(fileOf('edge-1'), null).map(({ token, url }) => [url.host, token])).toEqual(
     [12, 11, 13].map((host) => [`10.0.0.${host}:9090`, adminToken]),
   );
+});
+
+test('a pod in --url gets the token of a config only if it is in its roster, and has no other', async () => {
+  await init();
+  const { adminToken } = configOf('edge-1').http;
+  const pods = ['10.0.0.12', '10.0.0.11:9090', '10.0.0.99', '10.0.0.11:80', '10.0.0.13?token=given'].map(
+    (url) => podAt(url, null),
+  );
+  expect(withTokenOf(fileOf('edge-1'), pods).map(({ token }) => token)).toEqual([
+    adminToken,
+    adminToken,
+    null,
+    null,
+    'given',
+  ]);
 });
 
 test('a check warns about the key of the examples, and a dataDir that cannot be written', async () => {

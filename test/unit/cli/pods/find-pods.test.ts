@@ -8,10 +8,12 @@ let world: ServedWorld;
 beforeEach(async () => {
   world = await new ServedWorld(1).serve();
   process.env.REHOME_URL = world.addresses.A;
+  process.env.REHOME_TOKEN = 'read';
 });
 
 afterEach(async () => {
   delete process.env.REHOME_URL;
+  delete process.env.REHOME_TOKEN;
   await world.stop();
 });
 
@@ -21,6 +23,12 @@ test('one address in REHOME_URL finds all pods', async () => {
     stdout: 'A: 0 calls\nB: 0 calls\nC: 0 calls\n',
     stderr: '',
   });
+});
+
+test('a command on the machine of a pod is told that it needs the token', async () => {
+  delete process.env.REHOME_TOKEN;
+  const { code, stderr } = await world.command('calls', runCalls, []);
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/HTTP 403 .*REHOME_TOKEN/)]);
 });
 
 test.each(['edge', '-n=default'])('%s asks Kubernetes despite REHOME_URL', async (word) => {

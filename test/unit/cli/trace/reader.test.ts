@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { ReaderView } from '../../../../src/proxy/admin/trace/reader-view.ts';
 import { TokenKeys } from '../../../../src/proxy/base/keys.ts';
 import { SAMPLE_ID } from '../../dialog/sample-record.ts';
+import { requestText } from '../../proxy/test-pod.ts';
 import { sdp, trace, TracedPhones } from './traced-pods.ts';
 
 const TAG = '5ec2e7a9';
@@ -35,10 +36,30 @@ describe.each([[['--full']], [['-o', 'json']], [['-o', 'pcap']], [['-o', 'html']
       expect(await shown('read', '--show-secrets')).toEqual([false, false, false, false, false, true]);
     });
 
-    test.each(['admin', ''])('shows them to a local client with the token "%s"', async (token) => {
-      expect(await shown(token)).toEqual([false, false, true, true, true, false]);
-      expect(await shown(token, '--show-secrets')).toEqual([true, true, true, true, true, true]);
+    test('shows them to a client with http.adminToken', async () => {
+      expect(await shown('admin')).toEqual([false, false, true, true, true, false]);
+      expect(await shown('admin', '--show-secrets')).toEqual([true, true, true, true, true, true]);
     });
+  },
+);
+
+test.each([[['--full']], [['-o', 'json']], [['-o', 'pcap']], [['-o', 'html']]])(
+  'a trace with %j has keyed digits and PINs only with --show-secrets',
+  async (format) => {
+    const phones = new TracedPhones();
+    const head = requestText('INFO', 'sip:a@b').replace(
+      'Contact',
+      'X-Conference-PIN: open-sesame\r\nContact',
+    );
+    phones.receive(`${head}Signal=7`);
+    const shown = async (...argv: string[]): Promise<boolean[]> => {
+      const { stdout } = await trace([phones.pod], ['--call-id', 'x', ...format, ...argv], undefined, [
+        'read',
+      ]);
+      return ['X-Conference-PIN', 'open-sesame', 'Signal=7'].map((text) => stdout.includes(text));
+    };
+    expect(await shown()).toEqual([true, false, false]);
+    expect(await shown('--show-secrets')).toEqual([true, true, true]);
   },
 );
 

@@ -57,8 +57,8 @@ export async function trace(
       server.access = { token: 'read', adminToken: 'admin' };
       const port = await freePort('127.0.0.1');
       await server.start({ address: '127.0.0.1', port });
-      const token = tokens[servers.push(server) - 1];
-      urls.push('--url', `127.0.0.1:${String(port)}${token ? `?token=${token}` : ''}`);
+      const token = tokens[servers.push(server) - 1] ?? 'admin';
+      urls.push('--url', `127.0.0.1:${String(port)}?token=${token}`);
     }
     return await cluster.run('trace', runTrace, [...urls, ...argv]);
   } finally {

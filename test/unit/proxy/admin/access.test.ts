@@ -8,13 +8,13 @@ const TOKENS = { token: 'secret', adminToken: 'admin' };
 
 const from = (remoteAddress, headers = {}) => ({ headers, socket: { localAddress: POD, remoteAddress } });
 const mayUse = (page, headers, given = null) =>
-  refusalOf(page, clientOf(from(POD, headers), given, TOKENS)) === undefined;
+  refusalOf(page, clientOf(from(POD, headers), given, given === null ? {} : TOKENS)) === undefined;
 
 test.each([
-  ['127.0.0.1', null, true],
-  ['::ffff:127.0.0.1', null, true],
-  ['::1', null, true],
-  [POD, null, true],
+  ['127.0.0.1', null, false],
+  [POD, null, false],
+  [POD, 'wrong', false],
+  [POD, 'secret', true],
   ['10.0.0.8', null, false],
   ['10.0.0.8', 'secreT', false],
   ['10.0.0.8', 'secret1', false],
@@ -23,6 +23,27 @@ test.each([
 ])('a client at %s with the token %s has access: %s', (remoteAddress, given, expected) => {
   expect(clientOf(from(remoteAddress), given, TOKENS).hasAccess).toBe(expected);
 });
+
+test.each([
+  [{}, '127.0.0.1', null, [true, true]],
+  [{}, '::ffff:127.0.0.1', null, [true, true]],
+  [{}, '::1', null, [true, true]],
+  [{}, POD, null, [true, true]],
+  [{ token: 'secret' }, POD, null, [false, false]],
+  [{ token: 'secret' }, POD, 'secret', [true, true]],
+  [{ token: 'secret' }, '10.0.0.8', 'secret', [true, false]],
+  [{ adminToken: 'admin' }, POD, null, [false, false]],
+  [TOKENS, POD, null, [false, false]],
+  [TOKENS, POD, 'secret', [true, false]],
+  [{ token: 'secret', isManaged: true }, POD, null, [false, false]],
+  [{ token: 'secret', isManaged: true }, POD, 'secret', [true, false]],
+])(
+  'with %j, a client at %s with the token %s may read and end calls: %j',
+  (rules, address, given, rights) => {
+    const { hasAccess, isAdmin } = clientOf(from(address), given, rules);
+    expect([hasAccess, isAdmin]).toEqual(rights);
+  },
+);
 
 test.each([
   'forwarded',
@@ -37,7 +58,7 @@ test.each([
   'x-envoy-external-address',
 ])('a request with the header %s is not local, but its token counts', (name) => {
   const rights = (given: string | null): boolean[] => {
-    const client = clientOf(from('127.0.0.1', { [name]: '' }), given, TOKENS);
+    const client = clientOf(from('127.0.0.1', { [name]: '' }), given, given === null ? {} : TOKENS);
     const pages = [{ isPrivate: true }, { isPrivate: true, endsCalls: true }, {}];
     return [...pages.map((page) => refusalOf(page, client) === undefined), client.hasAccess, client.isAdmin];
   };
@@ -52,7 +73,7 @@ test.each([
   ['1.1', { connection: 'close' }, true],
   ['1.1', NODE, true],
 ])('a request of HTTP/%s with %j from the machine may end calls: %s', (httpVersion, headers, expected) => {
-  expect(clientOf({ ...from(POD, headers), httpVersion }, null, TOKENS).isAdmin).toBe(expected);
+  expect(clientOf({ ...from(POD, headers), httpVersion }, null, {}).isAdmin).toBe(expected);
 });
 
 test('without a token, nobody has access from elsewhere', () => {
@@ -98,14 +119,3 @@ test('a browser shows a private page under an address, localhost or the name of 
   const hosts = [POD, `${POD}:9090`, '[::1]', '[::1]:9090', 'LocalHost:9090', `${hostname()}:9090`];
   expect(hosts.filter((host) => !mayUse({ isPrivate: true }, { host, 'accept-language': 'de' }))).toEqual([]);
 });
-
-test.each([
-  [null, false],
-  ['secret', true],
-])(
-  'a program on the node of a pod with hostNetwork, with the token %s, has access: %s',
-  (given, hasAccess) => {
-    const client = clientOf(from(POD), given, { ...TOKENS, sharesNode: true });
-    expect(client).toMatchObject({ hasAccess, isAdmin: false });
-  },
-);
