@@ -3369,7 +3369,7 @@ spec:
                       maximum: 0
                       x-kubernetes-int-or-string: true
                     maskInput:
-                      description: "Masks the bodies of INFO requests and the digits of KPML, which may be PINs, and `X-Rehome-State`, before a message is kept for traces or sent as HEP. Default: false."
+                      description: "Masks keyed digits and `X-Rehome-State` before a message is kept, so that not even `rehome trace --show-secrets` reveals them. Default: false."
                       type: boolean
                     hep:
                       description: Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.
