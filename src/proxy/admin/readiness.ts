@@ -26,10 +26,7 @@ export interface ReadinessParts {
   readonly voterFile: CheckedStore;
 }
 
-/**
- * The state of a pod, and its reason in words. Operators and commands before 0.8 read the beginning of the reason, so
- * that must not change.
- */
+/** The state of a pod, and its reason in words. */
 export interface Verdict {
   readonly state: PodState;
   readonly reason: string;

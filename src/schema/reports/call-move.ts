@@ -46,7 +46,7 @@ const fields = {
   },
   registrations: {
     schema: list(anyText),
-    doc: 'The targets whose registration moves to that pod too, as in a drill. Pods before 0.8 reject it.',
+    doc: 'The targets whose registration moves to that pod too, as in a drill.',
     optional: true,
   },
   rate: {

@@ -22,7 +22,7 @@ export interface ContactReport {
   state: ContactState;
   /** With `onePod`, the name of that pod. */
   pod?: string;
-  /** For a floating address, the names of the running pods whose machines have it. Absent until the pod has seen one, and before 0.8. */
+  /** For a floating address, the names of the running pods whose machines have it. Absent until the pod has seen one. */
   holders?: string[];
 }
 

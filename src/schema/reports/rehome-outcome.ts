@@ -81,7 +81,7 @@ export interface LegReach {
   pods: { pod: string; reaches: boolean; status?: number; refusedWith?: number }[];
   /** host:port of its lasting Contact; absent if it has none. */
   contact?: string;
-  /** The target, if requests to it leave from the pod that has registered there; absent before 0.8. */
+  /** The target, if requests to it leave from the pod that has registered there. */
   registeredAt?: string;
   /** Absent for a trunk or server. */
   phone?: PhoneReach;

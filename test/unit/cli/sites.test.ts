@@ -38,6 +38,7 @@ function report(pod: string, { owners = AT_HOME, silent = [], epoch = 1, ...more
       epoch,
       home: siteOf(shard),
       standbys: [],
+      standbysInSync: [],
       ...(owner === pod && { role: 'owner', acting: true, remoteCopiesInSync: silent.length > 0 ? 0 : 1 }),
     })),
     dialogs: { early: 0, confirmed: 0 },

@@ -7,6 +7,10 @@ const CDR = {
   to: '<sip:0301234@b>',
   durationMs: 1500,
   pods: ['a', 'b'],
+  revision: 0,
+  attempts: [],
+  headers: {},
+  fields: {},
 };
 const linesOf = (...cdrs) => endedCallsCsv([{ cdrs: cdrs.map((cdr) => ({ ...CDR, ...cdr })) }]).split('\r\n');
 

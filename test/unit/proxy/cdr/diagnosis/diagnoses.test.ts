@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { storedCdr } from '../../../../../src/proxy/cdr/stored-cdr.ts';
 import { sdp, TracedPhones } from '../../../cli/trace/traced-pods.ts';
 import { CALLER, requestText } from '../../test-pod.ts';
 
@@ -92,12 +91,6 @@ test.each([{}, { capture: { recent: 0 } }])(
     expect((await phones.trace()).stdout).toContain('* diagnosis bye_lost: the callee had left the call');
   },
 );
-
-test('a stored CDR without a diagnosis is still read', () => {
-  const { diagnosis, suspect, ...earlier } = talking().hangUp();
-  expect([diagnosis, suspect]).not.toContain(undefined);
-  expect(storedCdr(JSON.stringify(earlier))).toEqual(earlier);
-});
 
 test('strangers at any number of addresses share one count', () => {
   const phones = new TracedPhones({ routes: [] });
