@@ -32,6 +32,7 @@ interface Metadata {
   readonly countries: Readonly<Record<string, CountryFacts>>;
   /** The countries of each calling code. The first of them has the formats for all. */
   readonly country_calling_codes: Readonly<Record<string, string[]>>;
+  readonly nonGeographic: Readonly<Record<string, CountryFacts>>;
 }
 
 /** How a country writes some of its numbers. */
@@ -82,6 +83,11 @@ export function planOf(country: string): NumberingPlan | undefined {
 /** The plan of the first country with this calling code; undefined for a code without a country. */
 export function planOfCode(code: string): NumberingPlan | undefined {
   return planOf(loadedMetadata().country_calling_codes[code]?.[0] ?? '');
+}
+
+/** Whether a calling code belongs to no country, but to a service such as a satellite network. */
+export function isNonGeographic(code: string): boolean {
+  return code in loadedMetadata().nonGeographic;
 }
 
 function loadedMetadata(): Metadata {

@@ -7,7 +7,7 @@ import { orderForCall } from '../common/rendezvous.ts';
 import { MINUTE_MS } from '../common/time-units.ts';
 import type { NumberReading, NumberRow, RowOrder } from '../schema/routing/number-settings.ts';
 import { closenessOf } from './row-callers.ts';
-import { PLAIN_TERMS, type RowTerms } from './row-terms.ts';
+import { FORBIDDEN, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
 
 /** A row of a table. It has terms if the table uses them. */
 export interface TermRow extends NumberRow {
@@ -29,7 +29,7 @@ export interface Choosing {
  * pattern, the longest pattern first.
  * For each target, the longest row in force counts, even if it is blocked. That row loses its rate if a longer prefix
  * has rows, but none in force: the rate for fixed lines says nothing about mobiles.
- * A row that rejects ends the search, whatever state release 0.5 has saved with it, so that only longer rows are
+ * A row that rejects ends the search, whatever its state, so that only longer rows are
  * exceptions to it.
  */
 export function chooseRows(
@@ -51,9 +51,23 @@ export function chooseRows(
       for (const equals of byCloseness(own, () => callerAt?.(target) ?? '')) offers.consider(target, equals);
     if (choosing.order === 'Longest' && offers.inState('open').length > 0) break;
   }
-  const best = ordered(offers.inState('open'), choosing, callId);
-  const blocked = offers.inState('blocked').map(({ target }) => target);
-  return best && blocked.length > 0 ? { ...best, blocked } : (best ?? refusal);
+  return ordered(offers.inState('open'), choosing, callId) ?? refusal;
+}
+
+/** The row of a target that counts for a call, if it is blocked. It is returned as a row that rejects. */
+export function blockingRow(
+  matches: Iterable<readonly TermRow[]>,
+  target: string,
+  { callerAt }: NumberReading,
+  nowMs: number,
+): NumberRow | undefined {
+  const offers = new Offers(nowMs / MINUTE_MS);
+  for (const rows of matches) {
+    const own = rows.filter((row) => row.target === target);
+    for (const equals of byCloseness(own, () => callerAt?.(target) ?? '')) offers.consider(target, equals);
+  }
+  const [row] = offers.inState('blocked');
+  return row && { ...row, reject: FORBIDDEN };
 }
 
 /** The row of each target for one call. */

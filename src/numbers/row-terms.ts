@@ -25,6 +25,9 @@ export interface RowTerms {
 
 export const LAST_MINUTE = 0xffff_ffff;
 
+/** The status for a row that blocks or rejects without naming one. */
+export const FORBIDDEN = 403;
+
 export const MAX_WEIGHT = 0xffff;
 
 export const PLAIN_TERMS: RowTerms = {
@@ -59,16 +62,20 @@ export function writeTerms(
   bytes.writeUInt16LE(reject * STATES.length + STATES.indexOf(state), at + 18);
 }
 
+/** The state in the terms of a row. */
+export function stateAt(bytes: Buffer, at: number): RowTerms['state'] {
+  return STATES[bytes.readUInt16LE(at + 18) % STATES.length] ?? 'open';
+}
+
 /** Decodes the terms of a row. `isNew` and `callers` are passed in, since a table stores them elsewhere. */
 export function termsAt(bytes: Buffer, at: number, isNew: boolean, callers: string): RowTerms {
-  const outcome = bytes.readUInt16LE(at + 18);
   return {
     rate: bytes.readDoubleLE(at),
     from: bytes.readUInt32LE(at + 8),
     until: bytes.readUInt32LE(at + 12),
     weight: bytes.readUInt16LE(at + 16),
-    state: STATES[outcome % STATES.length] ?? 'open',
-    reject: Math.floor(outcome / STATES.length),
+    state: stateAt(bytes, at),
+    reject: Math.floor(bytes.readUInt16LE(at + 18) / STATES.length),
     isNew,
     callers,
   };

@@ -6,13 +6,10 @@ import { plainCell } from './number-cell.ts';
 import type { Oddity } from './number-table.ts';
 import { namesOtherUnit, readRate } from './rate-cell.ts';
 import { readCallers } from './row-callers.ts';
-import { LAST_MINUTE, MAX_WEIGHT, minuteOf, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
+import { FORBIDDEN, LAST_MINUTE, MAX_WEIGHT, minuteOf, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
 import { readComment, readFlag, readState, readStatus, readSwitch, type CellState } from './state-cell.ts';
 import { quoted } from './table-problems.ts';
 import type { Term, TermPositions } from './term-positions.ts';
-
-/** The status of a row whose `reject` names none. */
-const FORBIDDEN = 403;
 
 /** Cells are cut to this length, since no date or amount is longer. */
 const MAX_CELL_LENGTH = 64;

@@ -33,8 +33,6 @@ export interface NumberRow {
   readonly reject?: number | undefined;
   /** The rows whose targets are tried next, in order. */
   readonly further?: readonly NumberRow[];
-  /** The targets whose rows block the number. They do not get the call even as `overflow`. */
-  readonly blocked?: readonly string[];
 }
 
 /** What is known about the rows of a table, and about the number that is looked up. */
@@ -50,6 +48,8 @@ export interface NumberReading {
    * rows that name callers.
    */
   readonly callerAt?: ((target: string) => string) | undefined;
+  /** Asks only for the row that blocks the number at this target, which is returned as one that rejects. */
+  readonly blockedAt?: string | undefined;
 }
 
 /** A number table as routes use it. */
@@ -57,6 +57,10 @@ export interface NumberLookup {
   readonly targets: readonly { readonly name: string }[];
   /** Whether some row refuses calls. */
   readonly rejects?: boolean;
+  /** Whether some row keeps its numbers from its own target. */
+  readonly blocksTargets?: boolean;
+  /** Whether some row begins with the trunk prefix 0. */
+  readonly hasNationalRows?: boolean;
   /** The row with the longest match for the user part of a URI, whose escapes have been replaced. */
   find(user: string, reading?: NumberReading): NumberRow | undefined;
 }
@@ -130,7 +134,7 @@ const numbersSchema = object({
   },
   international: {
     schema: flag,
-    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`.',
+    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and for rows that reject.',
     optional: true,
   },
 });
@@ -204,9 +208,16 @@ export function orderOf({ decks, order }: NumbersConfig): RowOrder | undefined {
   return order ?? (decks && 'Rate');
 }
 
-/** Whether all rows of a table begin with a country code; undefined if the settings do not say. */
-export function isInternational(numbers: NumbersConfig): boolean | undefined {
-  return numbers.international ?? (numbers.decks !== undefined || numbers.order === 'Rate' || undefined);
+/** Whether all rows of a table begin with a country code; undefined if neither the settings nor the rows say so. */
+export function isInternational(
+  numbers: NumbersConfig,
+  { rejects, targets }: NumberLookup,
+): boolean | undefined {
+  const isFraudList = rejects === true && targets.length === 0;
+  return (
+    numbers.international ??
+    (numbers.decks !== undefined || numbers.order === 'Rate' || isFraudList || undefined)
+  );
 }
 
 /** The name of a table. Routes with the same one share the table. */

@@ -86,7 +86,13 @@ export function permitEndpoint(
   });
   if (!BILLED.has(request.method)) return permit({ judged: request });
   const findings = urisOfEndpoint(endpoint, request, routes).map((uri) => findingFor(routes, uri, sending));
-  const block = findings.find(({ refusal }) => refusal && isBlock(refusal))?.refusal;
+  // A route may allow a number that a deck blocks at the endpoint's target.
+  const block = findings
+    .map(
+      ({ judged, refusal, route }) =>
+        refusal ?? (route && routes.blockOfPassed(judged, flow, record.legs[leg])),
+    )
+    .find((refusal) => refusal && isBlock(refusal));
   if (block) return block;
   const [first = { judged: request }] = findings;
   const routed = replaces

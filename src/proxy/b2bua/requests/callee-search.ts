@@ -451,8 +451,9 @@ export class CalleeSearch {
     return true;
   }
 
-  #refused(response: SipMessage): void {
+  #refused(given: SipMessage): void {
     const { call, targets, user } = this.#start;
+    const response = targets.screened(given, call.record.legs[0]);
     const isRedirect = response.status < 400;
     if (isHungUp(call)) {
       // Nobody should follow the redirect of a call that is over.

@@ -34,6 +34,8 @@ import { PHONE_WAIT_MS } from '../../routing/location/flow-probes.ts';
 import type { Credentials, SentRequest } from '../../routing/targets/credentials.ts';
 import { LogIn } from '../../routing/targets/log-in.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
+import { withoutBlockedContacts } from '../../routing/passed-addresses.ts';
+import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { ClientUser, ServerHandle } from '../../transactions/handles.ts';
 import { acceptsInvite } from '../../transactions/responses.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
@@ -123,6 +125,7 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly marks: RequestMarks;
   readonly media: MediaSessions;
   readonly nextHops: NextHops;
+  readonly routes: RouteTable;
   readonly owedAnswers: OwedAnswers;
   readonly siteReach: SiteReach;
   readonly requests: OwnRequests;
@@ -389,7 +392,9 @@ export class InDialogExchange implements WaitingRequest {
     // The early dialog is selected again, since another phone may have rung since the request was sent.
     entersDialog(this.#parts.writer, call, from, server.request);
     this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
-      this.#deliver(asRelayed(translated));
+      const { legs } = call.record;
+      const redirection = { request: server.request, sender: legs[otherLeg(from)], recipient: legs[from] };
+      this.#deliver(withoutBlockedContacts(this.#parts, asRelayed(translated), redirection));
     });
     if (call.phase.name === 'ended') this.#acceptLate(response);
     if (response.method === 'BYE') this.#parts.closer.cancelEnd(call);

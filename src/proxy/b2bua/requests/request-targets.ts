@@ -15,8 +15,9 @@ import { tracedBlockOf } from '../../routing/routes/blocked-targets.ts';
 import type { Challenges } from '../../routing/targets/challenges.ts';
 import type { Destinations, RoutedDestination } from '../../routing/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../../routing/next-hop/next-hop.ts';
+import { withoutBlockedContacts } from '../../routing/passed-addresses.ts';
 import { rewritingSteps } from '../../routing/routes/number-steps.ts';
-import { alongRoute, type Route, type RouteTable } from '../../routing/routes/routes.ts';
+import { alongRoute, type Recipient, type Route, type RouteTable } from '../../routing/routes/routes.ts';
 import { shiftedLimits, type TimeLimits } from '../../routing/routes/time-limits.ts';
 import { SENDER_TIMEOUT_MS } from '../../transactions/handles.ts';
 import { mayFollow, Redirects } from './redirects.ts';
@@ -66,6 +67,8 @@ export class RequestTargets {
   /** The last of the route's own targets that was looked at. */
   #route: Route | undefined;
   #current: Stop;
+  /** The address that has got this request last. */
+  #last: CalleeStart | undefined;
   #nextAddress = 0;
   /** The addresses that `balancing` of the current target has chosen. */
   #tried: PeerAddress[] = [];
@@ -190,6 +193,7 @@ export class RequestTargets {
       for (const step of rewritingSteps(route, this.#request))
         this.#parts.runtime.decisions.aboutRequest(this.#request, 'route', step);
     this.#sentTo.push(hop);
+    this.#last = hop;
   }
 
   get #isOver(): boolean {
@@ -218,6 +222,13 @@ export class RequestTargets {
   turn(): boolean {
     if (this.#isOver || this.#hasRung) return false;
     return this.#turnTo(this.#nextContact() ?? this.#nextTarget('failed'));
+  }
+
+  /** A final response of the last address, without the Contacts to which its sender may not send `recipient`. */
+  screened(response: SipMessage, recipient: Recipient): SipMessage {
+    const sender = this.#last;
+    const redirection = sender && { request: this.#request, sender, recipient };
+    return redirection ? withoutBlockedContacts(this.#parts, response, redirection) : response;
   }
 
   /**

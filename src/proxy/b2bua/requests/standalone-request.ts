@@ -141,7 +141,8 @@ export class StandaloneRequest {
     }
   }
 
-  #goOnAfter(response: SipMessage): void {
+  #goOnAfter(given: SipMessage): void {
+    const response = this.#targets.screened(given, this.#server.flow);
     const status = this.#targets.after(response);
     if (status !== undefined && response.status < 400 && logsIn(response)) this.#repeats++;
     if (status === undefined) this.#answer(asRelayed(withoutOwnHeaders(response)));

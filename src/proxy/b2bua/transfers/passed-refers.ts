@@ -1,25 +1,23 @@
-import { MIN_PUBLIC_DIGITS } from '../../../common/phone-number.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record.ts';
-import { tokenOfUri } from '../../../dialog/token.ts';
 import type { Transfer } from '../../../dialog/transfer-record.ts';
 import { inviteFor, referredInvite, transferIn } from '../../../policy/replacement/referral.ts';
-import { H, parseNameAddr, withUser, type SipMessage } from '../../../sip/index.ts';
+import { H, withUser, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Answer } from '../requests/responder.ts';
-import { formOf } from '../../routing/routes/number-forms.ts';
-import type { Route, RouteTable } from '../../routing/routes/routes.ts';
+import {
+  blockOfAddress,
+  isClearAddress,
+  namesOnlyCall,
+  type Passing,
+} from '../../routing/passed-addresses.ts';
+import type { Recipient, Route, RouteTable } from '../../routing/routes/routes.ts';
 import type { TargetChooser } from '../../routing/routes/target-chooser.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 
-// A REFER that the pod passes on makes its recipient dial. With `transfers: Handle`, it has to pass the routes as that call would.
-
-/** Where the endpoint is that gets a REFER. */
-interface Recipient {
-  readonly target?: string;
-  readonly listener: string;
-}
+// A REFER that the pod passes on makes its recipient dial, so the blocks of its sender apply to it. With
+// `transfers: Handle`, it also has to pass the routes as that call would.
 
 /**
  * The status of each refusal. A route's own status may be 404 or 604, which would end the dialog of the REFER
@@ -32,6 +30,15 @@ export interface PassedRefersParts {
   readonly knownTargets: KnownTargets;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
+}
+
+/** The refusal of a REFER that names a number which its sender may not dial; undefined for any other REFER. */
+export function blockOfRefer(routes: RouteTable, passing: Passing): Answer | undefined {
+  for (const address of passing.request.list(H.ReferTo)) {
+    const block = blockOfAddress(routes, address, passing);
+    if (block) return forbidden(block);
+  }
+  return undefined;
 }
 
 /** Calls `use` once, with the refusal of a REFER in a call, or with undefined if it may be passed on. The services of its route are asked. */
@@ -68,7 +75,8 @@ export function refusalOfNewRefer(
   { flow, request }: ServerHandle,
   recipient: Recipient = { listener: '' },
 ): Answer | undefined {
-  if (parts.knownTargets.senderOf(request, flow)?.transfers !== 'Handle') return undefined;
+  if (parts.knownTargets.senderOf(request, flow)?.transfers !== 'Handle')
+    return blockOfRefer(parts.routes, { request, sender: flow, recipient });
   const transfer = clearTransferIn(request, 0);
   const invite = typeof transfer === 'number' ? transfer : (inviteFor(request, transfer.referTo) ?? 400);
   const found = verdictOn(parts, invite, flow, recipient);
@@ -91,24 +99,9 @@ function verdictOn(
       ? undefined
       : refusal;
   }
-  const block = blockAt(recipient, found, routes);
+  const block = routes.blockOfPassed(invite, flow, recipient);
   if (block) return forbidden(block);
   return namesOnlyCall(invite) ? undefined : found;
-}
-
-/**
- * The block that forbids the number as the REFER's recipient would dial it, if any. The recipient gets the number
- * without the rewrites of the route, and reads it by its own dialling plan.
- */
-function blockAt(
-  { listener, target = '' }: Recipient,
-  { origin }: Route,
-  routes: RouteTable,
-): Answer | undefined {
-  const { blocks, position, request } = origin;
-  const uri = request?.message.target;
-  const receiver = { name: 'the other endpoint', dialing: routes.dialingAt(target, listener) };
-  return uri && blocks?.refusalOf([formOf(uri)], { position, request }, receiver);
 }
 
 /**
@@ -116,19 +109,7 @@ function blockAt(
  * find another URI in it than the pod does.
  */
 export function clearTransferIn(refer: SipMessage, from: LegIndex): Transfer | number {
-  const referTo = refer.get(H.ReferTo) ?? '';
-  const isClear = parseNameAddr(referTo) !== undefined && referTo.indexOf('<') === referTo.lastIndexOf('<');
-  return isClear ? transferIn(refer, from) : 400;
-}
-
-/**
- * Whether an INVITE only names a call to replace. An attended transfer names a Contact of a pod, whose user no route
- * has to take. That user must not be a public number, which many carriers dial at any host.
- */
-function namesOnlyCall(invite: SipMessage): boolean {
-  const { requestUri, target } = invite;
-  if (!target || !invite.has(H.Replaces) || !tokenOfUri(requestUri)) return false;
-  return formOf(target).user.replace(/\D/g, '').length < MIN_PUBLIC_DIGITS;
+  return isClearAddress(refer.get(H.ReferTo) ?? '') ? transferIn(refer, from) : 400;
 }
 
 /** The name of the route that would judge this INVITE whatever its user, if there is one. */

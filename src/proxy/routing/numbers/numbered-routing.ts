@@ -36,7 +36,7 @@ export function withTables(routes: readonly RouteConfig[], tableOf: TableOf): Ro
     if (!table) return route;
     return {
       ...route,
-      numbers: { ...numbers, ...(isInternational(numbers) && { international: true }), table },
+      numbers: { ...numbers, ...(isInternational(numbers, table) && { international: true }), table },
     };
   });
 }

@@ -2,6 +2,7 @@ import type { SipMessage } from '../../../sip/index.ts';
 import type { Decisions } from '../../base/decisions.ts';
 import { isAssignedExtension } from './assigned-extension.ts';
 import { formsOf } from './number-forms.ts';
+import { presentedCaller } from './presented-caller.ts';
 import type { RouteAnswer } from './route-answer.ts';
 import type { Route } from './routes.ts';
 
@@ -15,7 +16,9 @@ export function blockOf(route: Route, contact: Route['contact']): RouteAnswer | 
     ofServices: answered?.rewrites ?? [],
     redirect: contact && { uri: contact.uri.text, after: contact.from.rewrites },
   });
-  const block = blocks.refusalOf(forms, { position, request }, { name: `target ${target}`, dialing });
+  const caller = (): string => presentedCaller(request, rewrites, dialing);
+  const receiver = { name: `target ${target}`, dialing, target, caller };
+  const block = blocks.refusalOf(forms, { position, request }, receiver);
   return block && !contact && isAssignedExtension(forms, route) ? undefined : block;
 }
 

@@ -1,17 +1,20 @@
 // Keeps rewrites, hooks and redirects from getting around the routes that reject numbers. The number that a target
 // would get is matched against the routes again, in each way in which the target may read it.
 
-import type { Dialing } from '../../../common/phone-number.ts';
-import type { RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import { MIN_PUBLIC_DIGITS, type Dialing } from '../../../common/phone-number.ts';
+import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { patternsOf } from '../../base/config-warnings/blocked-rewrites.ts';
-import type { NumberRow, NumbersConfig } from '../../../schema/routing/number-settings.ts';
-import { calledBy, type Called } from './matching/called.ts';
+import { lacksTable, type NumberRow } from '../../../schema/routing/number-settings.ts';
+import { isByCalled, namesCalled, type BlockRoutes } from './block-routes.ts';
+import { calledBy, forBlock, type Called } from './matching/called.ts';
+import { uriIn } from './matching/request-numbers.ts';
 import { RequestUriMatch } from './matching/request-uri-match.ts';
 import type { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 import { formOf, type NumberForm } from './number-forms.ts';
+import { rowFor, rowForUri, type TableQuery } from './number-rows.ts';
 import { chosenBy, rejection, tooLong, type RouteAnswer } from './route-answer.ts';
-import { noteOnRow } from './table-outcome.ts';
+import { noTable, noteOnRow } from './table-outcome.ts';
 import { readingsOf, uncoveredIn, type Reading } from './target-readings.ts';
 
 /** A route of the config. */
@@ -26,43 +29,43 @@ export interface Receiver {
   /** For traces and CDRs. */
   readonly name: string;
   readonly dialing: Dialing | undefined;
+  /** The name of its target, at which a rate deck may block numbers; '' for none. */
+  readonly target: string;
+  /** Returns the digits of the calling number that it gets. */
+  readonly caller: () => string;
 }
 
-/**
- * Returns a test, to be called for each route in the order of the config: whether the numbers that the route sends have
- * to be checked against blocks. They do if an earlier route of its listener rejects numbers, or if the route allows
- * only some numbers and a rewrite may change their beginning.
- */
-export function judgedRoutes(targets: readonly TargetConfig[]): (route: RouteConfig) => boolean {
-  const withBlocks = new Set<string>();
-  const isByTarget = targets.some(changesBeginning);
-  return (route) => {
-    const namesNumbers = patternsOf(route).length > 0 || route.numbers !== undefined;
-    if (route.reject ? namesNumbers : route.numbers?.table?.rejects) withBlocks.add(route.from);
-    if (route.reject ?? route.redirect) return false;
-    return withBlocks.has(route.from) || (namesNumbers && (isByTarget || changesBeginning(route)));
-  };
-}
-
-function changesBeginning({ rewrite }: RouteConfig | TargetConfig): boolean {
-  const { format, prefixes = [] } = rewrite?.requestUri ?? {};
-  return format !== undefined || prefixes.length > 0;
+/** A request whose number is checked, and who is to get it. */
+interface Check {
+  readonly request: RoutedRequest;
+  readonly receiver: Receiver;
+  /** Only the routes before this position judge the number, and the table of the route there. */
+  readonly end: number;
+  /** Whether a route has to allow the number, so that one which rejects everything counts as a block. */
+  readonly needsRoute?: boolean;
 }
 
 /**
  * Checks outgoing numbers against the routes of one config. A number is blocked if a route before that of its request
  * would have rejected it, had the sender dialled it. Later routes do not count, since earlier ones are their
- * exceptions: a list of allowed numbers is followed by a route that rejects all.
+ * exceptions: a list of allowed numbers is followed by a route that rejects all. A number that the table of such a
+ * route, or of the request's own, marks as blocked at a target is blocked only there.
  */
 export class Blocks {
   readonly #matcher: RouteMatcher;
+  readonly #routes: BlockRoutes;
   readonly #routeAt: (position: number) => Listed | undefined;
   /** The compiled Request-URI patterns of the routes that have matched so far, by position. */
   readonly #patterns = new Map<number, readonly RequestUriMatch[]>();
 
-  constructor(matcher: RouteMatcher, routeAt: (position: number) => Listed | undefined) {
+  constructor(matcher: RouteMatcher, routes: BlockRoutes, routeAt: (position: number) => Listed | undefined) {
     this.#matcher = matcher;
+    this.#routes = routes;
     this.#routeAt = routeAt;
+  }
+
+  existAt(listener: string): boolean {
+    return this.#routes.listeners.has(listener);
   }
 
   /**
@@ -76,11 +79,8 @@ export class Blocks {
   ): RouteAnswer | undefined {
     const { position, request } = taken;
     const habits = { sender: request.dialing, receiver: receiver.dialing ?? request.dialing };
-    const noteOn = ({ users }: Reading): string => `${receiver.name} would dial ${users.at(-1) ?? ''}`;
-    const judged = request.uris('requestUri')[0]?.users ?? [];
     for (const reading of readingsOf(forms, habits)) {
-      if (reading.users.every((user) => judged.includes(user))) continue;
-      const found = this.#verdictOn(reading, request, position, noteOn(reading));
+      const found = this.#verdictOn(reading, { request, receiver, end: position });
       if (typeof found === 'object') return found;
     }
     // Stripping a country code may uncover another number. The route has allowed only the code, so all routes judge
@@ -88,43 +88,76 @@ export class Blocks {
     const [dialled, leaving] = [request.message.target, forms.at(-1)];
     const uncovered = dialled && leaving && uncoveredIn(formOf(dialled).user, leaving, habits);
     if (!uncovered) return undefined;
-    const found = this.#verdictOn(uncovered, request, Infinity, noteOn(uncovered));
+    const found = this.#verdictOn(uncovered, { request, receiver, end: Infinity, needsRoute: true });
     if (found !== 'unrouted') return found === 'routed' ? undefined : found;
-    return rejection({ status: 403 }, chosenBy({ label: 'no route' }, noteOn(uncovered)));
+    return rejection({ status: 403 }, chosenBy({ label: 'no route' }, noteOn(uncovered, receiver)));
   }
 
-  /** What the routes before `end` say to a request for this reading. */
-  #verdictOn(
-    reading: Reading,
-    request: RoutedRequest,
-    end: number,
-    note: string,
-  ): RouteAnswer | 'routed' | 'unrouted' {
-    const other = request.calling(calling(reading.users, request));
+  /**
+   * The refusal of a number that the sender asks another endpoint to dial. `request` is the call that the sender would
+   * have made itself. It needs no route, and the blocks of callers say nothing about it.
+   */
+  refusalOfPassed(request: RoutedRequest, receiver: Receiver): RouteAnswer | undefined {
+    const uri = request.message.target;
+    if (!uri) return undefined;
+    const form = formOf(uri);
+    const isPublic = form.user.replace(/\D/g, '').length >= MIN_PUBLIC_DIGITS && /^[+*#\d]/.test(form.user);
+    for (const position of this.#matcher.positionsFor(request, request.listener)) {
+      const route = this.#routeAt(position);
+      if (!route || request.oversized !== '') break;
+      const { config } = route;
+      if (config.reject) {
+        if (namesCalled(config) || (isPublic && this.#routes.closing.has(position)))
+          return rejection(config.reject, chosenBy(route, ''));
+      } else if (isByCalled(config.numbers)) {
+        if (lacksTable(config)) return noTable(chosenBy(route, ''));
+        const row = config.numbers && rowForUri(config.numbers, uri, request.dialing);
+        if (row?.reject) return rejection({ status: row.reject }, chosenBy(route, noteOnRow(row)));
+        if (row ?? !config.numbers) return this.refusalOf([form], { position, request }, receiver);
+      }
+    }
+    return request.oversized === ''
+      ? this.refusalOf([form], { position: Infinity, request }, receiver)
+      : tooLong(request.oversized);
+  }
+
+  /** What the routes say to a request for this reading. */
+  #verdictOn(reading: Reading, check: Check): RouteAnswer | 'routed' | 'unrouted' {
+    const { end, receiver, request } = check;
+    const other = request.calling(calling(reading.users, request), request.dialing ?? receiver.dialing);
     for (const position of this.#matcher.positionsFor(other, request.listener)) {
       const route = this.#routeAt(position);
-      if (!route || !mayJudge(route, end) || other.oversized !== '') break;
-      const { reject } = route.config;
-      const listed = rejectingRowFor(route.config, reading);
-      if (listed?.reject)
-        return rejection({ status: listed.reject }, chosenBy(route, `${note}, ${noteOnRow(listed)}`));
-      if (!reject && hasRowFor(route.config, reading)) return 'routed';
-      if (reject && this.#isAbout(route, reading, request)) return rejection(reject, chosenBy(route, note));
+      if (!route || position > end || other.oversized !== '') break;
+      const found = route.config.reject
+        ? this.#isAbout(route, reading, other, check) &&
+          rejection(route.config.reject, chosenBy(route, noteOn(reading, receiver)))
+        : verdictOfTable(route, reading, other, check);
+      if (found) return found;
     }
     return other.oversized === '' ? 'unrouted' : tooLong(other.oversized);
   }
 
-  /** Whether a route that matches a reading does so for more than its given beginnings. */
-  #isAbout({ config, position }: Listed, { given, users }: Reading, request: RoutedRequest): boolean {
-    if (given.length === 0) return true;
+  /** Whether a route that matches a reading does so by its number, and for more than its given beginnings. */
+  #isAbout(
+    { config, position }: Listed,
+    { given, users }: Reading,
+    request: RoutedRequest,
+    { needsRoute }: Check,
+  ): boolean {
+    if (given.length === 0) return needsRoute === true || namesCalled(config);
     const patterns =
       this.#patterns.get(position) ?? patternsOf(config).map((each) => new RequestUriMatch(each));
     this.#patterns.set(position, patterns);
-    const [whole, beginnings] = [calling(users, request), given.map((each) => calling([each], request))];
-    return patterns.some(
-      (pattern) => pattern.matches(whole) && !beginnings.some((each) => pattern.matches(each)),
-    );
+    return patterns.some((pattern) => {
+      const matches = (some: readonly string[]): boolean =>
+        pattern.matches(forBlock(calling(some, request), request.dialing, pattern.fixed));
+      return matches(users) && !given.some((each) => matches([each]));
+    });
   }
+}
+
+function noteOn({ users }: Reading, { name }: Receiver): string {
+  return `${name} would dial ${users.at(-1) ?? ''}`;
 }
 
 /** The Request-URI of a request with another user. The config chooses the host that a target gets, so patterns see the sender's. */
@@ -135,27 +168,48 @@ function calling(users: readonly string[], { message }: RoutedRequest): Called {
   return { ...called, scheme: message.target?.scheme ?? 'sip', address, users };
 }
 
-/** Whether a route's number table has a row that routes this reading. True for a route without a table. */
-function hasRowFor({ numbers }: RouteConfig, { users }: Reading): boolean {
-  return !numbers || rowsFor(numbers, users).some(({ reject }) => reject === undefined);
+/** What a route that does not reject says to a reading; undefined if its table leaves it to later routes. */
+function verdictOfTable(
+  route: Listed,
+  reading: Reading,
+  { dialing }: RoutedRequest,
+  { receiver, request }: Check,
+): RouteAnswer | 'routed' | undefined {
+  const { numbers } = route.config;
+  if (!numbers) return 'routed';
+  const { lookUp = 'RequestUri', table } = numbers;
+  const rowBy = (query: TableQuery): NumberRow | undefined => {
+    if (lookUp === 'RequestUri') return rowOfReading(query, reading, dialing);
+    // Such a table has judged the request by a field that is the same in all readings, but not yet for each target.
+    const uri = query.blockedAt === undefined ? undefined : uriIn(request.message, lookUp);
+    return uri && rowForUri(query, uri, request.dialing);
+  };
+  const query = { ...numbers, callerAt: receiver.caller };
+  const blocking = table?.blocksTargets ? rowBy({ ...query, blockedAt: receiver.target }) : undefined;
+  const row = blocking ?? rowBy(query);
+  if (!row?.reject) return row && 'routed';
+  return rejection(
+    { status: row.reject },
+    chosenBy(route, `${noteOn(reading, receiver)}, ${noteOnRow(row)}`),
+  );
 }
 
-/**
- * The row of a route's table that rejects a reading. As with a pattern, a row that matches a `given` beginning alone is
- * ignored.
- */
-function rejectingRowFor({ numbers }: RouteConfig, { given, users }: Reading): NumberRow | undefined {
-  if (!numbers?.table?.rejects) return undefined;
-  const ofBeginnings = rowsFor(numbers, given).map(({ pattern }) => pattern);
-  return rowsFor(numbers, users).find(({ pattern, reject }) => reject && !ofBeginnings.includes(pattern));
-}
-
-function rowsFor(numbers: NumbersConfig, users: readonly string[]): NumberRow[] {
-  if ((numbers.lookUp ?? 'RequestUri') !== 'RequestUri') return [];
-  return users.flatMap((user) => numbers.table?.find(user, numbers) ?? []);
-}
-
-/** The routes before `end` judge a reading. The one at `end` is the request's own, whose table may reject, too. */
-function mayJudge({ config, position }: Listed, end: number): boolean {
-  return position < end || (position === end && config.numbers?.table?.rejects === true);
+/** The row for a reading. As with a pattern, a row that rejects a `given` beginning alone is ignored. */
+function rowOfReading(
+  query: TableQuery,
+  { given, isLocal, users }: Reading,
+  dialing: Dialing | undefined,
+): NumberRow | undefined {
+  const rowOf = ([written = '', ...others]: readonly string[]): NumberRow | undefined => {
+    const global = others.findLast((user) => user.startsWith('+'));
+    return rowFor(
+      query,
+      { written, global, isLocal: isLocal === true && !/^(?:\+|00)/.test(written) },
+      dialing,
+    );
+  };
+  const row = rowOf(users);
+  const isGiven = (each: string): boolean =>
+    query.table?.find(each, { ...query, international: each.startsWith('+') })?.pattern === row?.pattern;
+  return row?.reject && given.some(isGiven) ? undefined : row;
 }

@@ -4,7 +4,7 @@ import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { H, withUser, type SipMessage } from '../../../sip/index.ts';
 import { calledBy, type Called } from './matching/called.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
-import { globalNumberFor } from './table-outcome.ts';
+import { globalNumberFor } from './number-rows.ts';
 
 // A number with `(0)` or a phone-context can be read in two ways, and must reach the target as the route has read it.
 // So for such a request, the route gets an extra `rewrite` rule that removes the ambiguity.

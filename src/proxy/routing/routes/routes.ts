@@ -21,7 +21,8 @@ import {
 import type { SipMessage, SipUri } from '../../../sip/index.ts';
 import type { Binding } from '../location/binding.ts';
 import type { Flow } from '../../transport/flow.ts';
-import { Blocks, judgedRoutes } from './blocks.ts';
+import { BlockRoutes } from './block-routes.ts';
+import { Blocks } from './blocks.ts';
 import { boundRewrites, dependsOnRequest, withFormats } from './bound-rewrites.ts';
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
 import { Dialings, type Listening, type SenderOf } from './dialings.ts';
@@ -90,6 +91,12 @@ export interface Route {
   origin: RouteOrigin;
 }
 
+/** The endpoint that is asked to dial a number. */
+export interface Recipient {
+  readonly target?: string | undefined;
+  readonly listener: string;
+}
+
 /** The settings of a route or target, and the meter of its calls. */
 interface Metered<Config> {
   readonly config: Config;
@@ -144,6 +151,7 @@ export class RouteTable {
   #matcher = new RouteMatcher();
   #forAccounts = new AccountRoutes();
   #routes: readonly CompiledRoute[] = [];
+  #blocks: Blocks | undefined;
   /** The routes by their keys. If several have the same key, the first one counts. */
   #byKey: ReadonlyMap<string, RouteOrigin> = new Map();
   /** The listeners at which phones may register. */
@@ -202,15 +210,15 @@ export class RouteTable {
     const marked = routes.filter(({ admitFirst }) => admitFirst === true);
     const admittedFirst = marked.length > 0 ? yield* RouteMatcher.of(marked) : undefined;
     const forAccounts = yield* AccountRoutes.of(routes);
-    const blocks = new Blocks(matcher, (position) => compiled[position]?.origin);
-    const isJudged = judgedRoutes(targets);
+    const blockRoutes = new BlockRoutes(targets);
+    const blocks = new Blocks(matcher, blockRoutes, (position) => compiled[position]?.origin);
     for (const [index, config] of routes.entries()) {
       const key = routeKey(config);
       const origin = {
         config,
         key,
         position: index,
-        blocks: isJudged(config) ? blocks : undefined,
+        blocks: blockRoutes.add(config, index) ? blocks : undefined,
         label: labelOf(config, index),
         meter: meterOf('route_call_limit', config, key),
       };
@@ -222,6 +230,7 @@ export class RouteTable {
     this.#admittedFirst = admittedFirst;
     this.#forAccounts = forAccounts;
     this.#routes = compiled;
+    this.#blocks = blocks;
     this.#byKey = byKey;
     this.#targets = byName;
     this.#forPhones = new Set(routes.filter(leadsToRegistrar).map(({ from }) => from));
@@ -302,6 +311,27 @@ export class RouteTable {
     return routed.oversized === '' ? this.#unlessForAccount(routed, Infinity) : tooLong(routed.oversized);
   }
 
+  /** Whether the routes of a listener block any number. */
+  hasBlocks(listener: string): boolean {
+    return this.#blocks?.existAt(listener) === true;
+  }
+
+  /**
+   * The block of a number that a sender asks another endpoint to dial, if any. `invite` is the call that the sender
+   * would have made itself. The recipient gets the number without any rewrite, and reads it by its own dialling plan.
+   */
+  blockOfPassed(
+    invite: SipMessage,
+    flow: Flow,
+    { listener, target = '' }: Recipient,
+  ): RouteAnswer | undefined {
+    if (contextsIn(invite.requestUri).length > 1) return SEVERAL_CONTEXTS;
+    const request = this.dialings.read(invite, flow);
+    const dialing = this.dialingAt(target, listener);
+    const caller = (): string => presentedCaller(request, [], dialing);
+    return this.#blocks?.refusalOfPassed(request, { name: 'the other endpoint', dialing, target, caller });
+  }
+
   /**
    * Replaces a rejection, or the lack of a route, by the answer `account_needed` if the sender has not logged in, and a
    * route before position `end` would take its request after a login.
@@ -376,8 +406,7 @@ export class RouteTable {
     if (redirect)
       return ({ message }) => redirection(message, redirect.contacts, this.#rulesOf(origin, ''), chooser);
     const lead = (from: RouteOrigin, targets: readonly string[], note = ''): Route => {
-      const open = overflow.filter((name) => !from.rows?.[0]?.blocked?.includes(name));
-      const [first = '', ...further] = new Set([...targets, ...open]);
+      const [first = '', ...further] = new Set([...targets, ...overflow]);
       return this.#lead(from, first, further, chosenBy(origin, note));
     };
     if (numbers)

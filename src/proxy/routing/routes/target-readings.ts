@@ -21,6 +21,8 @@ export interface Reading {
   readonly users: readonly string[];
   /** Beginnings that the caller has not chosen. A pattern that matches one of them alone says nothing about this number. */
   readonly given: readonly string[];
+  /** Whether digits without `+` lack a country code: they have a known E.164, or a rule of the config has made them. */
+  readonly isLocal?: boolean;
 }
 
 /** How the sender of a request and its target write numbers. */
@@ -65,6 +67,7 @@ function readingsBy(dialing: Dialing | undefined, form: NumberForm, habits: Habi
     {
       users: [...new Set([...spellings, ...globals])],
       given: prefix === '' ? plus : [prefix, ...plus],
+      isLocal: dialing !== undefined || form.madeFrom !== undefined,
     },
     // An exception for one spelling must not hide a block of another.
     ...[...new Set(globals)].filter((each) => each !== user).map((each) => ({ users: [each], given: plus })),

@@ -1,6 +1,7 @@
 import { bracketed } from '../../../../common/host-port.ts';
 import type { Dialing } from '../../../../common/phone-number.ts';
 import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../../dialog/uri-number.ts';
+import { allSpellings } from '../../../../numbers/spellings.ts';
 import { uriPort, type SipMessage } from '../../../../sip/index.ts';
 import { e164In } from './request-numbers.ts';
 
@@ -39,6 +40,12 @@ export function calledBy(
     port: host === '' ? '' : String(uriPort(target)),
     isRegister,
   };
+}
+
+/** A URI as the pattern of a block sees it, which has `fixed` characters before its wildcard: in all spellings of its number. */
+export function forBlock(called: Called, dialing: Dialing | undefined, fixed: number): Called {
+  const others = allSpellings(called.users, dialing).filter((each) => each.fixed <= fixed);
+  return { ...called, users: [...new Set([...called.users, ...others.map(({ user }) => user)])] };
 }
 
 function spellingsOf(user: string, uri: UserOfUri, dialing: Dialing | undefined): string[] {

@@ -1,5 +1,6 @@
 import { networkBits } from '../../../../common/network-bits.ts';
 import type { Steps } from '../../../../common/steps.ts';
+import { MAX_FIXED } from '../../../../numbers/spellings.ts';
 import { NetworkList } from '../../../../runtime/network-list.ts';
 import { patternsIn, type RouteMatch } from '../../../../schema/routing/match-settings.ts';
 import { accountKey } from '../../../base/accounts/accounts.ts';
@@ -23,8 +24,8 @@ const URI_FIELDS: Readonly<Record<Party, UriFields>> = {
   assertedIdentity: uriFields('assertedIdentity'),
 };
 
-/** The conditions of a `match`, except for its methods. */
-export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
+/** The conditions of a `match`, except for its methods. Those of a block hold in every spelling of a number. */
+export function* conditionsOf(match: RouteMatch, isBlock: boolean): Steps<NamedCondition[]> {
   const conditions: NamedCondition[] = [];
   if (match.source)
     conditions.push({
@@ -48,7 +49,8 @@ export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
     if (patterns.length === 0) continue;
     const seenIn: NamedCondition['seenIn'] = (request) =>
       request.uris(party).flatMap(({ address, users }) => [address, ...users.slice(1)]);
-    conditions.push({ ...(yield* anyOf(patterns, (each) => uriLike(party, each))), setting: party, seenIn });
+    const like = isBlock ? blockedUriLike : uriLike;
+    conditions.push({ ...(yield* anyOf(patterns, (each) => like(party, each))), setting: party, seenIn });
   }
   for (const [name, patterns] of Object.entries(match.headers ?? {})) {
     const plain = plainHeaderName(name);
@@ -91,6 +93,18 @@ function uriLike(party: Party, pattern: string): Condition {
   return {
     ways: match.waysIn(URI_FIELDS[party]),
     holds: (request) => request.uris(party).some((uri) => match.matches(uri)),
+  };
+}
+
+function blockedUriLike(party: Party, pattern: string): Condition {
+  const match = new RequestUriMatch(pattern);
+  const user: Field = {
+    name: `${party} spellings`,
+    valuesIn: (request) => request.urisForBlock(party, MAX_FIXED).flatMap(({ users }) => users),
+  };
+  return {
+    ways: match.waysIn({ ...URI_FIELDS[party], user }),
+    holds: (request) => request.urisForBlock(party, match.fixed).some((uri) => match.matches(uri)),
   };
 }
 

@@ -20,6 +20,11 @@ export class Glob {
     this.#middle = others;
   }
 
+  /** The number of characters before the first asterisk; Infinity without one. */
+  get fixedLength(): number {
+    return this.#last === undefined ? Infinity : this.#first.length;
+  }
+
   /** Each piece is matched where it first occurs, so that the text is read only once. */
   matches(text: string): boolean {
     if (this.#last === undefined) return text === this.#first;

@@ -1,6 +1,7 @@
 import { dialledNumber } from '../../../../common/phone-number.ts';
 import { parseRequestUriPattern, withoutSeparators } from '../../../../common/request-uri-pattern.ts';
 import { unescaped } from '../../../../dialog/uri-number.ts';
+import { MAX_FIXED } from '../../../../numbers/spellings.ts';
 import type { Called } from './called.ts';
 import type { Clue, Field } from './clue.ts';
 import { Glob } from './glob.ts';
@@ -31,6 +32,11 @@ export class RequestUriMatch {
     this.#port = new Glob(port.split('*'));
     this.#hasHost = host !== undefined;
     this.#isForAnyone = user === '';
+  }
+
+  /** How many characters of the user are fixed, which decides what spellings a block with this pattern is about. */
+  get fixed(): number {
+    return Math.min(this.#user.fixedLength, MAX_FIXED);
   }
 
   matches(called: Called): boolean {

@@ -40,7 +40,7 @@ export class RouteMatcher {
   static *of(routes: readonly Pick<RouteConfig, 'from' | 'match' | 'reject'>[]): Steps<RouteMatcher> {
     const byListener = new Map<string, Entry[]>(routes.map(({ from }) => [from, []]));
     for (const [position, { from, match = {}, reject }] of routes.entries()) {
-      const conditions = yield* conditionsOf(match);
+      const conditions = yield* conditionsOf(match, reject !== undefined);
       byListener.get(from)?.push({
         position,
         methods: match.methods ?? DEFAULT_METHODS,

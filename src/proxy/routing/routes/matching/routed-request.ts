@@ -12,7 +12,7 @@ import {
   type SipMessage,
 } from '../../../../sip/index.ts';
 import type { Flow } from '../../../transport/flow.ts';
-import { calledBy, type Called } from './called.ts';
+import { calledBy, forBlock, type Called } from './called.ts';
 import { numbersIn } from './request-numbers.ts';
 
 /** The most values of one header that routes compare, and their size together. They bound the time that matching takes. */
@@ -41,6 +41,7 @@ export class RoutedRequest {
   oversized = '';
   readonly #isTrusted: boolean;
   readonly #uris: Partial<Record<Party, readonly Called[]>> = {};
+  #forBlocks: Map<string, readonly Called[]> | undefined;
   #numbers: CallNumbers | undefined;
   #sourceBits: readonly string[] | undefined;
   /** The header fields, by their plain name. */
@@ -78,15 +79,24 @@ export class RoutedRequest {
   }
 
   /** A copy of this request with `called` in place of its Request-URI. */
-  calling(called: Called): RoutedRequest {
+  calling(called: Called, dialing: Dialing | undefined = this.dialing): RoutedRequest {
     const flow = { address: this.source, listener: this.listener, login: this.login };
-    const other = new RoutedRequest(this.message, flow, this.#isTrusted, this.dialing);
+    const other = new RoutedRequest(this.message, flow, this.#isTrusted, dialing);
     other.#uris.requestUri = [called];
     return other;
   }
 
   uris(party: Party): readonly Called[] {
     return (this.#uris[party] ??= this.#readUris(party));
+  }
+
+  /** The URIs as the patterns of blocks see them, which have `fixed` characters before their wildcard. */
+  urisForBlock(party: Party, fixed: number): readonly Called[] {
+    const key = `${party} ${fixed}`;
+    let uris = (this.#forBlocks ??= new Map<string, readonly Called[]>()).get(key);
+    if (uris === undefined)
+      this.#forBlocks.set(key, (uris = this.uris(party).map((uri) => forBlock(uri, this.dialing, fixed))));
+    return uris;
   }
 
   /** Each field of a header and each element of its comma lists, in lower case. `name` is from `plainHeaderName`. */

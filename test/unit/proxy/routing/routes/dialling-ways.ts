@@ -81,9 +81,9 @@ export function called(config, invite: string, answer: object = {}): TestPod {
 }
 
 /** The first target responds. */
-export function responding(pod: TestPod, status: number, user?: string): TestPod {
+export function responding(pod: TestPod, status: number, user?: string, method = 'INVITE'): TestPod {
   const headers = user === undefined ? [] : [[H.Contact, `<sip:${user}@${CARRIER}>`]];
-  for (const invite of pod.sentTo(FIRST, 'INVITE'))
+  for (const invite of pod.sentTo(FIRST, method))
     pod.receive(buildResponse(invite, status, { headers, toTag: 'x' }), {
       ...CALLER,
       listener: 'trunk',
