@@ -951,7 +951,7 @@ spec:
                               - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
                                 message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
                           international:
-                            description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`."
+                            description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and for rows that reject."
                             type: boolean
                         x-kubernetes-validations:
                           - rule: "has(self.claimName) ? has(self.file) != has(self.decks) && !has(self.configMaps) : has(self.configMaps) != has(self.decks) && !has(self.file)"
