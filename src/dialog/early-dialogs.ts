@@ -28,7 +28,7 @@ export interface EarlyDialog {
 export type EarlyDialogs = EarlyDialog[];
 
 /** A bound on memory, far above the number of phones that ring for a real call. */
-const MAX_EARLY_DIALOGS = 50;
+export const MAX_EARLY_DIALOGS = 50;
 
 /**
  * Switches the record to the early dialog of a callee's response, which is created if it is new. Does nothing when the call
@@ -67,6 +67,13 @@ export function enterEarlyDialog(
   saveDescriptions(dialogs, record);
   switchTo(record, dialog);
   return true;
+}
+
+/** Ends all early dialogs, so that the next response of the callee begins a new one, whatever its tag. */
+export function leaveEarlyDialogs(dialogs: EarlyDialogs, record: EditableRecord): void {
+  // No tag has a space.
+  for (const dialog of dialogs) Object.assign(dialog, { remoteTag: `${dialog.remoteTag} `, isOver: true });
+  record.legs[1].remoteTag = '';
 }
 
 /** Kind of a 2xx to the initial INVITE: the first one, a retransmission, or one from another branch of a fork. */

@@ -1,5 +1,5 @@
-// Deals with a callee whose INVITE was sent by a pod that has died, so that its responses to that INVITE are lost. The
-// new owner cancels the INVITE, finds out whether the callee has already answered, and then continues or ends that
+// Deals with a callee whose INVITE was sent by or through a pod that has died, so that its responses to that INVITE are
+// lost. This pod cancels the INVITE, finds out whether the callee has already answered, and then continues or ends that
 // dialog.
 
 import { formatHostPort } from '../../common/host-port.ts';
@@ -8,8 +8,10 @@ import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { transportParameter } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
+import { wholeReinvite } from '../../dialog/whole-reinvite.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { flat, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import type { Reconnections } from '../cluster/flows/reconnections.ts';
 import type { Gateways } from '../cluster/reach/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { NextHops } from '../routing/next-hop/next-hop.ts';
@@ -17,7 +19,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { DialogChecks } from './dialog-checks.ts';
-import { MistakenInvite } from './mistaken-invite.ts';
+import { cancelReinvite, MistakenInvite } from './mistaken-invite.ts';
 import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 
@@ -39,6 +41,7 @@ export interface InheritedCalleeParts {
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly pacer: Pacer;
+  readonly reconnections: Reconnections;
   readonly requests: OwnRequests;
   readonly transactions: Transactions;
   readonly wheel: TimingWheel;
@@ -50,6 +53,11 @@ export interface CalleeQuestion {
   readonly offer: string;
   /** Changes the text of the re-INVITE. */
   readonly edit?: (text: string) => string;
+  /**
+   * Gives the re-INVITE the headers of the first `invite`, so that a callee may take it for a new call, and go on
+   * `ringing`. Without this, such a call is ended, and the question fails with 481.
+   */
+  readonly whole?: { readonly invite: SipMessage; readonly ringing: () => void };
   /** Gets each 2xx, which still needs its ACK, and the credentials of the re-INVITE. */
   readonly answered: (success: SipMessage, credentials: readonly HeaderLine[]) => void;
   /** `status` is 481 if the callee has no such dialog, and 0 if it has given no response. */
@@ -63,6 +71,8 @@ export interface CalleeQuestion {
 export class InheritedCallee {
   /** The CANCEL has reached the endpoint that rang, and not a proxy with further branches. */
   isCancelled = false;
+  /** The CANCEL has had a response, whichever. */
+  hasResponded = false;
   /** The CSeq of the former owner's INVITE; 0 if none was sent. */
   firstCSeq: number;
   readonly #parts: InheritedCalleeParts;
@@ -74,9 +84,18 @@ export class InheritedCallee {
    */
   readonly #tags = new Set<string>();
   #state: 'open' | 'left' | 'ended' = 'open';
+  /** The re-INVITE for which the callee rings. */
+  #ringsFor: OwnRequest | undefined;
+  readonly #mayAct: () => boolean;
+  readonly #isPrivate: boolean;
 
-  /** Leg 1 of the record is that of the callee, and gets the dialog that the CANCEL shows. `cancel` is '' if no INVITE was sent. */
-  constructor(parts: InheritedCalleeParts, record: EditableRecord, cancel: string) {
+  /**
+   * Leg 1 of the record is that of the callee, and gets the dialog that the CANCEL shows. `cancel` is '' if no INVITE was sent.
+   * For a call that rings at this pod, `mayAct` takes the place of the lease.
+   */
+  constructor(parts: InheritedCalleeParts, record: EditableRecord, cancel: string, mayAct?: () => boolean) {
+    this.#mayAct = mayAct ?? (() => parts.mesh.mayAct(record.shard));
+    this.#isPrivate = mayAct !== undefined;
     const [, { remoteTag }] = record.legs;
     const parsed = cancel === '' ? undefined : parseMessage(cancel);
     this.#parts = parts;
@@ -110,7 +129,9 @@ export class InheritedCallee {
       done();
       return;
     }
-    const answered = (toTag: string): void => {
+    const answered = (response?: SipMessage): void => {
+      const toTag = response && response.status < 300 ? flat(response.toTag) : '';
+      this.hasResponded ||= response !== undefined;
       const isNew = toTag !== '' && toTag !== legs[1].remoteTag;
       this.isCancelled = toTag !== '' && !isNew;
       if (isNew) this.#tags.add(toTag);
@@ -119,8 +140,9 @@ export class InheritedCallee {
       done();
     };
     const send = sendCancel.bind(undefined, this.#parts.transactions, this.#cancel, answered);
+    this.#parts.reconnections.follow(legs[1]);
     // Over a connection, the path to a registered phone is looked up again, since it may have reconnected by now.
-    if (legs[1].transport !== 'UDP' && legs[1].account !== '')
+    if (legs[1].transport !== 'UDP' && (legs[1].account !== '' || legs[1].connectedTo !== ''))
       this.#parts.nextHops.ofLeg(this.#record, 1, send);
     else send(flowTo(legs[1]));
   }
@@ -152,6 +174,8 @@ export class InheritedCallee {
     const open = new Set(this.#tags);
     this.#state = 'ended';
     this.#tags.clear();
+    if (this.#ringsFor) cancelReinvite(this.#parts.requests, this.#record, this.#ringsFor);
+    this.#ringsFor = undefined;
     if (open.size === 0) done?.();
     for (const tag of [...open]) {
       const fork: EditableRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
@@ -164,10 +188,10 @@ export class InheritedCallee {
   }
 
   #queue(question: CalleeQuestion, count: number, credentials: readonly HeaderLine[]): void {
-    const { mesh, pacer } = this.#parts;
+    const { pacer } = this.#parts;
     const run = (): Turn => {
       if (this.#state !== 'open') return 'needless';
-      if (!mesh.mayAct(this.#record.shard)) return 'later';
+      if (!this.#mayAct()) return 'later';
       this.#send(question, count, credentials);
       return 'sent';
     };
@@ -201,11 +225,21 @@ export class InheritedCallee {
       sdp: question.offer,
       extraHeaders,
     });
+    const { edit, whole } = question;
+    const text = whole ? wholeReinvite(written, whole.invite, this.#cancel?.requestUri ?? '') : written;
+    const invite = {
+      method: 'INVITE',
+      text: edit?.(text) ?? text,
+      branch: hop.branch,
+      isPrivate: this.#isPrivate,
+    };
     const response: OwnRequestUser['response'] = (message, flow, credentials) => {
       const { status } = message;
       if (state === 'denied' && status >= 300) return;
       if (state === 'silent') state = 'heard';
-      const mayPass = credentials !== undefined || status === 491 || status === 500;
+      const mayPass = !this.#ringsFor && (credentials !== undefined || status === 491 || status === 500);
+      if (status >= 200) this.#ringsFor = undefined;
+      if (whole && status > 100 && status < 300) this.#noteDialog(message);
       gateways.noteResponse(callee, flow, message);
       if (status === 481) this.#tags.delete(callee.remoteTag);
       if (mayPass && count < MAX_QUESTIONS) {
@@ -220,28 +254,39 @@ export class InheritedCallee {
         // pod.
         this.acknowledge();
         question.answered(message, extraHeaders);
+      } else if (whole && status > 100) {
+        if (this.isOpen) this.#ringsFor = invite;
+        else cancelReinvite(this.#parts.requests, record, invite);
+        whole.ringing();
       }
     };
     this.acknowledge();
-    const text = question.edit?.(written) ?? written;
-    this.#open({ method: 'INVITE', text, branch: hop.branch }, { response, failed }, question);
+    this.#open(invite, { response, failed }, question);
     wheel.set(IGNORED_MS, () => {
       if (state === 'silent' && this.isOpen && this.isCancelled) this.#askByUpdate(question, denied);
     });
+  }
+
+  /** Follows a callee that has given the re-INVITE a tag of its own, as for a new call. */
+  #noteDialog({ toTag }: SipMessage): void {
+    if (!this.isOpen || toTag === '') return;
+    this.#record.legs[1].remoteTag = flat(toTag);
+    this.#tags.add(flat(toTag));
   }
 
   /**
    * Sends the re-INVITE. After a CANCEL, which may have ended the callee's dialog, it also watches whether the callee
    * takes the re-INVITE for a new call.
    */
-  #open(invite: OwnRequest, user: OwnRequestUser, { failed }: CalleeQuestion): void {
+  #open(invite: OwnRequest, user: OwnRequestUser, { failed, whole }: CalleeQuestion): void {
     const mistaken = (toTag: string): void => {
       if (toTag !== '') this.#tags.add(toTag);
       this.hangUp(failed.bind(undefined, 481));
     };
     const record = this.#record;
-    const watched = this.#cancel && new MistakenInvite(this.#parts, { record, invite, user, mistaken });
-    this.#parts.requests.open(record, 1, invite, watched ?? user);
+    const watched =
+      this.#cancel && !whole ? new MistakenInvite(this.#parts, { record, invite, user, mistaken }) : user;
+    this.#parts.requests.open(record, 1, invite, watched);
   }
 
   /**
@@ -249,11 +294,11 @@ export class InheritedCallee {
    * but answers an UPDATE with 500. In a live dialog, a 500 would have a Retry-After (RFC 3311 §5.2).
    */
   #askByUpdate({ edit }: CalleeQuestion, denied: () => void): void {
-    const { listeners, mesh, requests } = this.#parts;
+    const { listeners, requests } = this.#parts;
     const record = this.#record;
     const [, callee] = record.legs;
     const hop = listeners.newHop(callee.listener, callee.transport);
-    if (!hop || !mesh.mayAct(record.shard)) return;
+    if (!hop || !this.#mayAct()) return;
     const written = buildLegRequest(record, 1, {
       method: 'UPDATE',
       hop,
@@ -263,7 +308,12 @@ export class InheritedCallee {
       if (message.status === 481 || (message.status === 500 && message.get(H.RetryAfter) === undefined))
         denied();
     };
-    const request = { method: 'UPDATE', text: edit?.(written) ?? written, branch: hop.branch };
+    const request = {
+      method: 'UPDATE',
+      text: edit?.(written) ?? written,
+      branch: hop.branch,
+      isPrivate: this.#isPrivate,
+    };
     requests.open(record, 1, request, { response, failed: () => undefined });
   }
 }
@@ -277,17 +327,17 @@ function answeredLeg(callee: EditableLeg, remoteTag: string): EditableLeg {
 
 /**
  * Sends the CANCEL that another pod has written for its INVITE. The callee matches it by branch and sent-by, whatever
- * address it comes from. `done` gets the callee's tag, or '' (RFC 3261 §9.2).
+ * address it comes from. `done` gets the final response, if any. A 2xx has the callee's tag (RFC 3261 §9.2).
  */
 function sendCancel(
   transactions: Transactions,
   cancel: SipMessage,
-  done: (toTag: string) => void,
+  done: (response?: SipMessage) => void,
   flow: Flow,
 ): void {
-  const response = ({ status, toTag }: SipMessage): void => {
-    if (status >= 200) done(status < 300 ? flat(toTag) : '');
+  const response = (message: SipMessage): void => {
+    if (message.status >= 200) done(message);
   };
   const request = { text: cancel.text, method: 'CANCEL', branch: cancel.branch ?? '', flow };
-  transactions.openClient(request, { response, failed: done.bind(undefined, '') });
+  transactions.openClient(request, { response, failed: done.bind(undefined, undefined) });
 }

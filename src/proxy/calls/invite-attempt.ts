@@ -1,6 +1,8 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
+import { forkOf } from '../../dialog/early-dialogs.ts';
+import type { EditableRecord } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { Dialog } from '../base/edit-key.ts';
+import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
@@ -9,6 +11,7 @@ import { firstLimit, type TimeLimits } from '../routing/routes/time-limits.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Forks } from './forks.ts';
+import { withChangedLeg } from './invented-dialog.ts';
 import { OutgoingInvite } from './outgoing-invite.ts';
 
 /** The time within which the next owner cancels or acknowledges an INVITE of this pod, if it can, in ms. */
@@ -38,6 +41,11 @@ export interface AttemptUser {
   refused(response: SipMessage, challenge: LogInStep): void;
   /** `unusable`: a malformed 2xx has come, and its dialog has been ended. */
   failed(cause: 'timeout' | 'transport' | 'unusable'): void;
+  /**
+   * Takes the place of `failed` if the pod that gets the responses has died. It is also called for an abandoned attempt
+   * that has had a response, since its CANCEL may be lost.
+   */
+  lostGateway?(cause: 'timeout' | 'transport'): void;
 }
 
 export interface AttemptParts {
@@ -60,7 +68,11 @@ export class InviteAttempt {
   isFinished = false;
   /** The limits in `timeouts` that the address has yet to meet, by the monotonic clock. */
   limits: TimeLimits | undefined;
+  /** Stops what the user has begun after the loss of the gateway. `isLeft`: the next owner goes on with the callee. */
+  onAbandon: ((isLeft: boolean) => void) | undefined;
   readonly #parts: AttemptParts;
+  /** Until the final response, the last provisional one. One without a tag replaces no other. */
+  #provisional: SipMessage | undefined;
   /**
    * Set while the target is left to the next owner. An answer then gets no BYE, since that pod may be using its dialog.
    */
@@ -81,17 +93,23 @@ export class InviteAttempt {
   send(user: AttemptUser): void {
     const failed = (cause: 'timeout' | 'transport' | 'unusable'): void => {
       this.finish();
-      if (!this.isAbandoned) user.failed(cause);
+      if (user.lostGateway && this.invite.hasLostGateway && cause !== 'unusable') {
+        if (!this.isAbandoned || (this.#provisional && !this.#isLeft)) user.lostGateway(cause);
+      } else if (!this.isAbandoned) {
+        user.failed(cause);
+      }
     };
     this.invite.send({
       response: (response) => {
         if (response.status >= 200) {
+          this.#provisional = undefined;
           this.finish();
           if (user.beforeFinal) user.beforeFinal(response, this.#receiveFinal.bind(this, user, response));
           else this.#receiveFinal(user, response);
           return;
         }
         this.#stopWatch();
+        if (response.toTag !== '' || !this.#provisional) this.#provisional = response;
         if (!this.isAbandoned) user.provisional(response);
       },
       failed,
@@ -100,6 +118,20 @@ export class InviteAttempt {
         failed('unusable');
       },
     });
+  }
+
+  /** A record of its own for the dialog that the callee has shown last. */
+  copyDialog(): EditableRecord {
+    const record = editableOf(this.dialog);
+    const early = this.#provisional;
+    return early?.toTag ? forkOf(record, early) : withChangedLeg(record, 1, { remoteTag: '' });
+  }
+
+  /** The CANCEL for another way than the INVITE has taken. It has the sent-by that the callee has seen, which may be a gateway's. */
+  writeLateCancel(): string {
+    const cancel = this.invite.writeCancel() ?? '';
+    const [seen] = this.#provisional?.vias[0]?.split(';') ?? [];
+    return seen === undefined ? cancel : cancel.replace(/(?<=\r\nVia: )[^;]+/, () => seen);
   }
 
   /** Calls `silent` if the target sends nothing for `limitMs`. Its response may still wait at a pod that has its connection. */
@@ -133,6 +165,7 @@ export class InviteAttempt {
     this.isAbandoned = true;
     this.#isLeft = true;
     this.finish();
+    this.onAbandon?.(true);
     new SilenceTimer(this.#parts.runtime, SUCCESSOR_MS, () => {
       this.#isLeft = false;
       this.invite.cancel();
@@ -146,6 +179,7 @@ export class InviteAttempt {
   abandon(mayRing = true): void {
     this.isAbandoned = true;
     this.finish();
+    this.onAbandon?.(false);
     if (mayRing) this.invite.withdraw();
     else this.invite.cancel();
   }

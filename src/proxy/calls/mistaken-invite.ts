@@ -18,6 +18,14 @@ export interface MistakenInviteParts {
   readonly wheel: TimingWheel;
 }
 
+/** Cancels a re-INVITE for which the callee of a record rings. */
+export function cancelReinvite(requests: OwnRequests, record: EditableRecord, invite: OwnRequest): void {
+  const parsed = parseMessage(invite.text);
+  if (!(parsed instanceof SipMessage)) return;
+  const cancel = { ...invite, method: 'CANCEL', text: buildCancel(parsed, []) };
+  requests.open(record, 1, cancel, { response: () => undefined, failed: () => undefined });
+}
+
 /** A re-INVITE to the callee of a record. */
 interface SentInvite {
   readonly record: EditableRecord;
@@ -83,11 +91,7 @@ export class MistakenInvite implements OwnRequestUser {
     const { invite, mistaken, record } = this.#sent;
     if (this.#isMistaken) return;
     this.#isMistaken = true;
-    const parsed = parseMessage(invite.text);
-    if (!this.#hasFinal && parsed instanceof SipMessage) {
-      const cancel = { ...invite, method: 'CANCEL', text: buildCancel(parsed, []) };
-      this.#parts.requests.open(record, 1, cancel, { response: () => undefined, failed: () => undefined });
-    }
+    if (!this.#hasFinal) cancelReinvite(this.#parts.requests, record, invite);
     mistaken(this.#ringingTag ?? '');
   }
 }

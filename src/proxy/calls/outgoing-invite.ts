@@ -98,7 +98,13 @@ export class OutgoingInvite implements ClientUser {
 
   /** Whether the INVITE has had a provisional response, and no final one. */
   get isProceeding(): boolean {
-    return this.#client?.tx.kind === 'invite-client' && hasProvisional(this.#client.tx);
+    const tx = this.#client?.tx;
+    return tx?.kind === 'invite-client' && hasProvisional(tx) && !this.hasLostGateway;
+  }
+
+  /** Whether the INVITE has failed because the pod that would get its responses has died. */
+  get hasLostGateway(): boolean {
+    return this.#client?.hasLostGateway === true;
   }
 
   #provisional(): void {

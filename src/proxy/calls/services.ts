@@ -21,6 +21,7 @@ import { OwedAnswers } from './owed-answers.ts';
 import { OwedResponses } from './owed-responses.ts';
 import { OwnRequests } from './own-requests.ts';
 import { Pacer } from './pacer.ts';
+import { PickUpCheck } from './pick-up-check.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
 import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
@@ -40,6 +41,7 @@ export interface CallsServices {
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly newPickUpCheck: (record: EditableRecord, cancel: string, mayAct?: () => boolean) => PickUpCheck;
   readonly operations: Operations;
   readonly owedAnswers: OwedAnswers;
   readonly owedResponses: OwedResponses;
@@ -85,13 +87,15 @@ export function buildCalls(given: Given): CallsServices {
   const operations = new Operations({ ...parts, writer });
   const lostCalls = new LostCalls({ ...parts, closer, owedAnswers });
   const dialogChecks = new DialogChecks({ ...parts, closer, lostCalls, owedAnswers, requests, writer });
+  const calleeParts = { ...parts, dialogChecks, requests };
   const services: Given & CallsServices = {
     ...parts,
     closer,
     dialogChecks,
     lostCalls,
-    newInheritedCallee: (record, cancel) =>
-      new InheritedCallee({ ...parts, dialogChecks, requests }, record, cancel),
+    newInheritedCallee: (record, cancel) => new InheritedCallee(calleeParts, record, cancel),
+    newPickUpCheck: (record, cancel, mayAct) =>
+      new PickUpCheck(parts, record, new InheritedCallee(calleeParts, record, cancel, mayAct)),
     operations,
     owedAnswers,
     owedResponses: new OwedResponses({ ...parts, writer }),

@@ -40,6 +40,10 @@ export interface ClientHandle {
   tx: ClientTransaction;
   readonly key: string;
   flow: Path;
+  /** The pod whose socket has got the last provisional response, if that is not the pod of the flow. */
+  heardAt?: string;
+  /** The request has failed because the pod that would get its responses has died. */
+  hasLostGateway?: true;
 }
 
 /** A request to send. */

@@ -242,10 +242,13 @@ export class Transactions {
         this.#parts.send(this.#parts.withoutPod(flow), tx.response);
     }
     for (const [running, sentMs] of [...this.#overOtherPods]) {
-      const { handle } = running;
+      const handle = running.handle as ClientHandle;
       if (sentMs > untilMs) continue;
-      if (isWithoutResponse(handle)) this.#notSentBy(pod, running);
-      else if (handle.flow.via === pod && handle.tx.state === 'proceeding') this.giveUp(handle);
+      const isThrough = (handle.heardAt ?? handle.flow.via) === pod;
+      // A request with further paths goes on.
+      if (isThrough && !(running.walk && isWithoutResponse(running.handle))) handle.hasLostGateway = true;
+      if (isWithoutResponse(running.handle)) this.#notSentBy(pod, running);
+      else if (isThrough && handle.tx.state === 'proceeding') this.giveUp(handle);
     }
   }
 
@@ -262,7 +265,16 @@ export class Transactions {
     this.silent.responded(running, response, from);
     if (running.walk) running.walk.receive(response, from, this.#parts.pod);
     else this.#accept(running, response);
+    if (from && response.status < 200 && response.method === 'INVITE') this.#noteReceiver(running, from);
     return true;
+  }
+
+  /** A retransmission may have taken another gateway than the flow names, and the responses then come through that pod. */
+  #noteReceiver(running: Running, { via }: Flow): void {
+    const handle = running.handle as ClientHandle;
+    if (running.isOver || (via === handle.flow.via && handle.heardAt === undefined)) return;
+    handle.heardAt = via ?? this.#parts.pod;
+    this.#overOtherPods.set(running, this.#runtime.monotonicMs());
   }
 
   #accept(running: Running, response: SipMessage): void {

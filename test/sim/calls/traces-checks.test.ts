@@ -3,6 +3,7 @@ import { CallWorld } from './call-world.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
 import { always, makeOdd } from './odd-peers.ts';
+import { expectCleanEnd } from './path-world.ts';
 import { PBX, PHONES, SERVICE } from './sip-network.ts';
 
 const KEEP_ALIVE = { calls: { keepAlive: { every: '10s', misses: 2 } } };
@@ -116,42 +117,64 @@ describe('Trace 154: a pod dies while a call rings, and the callee rings for the
     const subjects = [];
     sip.connect(PBX, {
       receive: (message, from) => {
-        if (message.isInitial) subjects.push(message.get('Subject'));
+        const isNew = message.isRequest && message.method === 'INVITE' && !people.pbx.dialogOf(message);
+        if (isNew) subjects.push(message.get('Subject'));
         people.pbx.receive(message, from);
       },
     });
     return subjects;
   }
 
-  it.each([
-    ['goes on ringing', {}, [180]],
-    ['plays early media, and denies no dialog', BLIND, [183]],
-    ['answers at once, and denies no dialog', BLIND, [180, 200]],
-  ])(
-    'a callee that %s has begun a new call, and gets the whole INVITE instead',
-    async (_name, statuses, responses) => {
-      const world = await start();
-      const around = world.sip.surroundings(PBX);
-      const requests = makeOdd(world, PBX, (request, from) => {
-        if (request.method !== 'INVITE') return statuses[request.method];
-        for (const status of responses)
-          around.send(writeResponse(request, status, { sdp: request.body }), from);
-        return 'ignore';
-      });
-      const subjects = subjectsAt(world);
-      const call = world.call('A', { ringMs: 5_000, fields: [['Subject', 'urgent']] });
-      await world.run(1_000);
-      world.world.node('A').crash();
-      await world.run(2_500);
-      expect(subjects).toEqual(['urgent', 'urgent']);
-      expect([countOf(requests, 'CANCEL'), countOf(requests, 'BYE')]).toEqual([
-        responses.includes(200) ? 0 : 1,
-        1,
+  /** A call rings at a PBX that takes any INVITE for a new call, and its pod dies. */
+  async function killedWhileRinging(wishes = {}, settings = {}) {
+    const world = await start(settings, { habits: { ...PLAIN_HABITS, ringsForUnknownDialog: true } });
+    const requests = makeOdd(world, PBX, always(BLIND));
+    const subjects = subjectsAt(world);
+    const call = world.call('A', { ringMs: 10_000, fields: [['Subject', 'urgent']], ...wishes });
+    await world.run(1_000);
+    world.world.node('A').crash();
+    return { call, requests, subjects, world };
+  }
+
+  it.each([[[100, 180]], [[183]]])(
+    'a callee that responds with %j gets the headers of the call with it, and no third INVITE',
+    async (provisional) => {
+      const { call, requests, subjects, world } = await killedWhileRinging({ provisional });
+      await world.run(13_000);
+      expect([subjects, countOf(requests, 'CANCEL'), countOf(requests, 'BYE')]).toEqual([
+        ['urgent', 'urgent'],
+        0,
+        0,
       ]);
-      await world.run(6_000);
-      expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
+      expect([call.caller.isOver, call.callee.isConfirmed]).toEqual([false, true]);
+      await expectCleanEnd(world, [call]);
     },
   );
+
+  it('the CANCEL of the caller ends that call', async () => {
+    const { call, requests, subjects, world } = await killedWhileRinging({
+      cancelAfterMs: 6_000,
+    });
+    await world.run(2_000);
+    world.world.node('A').start();
+    await world.run(13_000);
+    expect([subjects.length, countOf(requests, 'CANCEL'), call.callee]).toEqual([2, 1, undefined]);
+    expect(world.cdrs).toMatchObject([{ status: 487 }]);
+  });
+
+  it('the caller gets the refusal of that call', async () => {
+    const { subjects, world } = await killedWhileRinging({ status: 486 });
+    await world.run(15_000);
+    expect([subjects.length, world.cdrs]).toMatchObject([2, [{ status: 486 }]]);
+    expect(await world.finish()).toEqual([]);
+  });
+
+  it('the time for the answer still holds', async () => {
+    const targets = [{ name: 'pbx', addresses: [PBX], timeouts: { answer: '6s' } }];
+    const { call, subjects, world } = await killedWhileRinging({}, { targets });
+    await world.run(15_000);
+    expect([subjects.length, call.callee, world.cdrs]).toMatchObject([2, undefined, [{ status: 408 }]]);
+  });
 
   it('a callee that had picked up is not called again', async () => {
     const world = await start();

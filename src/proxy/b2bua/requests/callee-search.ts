@@ -17,7 +17,6 @@ import type { BalanceTurns } from '../server-load/balance-turns.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
-import type { CallWriter } from '../../calls/call-writer.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import { TIMER_C_MS } from '../../calls/outgoing-invite.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
@@ -53,6 +52,7 @@ import type { ExclusiveInvite } from './exclusive-invite.ts';
 import type { Forks } from '../../calls/forks.ts';
 import { InviteAttempt } from '../../calls/invite-attempt.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
+import { recoverCallee, type LostGatewayParts } from './lost-gateway.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { SearchNotes } from './search-notes.ts';
 
@@ -60,11 +60,13 @@ import { SearchNotes } from './search-notes.ts';
 export interface SearchUser {
   /** Called before each INVITE to a callee. The user calls `send` when the INVITE may leave, and may change it. */
   beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void;
+  /** Changes a further request to a callee as `beforeSending` has changed its INVITE. */
+  editRequest?(text: string): string;
   /** A provisional response other than 100, or a 2xx. */
   progressed(response: SipMessage): void;
   /** A final response that is for the caller. */
   refused(response: SipMessage): void;
-  /** An address has run out of time. */
+  /** An address has run out of time, or has been cancelled after the loss of its gateway. */
   timedOut?(): void;
 
   /** The search has ended without a response for the caller. */
@@ -84,7 +86,7 @@ export interface SearchStart {
   readonly invite: SipMessage;
 }
 
-export interface CalleeSearchParts {
+export interface CalleeSearchParts extends LostGatewayParts {
   readonly callResults: CallResults;
   readonly calls: Calls;
   readonly connections: SipConnections;
@@ -98,7 +100,6 @@ export interface CalleeSearchParts {
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
   readonly turns: BalanceTurns;
-  readonly writer: CallWriter;
 }
 
 /** Sends the INVITE of a new call to one address after the other, and answers their challenges, until one takes or refuses it. */
@@ -307,7 +308,22 @@ export class CalleeSearch {
         if (cause === 'unusable') this.#failed(attempt, cause);
         else this.#followRegistration(attempt, gateway, this.#failed.bind(this, attempt, cause));
       },
+      lostGateway: this.#lostGateway.bind(this, attempt, gateway),
     });
+  }
+
+  /** Connects a callee that has picked up while its responses went to a dead pod, and calls any other callee again. */
+  #lostGateway(attempt: InviteAttempt, gateway: string | undefined, cause: 'timeout' | 'transport'): void {
+    const { call, user } = this.#start;
+    const { limits, start } = attempt;
+    if (!attempt.isAbandoned) this.#notes.lostGateway(start.address);
+    recoverCallee(this.#parts, this.#start, attempt, (isReached) => {
+      user.timedOut?.();
+      if (limits && firstLimit(limits) <= this.#runtime.monotonicMs()) this.#timeOut(start.address, limits);
+      else if (isReached) this.#callAgain(attempt, 'nobody had picked up');
+      else this.#followRegistration(attempt, gateway, this.#failed.bind(this, attempt, cause));
+    });
+    if (isHungUp(call) && !attempt.isAbandoned) user.giveUp(CANCELLED);
   }
 
   /**
@@ -330,20 +346,23 @@ export class CalleeSearch {
   }
 
   /**
-   * Sends a new INVITE to the same address after the registration has moved. The former INVITE is cancelled if it still
-   * rings, since its responses would go to a pod that may be dead.
+   * Sends a new INVITE to the same address, on the way that leads there now. The former INVITE is cancelled if it still
+   * rings.
    */
-  #callAgain(attempt: InviteAttempt): void {
+  #callAgain(attempt: InviteAttempt, why = 'another pod has registered there'): void {
     const { call, user } = this.#start;
     const { credentials, writer } = this.#parts;
-    const { address } = attempt.start;
+    // A phone may have been reached over another flow meanwhile.
+    const { connectedTo, peer, transport } = call.record.legs[1];
+    const address =
+      connectedTo === '' ? attempt.start.address : { ...attempt.start.address, connectedTo, peer, transport };
     attempt.abandon();
     if (isHungUp(call)) {
       user.giveUp(CANCELLED);
       return;
     }
     attempt.dialog = writer.edit(call, withOwnCallee);
-    this.#notes.registrationMoved(address);
+    this.#notes.callingAgain(address, why);
     // The new INVITE gets the next CSeq, or the server would take it for a loop (RFC 3261 §8.2.2.2).
     writer.edit(call, skipCalleeCSeq);
     this.#secondTry = undefined;

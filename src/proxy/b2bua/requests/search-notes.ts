@@ -38,9 +38,13 @@ export class SearchNotes {
     this.#decisions.aboutCall(this.#record, 'target', `sends through ${podNameOf(via)}, because ${why}`);
   }
 
-  registrationMoved(address: LegStart): void {
-    const text = `calls ${nameOf(address)} again, because another pod has registered there`;
+  lostGateway(address: LegStart): void {
+    const text = `asks whether ${nameOf(address)} has picked up, because its responses go to a pod that is gone`;
     this.#decisions.aboutCall(this.#record, 'target', text);
+  }
+
+  callingAgain(address: LegStart, why: string): void {
+    this.#decisions.aboutCall(this.#record, 'target', `calls ${nameOf(address)} again, because ${why}`);
   }
 
   full({ target }: Destination, isBound: boolean): void {

@@ -226,9 +226,13 @@ export class DialledParty implements Party, SearchUser, Setup {
     });
   }
 
-  beforeSending(request: ClientRequest, send: (invite: ClientRequest) => void): void {
+  editRequest(text: string): string {
     const { call, transfer } = this.#running;
-    const sent = parseMessage(withTokenOf(request.text, this.record, call.record.id, transfer.leg));
+    return withTokenOf(text, this.record, call.record.id, transfer.leg);
+  }
+
+  beforeSending(request: ClientRequest, send: (invite: ClientRequest) => void): void {
+    const sent = parseMessage(this.editRequest(request.text));
     if (!(sent instanceof SipMessage) || this.#state !== 'calling') return;
     const mayRetransmit = (): boolean => this.#state === 'calling' && this.#run.mayAct();
     const inTurn = (): Turn => {

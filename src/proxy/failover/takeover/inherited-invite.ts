@@ -3,12 +3,13 @@
 // answer on, or calls again.
 
 import { defaultPort } from '../../../common/transport.ts';
-import { confirmCallee } from '../../../dialog/early-dialogs.ts';
+import { confirmCallee, MAX_EARLY_DIALOGS, shownTagOf } from '../../../dialog/early-dialogs.ts';
+import { forwardInvite } from '../../../dialog/forward-request.ts';
+import { withBranch } from '../../../dialog/hop.ts';
 import type { EditableRecord } from '../../../dialog/record.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';
 import { buildResponse, flat, parseMessage, sdpOf, serverKey, SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { CallCloser } from '../../calls/call-closer.ts';
 import type { Setup } from '../../calls/call-phase.ts';
 import type { Call } from '../../calls/call.ts';
@@ -20,16 +21,18 @@ import type { Answer } from '../../calls/cross-check.ts';
 import type { DialogChecks } from '../../calls/dialog-checks.ts';
 import type { InheritedCallee } from '../../calls/inherited-callee.ts';
 import type { OwedResponses } from '../../calls/owed-responses.ts';
+import type { PickUpCheck } from '../../calls/pick-up-check.ts';
 import { resumedKey, type RingingCall } from '../../calls/ringing-call.ts';
 import type { RingingCopies } from '../../calls/ringing-copies.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Dispatcher } from '../../b2bua/dispatch/dispatcher.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
+import { CANCELLED } from '../../b2bua/requests/call-failures.ts';
 import { applyCalleeResponse } from '../../b2bua/requests/callee-response.ts';
 import type { Consents } from '../server-replacement/consents.ts';
 import type { Challenges } from '../../routing/targets/challenges.ts';
-import { shiftedLimits } from '../../routing/routes/time-limits.ts';
+import { shiftedLimits, type TimeLimits } from '../../routing/routes/time-limits.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
 import type { Flow } from '../../transport/flow.ts';
@@ -37,9 +40,6 @@ import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { SoughtCaller } from './caller-search.ts';
-
-/** How long a callee may take to respond to each request, in ms. The request has been sent four times by then. */
-const RESPONSE_LIMIT_MS = 4_000;
 
 /**
  * How long to wait after a 503 before the caller is asked about its dialogs, in ms. The 503 has been sent three times
@@ -62,7 +62,7 @@ export interface InheritedInviteParts {
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
-  readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
+  readonly newPickUpCheck: (record: EditableRecord, cancel: string) => PickUpCheck;
   readonly owedResponses: OwedResponses;
   /** Treats the INVITE as a new one, whose balancing key keeps its server. */
   readonly resumeInvite: Dispatcher['resumeInvite'];
@@ -79,17 +79,15 @@ export class InheritedInvite {
   readonly #ringing: RingingCall;
   readonly #record: EditableRecord;
   readonly #invite: SipMessage;
+  readonly #check: PickUpCheck;
   readonly #callee: InheritedCallee;
   /** The pod at which the call rang. */
   readonly #pod: string;
   readonly #settled: () => void;
   /** The path that reaches a caller whose source is that of a load balancer. */
   #otherPath: Flow | undefined;
-  /**
-   * Whether the callee has responded to the CANCEL in time, or the callbacks that wait to learn this; undefined before
-   * the CANCEL is sent.
-   */
-  #cancelled: boolean | ((hasResponded: boolean) => void)[] | undefined;
+  /** Set once the call rings or is answered at this pod. */
+  #here: { readonly call: Call; readonly server: ServerHandle | undefined } | undefined;
 
   /** `settled` is called when the copy is no longer needed. */
   constructor(
@@ -109,7 +107,8 @@ export class InheritedInvite {
 
     record.epoch = parts.mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
     record.formerPods = [...record.formerPods, this.#pod];
-    this.#callee = parts.newInheritedCallee(record, ringing.cancel);
+    this.#check = parts.newPickUpCheck(record, ringing.cancel);
+    this.#callee = this.#check.callee;
   }
 
   /** Connects the caller to a callee that has picked up, and otherwise calls again. */
@@ -137,18 +136,46 @@ export class InheritedInvite {
     this.#parts.seekCaller({ record: this.#record, flow, viaPort, found });
     // The callee is cancelled already now, since the search takes seconds. A pod that is only partitioned would pass on
     // a 2xx that is still being retransmitted by then (protocol §4).
-    if (this.#cancelled === undefined)
-      this.#cancel(() => {
+    if (!this.#check.hasBegun)
+      this.#check.cancel(() => {
         this.#callee.acknowledge();
       });
   }
 
   #goOn(): void {
     this.#note(`takes the ringing call over from ${podNameOf(this.#pod)}: that pod is gone`);
-    this.#cancel((hasResponded) => {
-      if (hasResponded && this.#callee.mayHaveDialog) this.#ask();
-      else this.#callAgain(hasResponded);
+    const { monotonicMs, wallMs } = this.#parts.runtime;
+    const record = this.#record;
+    const [open] = record.open;
+    const invite = this.#sentInvite();
+    // Without the open exchange, the copy does not say what a relay has made of the offer.
+    if (!open || !invite) {
+      this.#check.cancel(this.#callAgain.bind(this));
+      return;
+    }
+    const sinceStart: TimeLimits = this.#ringing.tried?.at(-1) ?? {};
+    this.#check.ask({
+      invite,
+      offer: record.legs[1].sdpSent || open.offer || sdpOf(this.#invite),
+      answerMs: shiftedLimits(sinceStart, monotonicMs() - (wallMs() - record.createdMs)).answerMs,
+      ringing: () => {
+        this.#note('lets the call ring on: the callee has taken the re-INVITE for a new call');
+        this.#enter();
+      },
+      answered: this.#answer.bind(this),
+      repeated: this.#callee.acknowledgeRepeat.bind(this.#callee),
+      refused: this.#end.bind(this),
+      missed: this.#callAgain.bind(this),
     });
+  }
+
+  /** The INVITE with the headers that the dead pod has sent to the callee. */
+  #sentInvite(): SipMessage | undefined {
+    const [caller, callee] = this.#record.legs;
+    const hop = this.#parts.listeners.hop(callee.listener, callee.transport);
+    const draft: EditableRecord = { ...this.#record, legs: [{ ...caller }, { ...callee }] };
+    const sent = hop && parseMessage(forwardInvite(draft, this.#invite, withBranch(hop, '')).text);
+    return sent instanceof SipMessage ? sent : undefined;
   }
 
   /**
@@ -199,78 +226,42 @@ export class InheritedInvite {
     this.#settled();
   }
 
-  #cancel(done: (hasResponded: boolean) => void): void {
-    if (typeof this.#cancelled === 'boolean') {
-      done(this.#cancelled);
-    } else if (this.#cancelled) {
-      this.#cancelled.push(done);
-    } else {
-      const waiting = [done];
-      const settle = (hasResponded: boolean): void => {
-        this.#cancelled = hasResponded;
-        for (const each of waiting) each(hasResponded);
-      };
-      this.#cancelled = waiting;
-      this.#callee.cancel(this.#inTime(settle));
-    }
-  }
-
-  #ask(): void {
+  /** Adds the call to the table, and takes the caller's INVITE, unless that has been done. */
+  #enter(): { call: Call; server: ServerHandle | undefined } {
+    const { calls, closer, mesh, transactions } = this.#parts;
     const record = this.#record;
-    let isAnswered = false;
-    const settle = this.#inTime((hasResponded) => {
-      if (!isAnswered) this.#callAgain(hasResponded);
-    });
-    const answered = (success: SipMessage): void => {
-      if (isAnswered) {
-        this.#callee.acknowledgeRepeat(success);
-      } else if (this.#callee.isOpen && sdpOf(success) !== '') {
-        isAnswered = true;
-        this.#callee.leave();
-        this.#answer(success);
-      } else {
-        this.#callee.acknowledge(success.cseq);
-        settle();
-      }
-    };
-    // Only a callee that has the dialog judges an offer, so it must not be rung again.
-    const failed = (status: number): void => {
-      isAnswered = this.#callee.isOpen && (status === 488 || status === 491);
-      if (isAnswered) this.#end(lost('lost'));
-      else settle();
-    };
-    const [open] = record.open;
-    // Without the open exchange, the copy does not say what a relay has made of the offer.
-    if (!open) settle();
-    else
-      this.#callee.ask({
-        offer: record.legs[1].sdpSent || open.offer || sdpOf(this.#invite),
-        answered,
-        failed,
-      });
+    if (this.#here) return this.#here;
+    record.legs[1].home = { pod: mesh.pod, epoch: record.epoch };
+    const server = transactions.openServer(this.#invite, this.#callerFlow());
+    this.#useOtherPath();
+    const call = calls.add(record, { name: 'ringing', setup: this.#setup() });
+    if (server)
+      server.cancel = (cancel) => {
+        if (call.phase.name !== 'ringing') return;
+        closer.noteHangUp(call, 0, cancel);
+        this.#end(CANCELLED);
+      };
+    // A pod that was only partitioned learns from this that the call has gone on.
+    mesh.end(record.shard, resumedKey(record.id));
+    return (this.#here = { call, server });
   }
 
   /** Answers the caller with the callee's 2xx to the re-INVITE, in place of the 2xx that the dead pod has missed. */
-  #answer(success: SipMessage): void {
-    const { calls, media, mesh, transactions } = this.#parts;
+  #answer(success: SipMessage, isNewCall: boolean): void {
     const record = this.#record;
-    const [caller, callee] = record.legs;
-    const { routeSet } = callee;
+    const [caller] = record.legs;
+    const hadSession = caller.sdpSent !== '';
     for (const open of record.open) {
       open.cseqOut = success.cseq;
       if (!open.lateOffer) open.offer ||= flat(sdpOf(this.#invite));
     }
     if (record.media) caller.sdpOriginal ||= flat(sdpOf(this.#invite));
-    if (caller.localTag === '' || record.ringMs === 0) confirmCallee([], record, success);
-    callee.routeSet = routeSet;
-    callee.home = { pod: mesh.pod, epoch: record.epoch };
-    const server = transactions.openServer(this.#invite, this.#callerFlow());
-    this.#useOtherPath();
-    const call = calls.add(record, { name: 'ringing', setup: this.#whileRelayed() });
+    if (isNewCall || caller.localTag === '' || record.ringMs === 0) confirmCallee([], record, success);
+    // The caller would ignore another answer to its offer in the same early dialog (RFC 3261 §13.2.1).
+    if (isNewCall && hadSession) caller.localTag = shownTagOf(record, '', MAX_EARLY_DIALOGS + 1);
+    const { call, server } = this.#enter();
     this.#note('passes on the answer: the callee had picked up');
-    // A pod that was only partitioned learns from this that the call has gone on.
-    mesh.end(record.shard, resumedKey(record.id));
-    media.translate(call, 1, success, (response) => {
+    this.#parts.media.translate(call, 1, success, (response) => {
       if (server && call.phase.name === 'ringing') this.#connect(call, server, response);
     });
   }
@@ -293,14 +284,10 @@ export class InheritedInvite {
     this.#settled();
   }
 
-  /** A minimal `Setup` for the moment in which the call waits for its media relay to translate the answer. */
-  #whileRelayed(): Setup {
-    const giveUp = (end: CallEnd): void => {
-      const call = this.#parts.calls.get(this.#record.id);
-      if (call) this.#parts.closer.forget(call);
-      this.#end(end);
-    };
+  /** A minimal `Setup` for the time in which the callee rings for the re-INVITE, or a media relay translates the answer. */
+  #setup(): Setup {
     const ignore = (): undefined => undefined;
+    const giveUp = this.#end.bind(this);
     return { early: [], version: 0, copy: ignore, leaveServer: ignore, withdraw: ignore, giveUp };
   }
 
@@ -308,15 +295,13 @@ export class InheritedInvite {
    * Sends the callee a BYE, and then starts the call again. If the callee has not responded so far, the new call does
    * not wait for the response to that BYE.
    */
-  #callAgain(hasResponded: boolean): void {
+  #callAgain(isInTime: boolean): void {
     // The callee has picked up and hung up, or the caller has left.
     if (this.#parts.ringing.inherited.get(this.#record.id) === 'hungUp') {
       this.#end({ ...lost('lost'), status: 480 });
       return;
     }
-    const again = this.#inTime(this.#startAgain.bind(this));
-    this.#callee.hangUp(again);
-    if (!hasResponded) again();
+    this.#check.hangUp(isInTime, this.#startAgain.bind(this));
   }
 
   #startAgain(): void {
@@ -324,6 +309,9 @@ export class InheritedInvite {
     const { cancel, invite, tried } = this.#ringing;
     const record = this.#record;
     const ageMs = runtime.wallMs() - record.createdMs;
+    if (this.#here && !closer.forget(this.#here.call)) return;
+    if (this.#here?.server) this.#parts.transactions.abandon(this.#here.server);
+    this.#here = undefined;
     if (tried)
       challenges.resume(
         this.#invite,
@@ -358,6 +346,7 @@ export class InheritedInvite {
   }
 
   #end(end: CallEnd): void {
+    if (this.#here) this.#parts.closer.forget(this.#here.call);
     this.#refuse(end);
     this.#release();
   }
@@ -365,9 +354,7 @@ export class InheritedInvite {
   /** Ends all that the dead pod has begun for the INVITE. */
   #release(): void {
     const { closer, media } = this.#parts;
-    this.#cancel(() => {
-      this.#callee.hangUp();
-    });
+    this.#check.release();
     closer.discard(this.#record);
     media.end(this.#record);
     this.#settled();
@@ -383,7 +370,7 @@ export class InheritedInvite {
   #sendRefusal(status: number, text: string): void {
     const { mesh, owedResponses, transactions } = this.#parts;
     const flow = this.#callerFlow();
-    const server = transactions.openServer(this.#invite, flow);
+    const server = this.#here?.server ?? transactions.openServer(this.#invite, flow);
     if (server) transactions.respond(server, status, text);
     if (!mesh.isUp(flow.via) && owedResponses.needsPath(this.#record.legs[0]))
       owedResponses.deliver(this.#record, 0, text);
@@ -413,18 +400,6 @@ export class InheritedInvite {
 
   #note(text: string): void {
     this.#parts.runtime.decisions.aboutCall(this.#record, 'takeover', text);
-  }
-
-  /** Returns a function that calls `done(true)`. If it is not called in time, `done(false)` is called instead. */
-  #inTime(done: (hasResponded: boolean) => void): () => void {
-    let isSettled = false;
-    const settle = (hasResponded: boolean): void => {
-      if (isSettled) return;
-      isSettled = true;
-      done(hasResponded);
-    };
-    new SilenceTimer(this.#parts.runtime, RESPONSE_LIMIT_MS, settle.bind(undefined, false));
-    return settle.bind(undefined, true);
   }
 }
 
