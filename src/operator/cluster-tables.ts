@@ -29,6 +29,8 @@ interface Entry {
   newest?: ReadTable;
   /** The last content without problems. */
   good?: TableVersion;
+  /** Who has last accepted a content: this operator, or only a former one. Absent if that is unknown. */
+  acceptedBy?: 'formerOperator' | 'thisOperator';
 }
 
 /** The number tables of one cluster: reads its ConfigMaps, and keeps the last good content of each table. */
@@ -48,7 +50,7 @@ export class ClusterTables {
    * read, the result is undefined.
    */
   addTo(observed: Observed, partOf?: (name: string) => Watched<ConfigMap>): Observed | undefined {
-    const { cluster, pods } = observed;
+    const { cluster } = observed;
     const { accepted, spec } = cluster;
     const former = tablesIn(accepted?.spec ?? { routes: [] });
     const wanted = tablesIn(spec ?? { routes: [] });
@@ -60,14 +62,14 @@ export class ClusterTables {
       ({ digest }) => digest === undefined,
     );
     if (added.some(({ problem }) => problem === undefined)) return undefined;
-    if (spec && added.length === 0) return { ...observed, ...this.#observe(spec, partOf, pods) };
+    if (spec && added.length === 0) return { ...observed, ...this.#observe(spec, partOf, observed) };
     const problems = added.flatMap(({ problem = '', source }) =>
       spec ? atRoutes(source, [problem], spec, 'spec') : [],
     );
     return {
       ...observed,
       cluster: { ...cluster, spec: undefined, problems: [...cluster.problems, ...problems] },
-      ...this.#observe(accepted?.spec, partOf, pods),
+      ...this.#observe(accepted?.spec, partOf, observed),
     };
   }
 
@@ -85,8 +87,9 @@ export class ClusterTables {
   #observe(
     spec: SipClusterSpec | undefined,
     partOf: (name: string) => Watched<ConfigMap>,
-    pods: Observed['pods'],
-  ): Pick<Observed, 'numberTables' | 'unreadTables' | 'tableVersions'> {
+    { cluster, pods }: Observed,
+  ): Pick<Observed, 'numberTables' | 'refusedTables' | 'unreadTables' | 'tableVersions'> {
+    this.#inherit(spec, cluster.status?.appliedConfigMaps);
     const numberTables = this.#check(spec);
     const unreadTables: string[] = [];
     const tableVersions: Record<string, string> = {};
@@ -102,7 +105,25 @@ export class ClusterTables {
         if (hasSynced) tableVersions[name] = objects[0]?.metadata.resourceVersion ?? '';
       }
     }
-    return { numberTables, unreadTables, tableVersions };
+    const refusedTables = numberTables.flatMap(({ problem, source }) =>
+      problem !== undefined && this.#entries.get(source)?.acceptedBy === 'formerOperator' ? [source] : [],
+    );
+    return { numberTables, refusedTables, unreadTables, tableVersions };
+  }
+
+  /**
+   * Notes the tables whose newest content a former operator has put in force. If all rows of such a content could be read, it is the last
+   * good one whatever the checks say, so that it outlasts the loss of all pods.
+   */
+  #inherit(spec: SipClusterSpec | undefined, applied: Readonly<Record<string, string>> = {}): void {
+    for (const [source, table] of tablesIn(spec ?? { routes: [] })) {
+      const entry = this.#entries.get(source);
+      if (entry?.newest === undefined || entry.isReading === true || entry.acceptedBy !== undefined) continue;
+      const versions = tableParts(table).map(({ name }) => applied[name]);
+      if (entry.version !== versions.join()) continue;
+      entry.acceptedBy = 'formerOperator';
+      if (entry.newest.problems.isEmpty) entry.good ??= entry.newest;
+    }
   }
 
   /** Checks the newest contents of the tables of a spec against it. */
@@ -117,7 +138,8 @@ export class ClusterTables {
     return asked.map(([source]) => {
       const entry = this.#entries.get(source) ?? {};
       const problem = entry.newest && checkTable(source, entry.newest, spec).text;
-      if (entry.newest && problem === undefined) entry.good = entry.newest;
+      if (entry.newest && problem === undefined)
+        Object.assign(entry, { good: entry.newest, acceptedBy: 'thisOperator' });
       return {
         source,
         ...(entry.good && { digest: entry.good.digest }),

@@ -1,7 +1,8 @@
 import type { ControlState } from '../../schema/reports/control.ts';
-import { parsedSpec } from '../../schema/resources/parsed-specs.ts';
-import { lastValidSpec } from '../../schema/resources/sip-cluster.ts';
+import { parsedSpec, problemsInForce } from '../../schema/resources/parsed-specs.ts';
+import { lastValidSpec, parseAcceptedSpec } from '../../schema/resources/sip-cluster.ts';
 import { unknownFields } from '../../schema/reports/understanding.ts';
+import { isEqual } from '../equal.ts';
 import { routesOfPods } from './config-map.ts';
 import { isLost } from '../views/evidence.ts';
 import type { PodView } from '../views/pod-view.ts';
@@ -39,7 +40,7 @@ function writtenRouting(world: World): Pick<ControlState, 'routes' | 'targets'> 
 /**
  * Returns the wanted spec with the routes and targets that were in force before, so that its other changes can go
  * ahead, above all a new image. If those routes and targets do not fit the new listeners, the whole former spec stays
- * in force.
+ * in force. Mistakes that they already had do not count, since their correction may need the new image.
  */
 export function withFormerRouting({ observed }: World, wanted: SpecInForce): SpecInForce {
   const { accepted, status } = observed.cluster;
@@ -47,8 +48,11 @@ export function withFormerRouting({ observed }: World, wanted: SpecInForce): Spe
   const former = lastValidSpec(status) as { routes?: unknown; targets?: unknown };
   const written = { ...(JSON.parse(wanted.json) as object), routes: former.routes, targets: former.targets };
   const parsed = parsedSpec(written, status);
-  if (!parsed.ok) return { ...accepted, json: status?.specInForce?.json ?? '' };
-  return { spec: parsed.value, generation: accepted.generation, json: JSON.stringify(written) };
+  const known = problemsInForce(status);
+  const fits = parsed.ok || parsed.problems.every((problem) => known.some((each) => isEqual(each, problem)));
+  const spec = parsed.ok ? parsed.value : fits && parseAcceptedSpec(written);
+  if (!spec) return { ...accepted, json: status?.specInForce?.json ?? '' };
+  return { spec, generation: accepted.generation, json: JSON.stringify(written) };
 }
 
 /**

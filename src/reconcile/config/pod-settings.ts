@@ -1,5 +1,5 @@
 import { memoised } from '../../common/memoised.ts';
-import { DocumentPosition } from '../../schema/base/document-position.ts';
+import { readAccepted } from '../../schema/base/accepted.ts';
 import { OWN_SERVICE } from '../../schema/config/contact-settings.ts';
 import { podSettings, type PodSettings } from '../../schema/config/pod-settings.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
@@ -20,8 +20,5 @@ export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((s
   }));
   const cdr = spec.cdr && cdrOfPods(spec.cdr);
   // The schema picks its fields from the spec.
-  return podSettings.read(
-    podSettings.write({ ...spec, cdr, listeners }),
-    new DocumentPosition(),
-  ) as PodSettings;
+  return readAccepted(podSettings, podSettings.write({ ...spec, cdr, listeners })) as PodSettings;
 });

@@ -1,5 +1,5 @@
 import { isPlainObject, jsonIn } from '../../common/plain-object.ts';
-import { parseSipClusterSpec, type SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import { parseAcceptedSpec, type SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { isEqual } from '../equal.ts';
 import type { ObservedCluster } from '../views/observed.ts';
 import type { PodView } from '../views/pod-view.ts';
@@ -61,8 +61,8 @@ function withFields(json: string, differing: string | undefined): WrittenSpec | 
   if (differing === undefined) return undefined;
   const entries = Object.entries({ ...fieldsIn(json), ...fieldsIn(differing) });
   const written = Object.fromEntries(entries.filter(([, value]) => value !== null));
-  const parsed = parseSipClusterSpec(written, written);
-  return parsed.ok ? { spec: parsed.value, json: JSON.stringify(written) } : undefined;
+  const spec = parseAcceptedSpec(written);
+  return spec && { spec, json: JSON.stringify(written) };
 }
 
 function fieldsIn(json: string): Readonly<Record<string, unknown>> {

@@ -13,7 +13,7 @@ import { clusterSubject, eventStep, type Step } from '../step.ts';
 /** Creates missing pods, each with an Event. */
 export function creationSteps(world: PlacementView): Step[] {
   const lastGood = standInSpec(world);
-  const { count, standIns, reason, replaced } = lastGood ? podsWhileHalted(world) : podsToCreate(world);
+  const { count, standIns, reason, replaced } = creation(world, lastGood !== undefined);
   return freeNames(world, count).flatMap((name, index): Step[] => {
     const dead = replaced[index];
     const asStandIn = index < standIns;
@@ -43,6 +43,14 @@ interface Creation {
   replaced: string[];
 }
 
+/** While a mistake is uncorrected, the new template is not tried: all missing pods get the last good one, if there is one. */
+function creation(world: PlacementView, hasStandIns: boolean): Creation {
+  if (!hasStandIns) return podsToCreate(world);
+  if (world.uncorrected === undefined) return podsWhileHalted(world);
+  const missing = podsToCreate(world);
+  return { ...missing, standIns: missing.count };
+}
+
 /** The missing pods, and during a rollout with surge one more at a time. */
 function podsToCreate(world: PlacementView): Creation {
   const { spec, pods } = world;
@@ -53,7 +61,8 @@ function podsToCreate(world: PlacementView): Creation {
   // The next pod is replaced only when the previous one is gone, and its successor runs.
   const isStarting = capacity.some((pod) => !world.outdated.has(pod) && !pod.joined);
   const isNext = isOutdated && !isStarting && living.every((pod) => !pod.terminating || isLost(pod, world));
-  const desired = spec.replicas + (isNext && faultyPods(world).length === 0 ? maxSurge : 0);
+  const mayGoOn = world.uncorrected === undefined && faultyPods(world).length === 0;
+  const desired = spec.replicas + (isNext && mayGoOn ? maxSurge : 0);
   const failed = pods.filter((pod) => hasFailedOnStart(pod, world)).length;
   const count = Math.min(desired - capacity.length - failed, spec.replicas + maxSurge - podsInTheWay(world));
   const isSurge = capacity.length >= spec.replicas;

@@ -13,6 +13,10 @@ import { isReplacementStarting, replacementPod } from './shared-node.ts';
  */
 export function removeSurplus(world: World, departures: Departures): InPlace | undefined {
   const { draining } = departures;
+  if (world.uncorrected !== undefined) {
+    removeUntried(world, departures);
+    return undefined;
+  }
   for (const [name, reason] of needlessPods(world, countedPods(world, draining))) draining.set(name, reason);
   const staying = countedPods(world, draining);
   const inPlace = planInPlace(world, staying, (pod) => departures.ask(pod, 'inPlace'));
@@ -20,6 +24,19 @@ export function removeSurplus(world: World, departures: Departures): InPlace | u
   if (inPlace?.state === 'due')
     draining.set(inPlace.pod.name, { cause: 'TemplateChanged', reason: inPlace.reason });
   return inPlace;
+}
+
+/**
+ * While a mistake is uncorrected, no pod is removed for its template. New pods that do not serve give way to pods with the last good
+ * template, and of the pods beyond `replicas`, the new ones go first.
+ */
+function removeUntried(world: World, departures: Departures): void {
+  const { draining } = departures;
+  const fresh = standInSpec(world) === undefined ? [] : successors(world);
+  for (const pod of fresh)
+    if (!pod.ready && !draining.has(pod.name) && shardsOn(pod, world) === 0)
+      draining.set(pod.name, notReady(pod));
+  removeExtra(world, countedPods(world, draining), departures);
 }
 
 /** During a rollout, the pods that have never served and that nothing waits for. */
@@ -49,10 +66,7 @@ function furtherFailures(world: World, counted: readonly PodView[]): Map<string,
   return new Map(
     inRemovalOrder(world, failed)
       .slice(0, fresh.length - 1)
-      .map(({ name }) => [
-        name,
-        { cause: 'ScaleIn', reason: `${name} is not ready, and the rollout is halted` },
-      ]),
+      .map((pod) => [pod.name, notReady(pod)]),
   );
 }
 
@@ -73,7 +87,7 @@ function withoutNode(world: World, counted: readonly PodView[]): Map<string, Mov
   return needless;
 }
 
-/** Drains the pods beyond `replicas`, those with an old template first. */
+/** Drains the pods beyond `replicas`, those with an old template first unless a mistake is uncorrected. */
 function removeExtra(world: World, staying: readonly PodView[], departures: Departures): void {
   const extra = staying.length - world.spec.replicas - (isReplacementStarting(world) ? 1 : 0);
   const old = staying.filter((pod) => world.outdated.has(pod));
@@ -86,8 +100,13 @@ function removeExtra(world: World, staying: readonly PodView[], departures: Depa
       if (--left === 0) return;
     }
   };
-  remove(old, extra, (pod) => (current.length > 0 ? outdated(pod) : scaledIn(world, pod)));
-  remove(current, extra - old.length, (pod) => scaledIn(world, pod));
+  const [first, others] = world.uncorrected === undefined ? [old, current] : [current, old];
+  remove(first, extra, (pod) => (first === old && current.length > 0 ? outdated(pod) : scaledIn(world, pod)));
+  remove(others, extra - first.length, (pod) => scaledIn(world, pod));
+}
+
+function notReady({ name }: PodView): MoveReason {
+  return { cause: 'ScaleIn', reason: `${name} is not ready, and the rollout is halted` };
 }
 
 function outdated(pod: PodView): MoveReason {

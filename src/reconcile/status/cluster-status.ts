@@ -71,7 +71,7 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
   });
 }
 
-/** The status of a cluster that never had a valid spec. */
+/** The status of a cluster without a spec to run on. A stored spec that cannot be read is kept for an operator that can read it. */
 export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): ClusterStatus {
   const rejected = rejection(cluster);
   const { metadata, status } = cluster;
@@ -82,6 +82,7 @@ export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): Clu
   return {
     ...emptyStatus(metadata.name),
     problems,
+    ...(status?.specInForce !== undefined && { specInForce: status.specInForce }),
     ...(status?.callsEnded !== undefined && { callsEnded: status.callsEnded }),
     ...(status?.callsLost !== undefined && { callsLost: status.callsLost }),
     observedGeneration: generation,

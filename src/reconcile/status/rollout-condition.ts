@@ -15,9 +15,7 @@ import type { World } from '../views/world.ts';
 export function rolloutFinding(world: PlacementView): Finding {
   const old = oldPods(world);
   if (old.length === 0 && !isHalted(world)) return finishedFinding(world);
-  const faults = faultyPods(world).map(
-    ({ pod, problem }) => `the rollout is halted, because ${pod.name} has a new problem: ${problem.what}`,
-  );
+  const faults = haltsOf(world);
   const message = [
     `${old.length} of ${presentPods(world).length} pods have an older template`,
     ...(faults.length > 0 ? faults : delays(world)),
@@ -25,6 +23,14 @@ export function rolloutFinding(world: PlacementView): Finding {
   if (world.clock.hasReached(progressDeadlineAtMs(world))) return unmet('RolloutStuck', message);
   const hasGivenUp = world.inPlace?.state === 'blocked' && world.inPlace.hasGivenUp === true;
   return unmet(faults.length > 0 || hasGivenUp ? 'RolloutHalted' : 'RollingOut', message);
+}
+
+function haltsOf(world: World): string[] {
+  if (world.uncorrected !== undefined)
+    return [`the rollout is halted until ${world.uncorrected} is corrected`];
+  return faultyPods(world).map(
+    ({ pod, problem }) => `the rollout is halted, because ${pod.name} has a new problem: ${problem.what}`,
+  );
 }
 
 /**

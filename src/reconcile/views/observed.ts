@@ -30,6 +30,8 @@ export interface Observed {
   serviceWarnings?: Record<string, string>;
   /** The number tables of the spec in force. */
   numberTables?: DesiredTable[];
+  /** The sources of the number tables whose content an operator has put in force, but this one refuses. */
+  refusedTables?: string[];
   /** The sources of the number tables whose newest content has not been read yet. */
   unreadTables?: string[];
   /**
@@ -49,7 +51,10 @@ export interface ObservedCluster {
   problems: Problem[];
   /** The current spec as the user wrote it. */
   written: unknown;
-  /** The last valid spec, from status.specInForce. The pods run on it while `spec` is invalid. */
+  /**
+   * The spec that an operator has last accepted, from status.specInForce. The pods run on it while `spec` is invalid, even if this
+   * release refuses it too.
+   */
   accepted: { generation: number; spec: SipClusterSpec } | undefined;
   status: SipClusterStatus | undefined;
   /** Undefined while the ConfigMap does not exist. */

@@ -1,5 +1,5 @@
 import { namePrefix } from '../../schema/resources/cluster-sites.ts';
-import { specText } from '../../schema/resources/parsed-specs.ts';
+import { problemsInForce, specText } from '../../schema/resources/parsed-specs.ts';
 import type { ClusterPodStatus, SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import type { Observed, ObservedCluster, ObservedNode, ObservedShard } from './observed.ts';
 import { lastGoodSpec, type WrittenSpec } from '../pods/last-good.ts';
@@ -25,6 +25,8 @@ export interface World extends SpecInForce {
   outdated: ReadonlySet<PodView>;
   /** During a rollout, the spec of the pods that worked before it. */
   lastGood: WrittenSpec | undefined;
+  /** Names what is in force although this release refuses it. No rollout goes on until that is corrected. */
+  uncorrected: string | undefined;
   /** Shards with a valid spec, sorted by name. */
   shards: ShardView[];
   /** Shards with an invalid spec. */
@@ -56,9 +58,15 @@ export function viewWorld(observed: Observed, inForce: SpecInForce, clock: PlanC
     pods,
     outdated: new Set(pods.filter((pod) => needsReplacement(pod, inForce.spec))),
     lastGood: lastGoodSpec(observed.cluster, inForce.spec, pods),
+    uncorrected: uncorrectedIn(observed),
     shards: viewShards(shards, pods, sites?.self),
     rejected: shards.filter(({ spec }) => spec === undefined).map(invalidShard),
   };
+}
+
+function uncorrectedIn({ cluster, refusedTables: [table] = [] }: Observed): string | undefined {
+  if (rejection(cluster) !== '' && problemsInForce(cluster.status).length > 0) return 'the spec';
+  return table === undefined ? undefined : `the number table in ${table}`;
 }
 
 /**

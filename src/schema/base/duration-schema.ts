@@ -17,7 +17,8 @@ export function duration(minimumMs: number, maximumMs: number): Schema<number> {
 export function seconds(minimum: number, maximum: number): Schema<number> {
   return value({ oneOf: [{ type: 'integer', minimum, maximum }, TEXT] }, (given) => {
     const ms = readDuration(given, minimum * SECOND_MS, maximum * SECOND_MS);
-    if (ms instanceof Invalid) return ms;
+    if (ms instanceof Invalid)
+      return typeof ms.meaning === 'number' ? new Invalid(ms.code, ms.message, ms.meaning / SECOND_MS) : ms;
     if (ms % SECOND_MS === 0) return ms / SECOND_MS;
     return new Invalid('CONFIG_VALUE', `must be whole seconds, is ${String(given)}`);
   });
@@ -32,5 +33,5 @@ function readDuration(given: unknown, minimumMs: number, maximumMs: number): num
   if (ms >= minimumMs && ms <= maximumMs) return ms;
   const range = `from ${formatDuration(minimumMs)} to ${formatDuration(maximumMs)}`;
   const unit = Number.isNaN(Number(text)) ? '' : ' (a number without a unit is seconds)';
-  return new Invalid('CONFIG_VALUE', `must be a duration ${range}, is ${text}${unit}`);
+  return new Invalid('CONFIG_VALUE', `must be a duration ${range}, is ${text}${unit}`, ms);
 }

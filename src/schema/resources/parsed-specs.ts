@@ -1,8 +1,10 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { memoised } from '../../common/memoised.ts';
-import type { Parsed } from '../base/problem.ts';
+import { jsonIn } from '../../common/plain-object.ts';
+import type { Parsed, Problem } from '../base/problem.ts';
 import {
   lastValidSpec,
+  parseAcceptedSpec,
   parseSipClusterSpec,
   type SipClusterSpec,
   type SipClusterStatus,
@@ -33,15 +35,30 @@ export function parsedSpec(spec: unknown, status: SipClusterStatus | undefined):
   return remembered(key, () => parseSipClusterSpec(spec, lastValidSpec(status)));
 }
 
-/** The last valid spec; undefined if there is none, or if this version of the operator considers it invalid. */
+/** The spec that an operator has last accepted, even if this release refuses it; undefined if there is none. */
 export function parsedSpecInForce(status: SipClusterStatus | undefined): SipClusterSpec | undefined {
   const json = status?.specInForce?.json;
   if (json === undefined) return undefined;
-  const parsed = remembered(`${json}\n${json}`, () => {
-    const written = lastValidSpec(status);
-    return parseSipClusterSpec(written, written);
+  const checked = checkedSpecInForce(json);
+  if (checked.ok) return checked.value;
+  const parsed = remembered(`\n${json}`, () => {
+    const value = parseAcceptedSpec(jsonIn(json));
+    return value ? { ok: true, value } : checked;
   });
   return parsed.ok ? parsed.value : undefined;
+}
+
+/** What this release refuses in the spec that an operator has last accepted. */
+export function problemsInForce(status: SipClusterStatus | undefined): readonly Problem[] {
+  const checked = status?.specInForce && checkedSpecInForce(status.specInForce.json);
+  return checked?.ok === false ? checked.problems : [];
+}
+
+function checkedSpecInForce(json: string): Parsed<SipClusterSpec> {
+  return remembered(`${json}\n${json}`, () => {
+    const written = jsonIn(json);
+    return parseSipClusterSpec(written, written);
+  });
 }
 
 function remembered(key: string, parse: () => Parsed<SipClusterSpec>): Parsed<SipClusterSpec> {

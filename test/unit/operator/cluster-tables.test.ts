@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { observeFiles } from '../../../src/cli/plan/observe-files.ts';
 import { ClusterTables } from '../../../src/operator/cluster-tables.ts';
 import type { Observed } from '../../../src/reconcile/views/observed.ts';
@@ -20,9 +20,18 @@ class Tables {
   #wasRead = (): void => undefined;
   readonly #tables = new ClusterTables(() => this.#wasRead());
   #objects: object[] = [];
+  readonly recover = this.#tables.recover.bind(this.#tables);
+  readonly #appliedConfigMaps;
+
+  constructor(appliedConfigMaps?: object) {
+    this.#appliedConfigMaps = appliedConfigMaps;
+  }
 
   observe(spec: object, accepted: object = spec): Observed | undefined {
-    const status = { specInForce: { generation: 1, json: JSON.stringify(accepted) } };
+    const status = {
+      specInForce: { generation: 1, json: JSON.stringify(accepted) },
+      appliedConfigMaps: this.#appliedConfigMaps,
+    };
     const cluster = {
       apiVersion: 'sip.rehome.dev/v1alpha1',
       kind: 'SipCluster',
@@ -81,13 +90,41 @@ test('the version of a ConfigMap is observed at once, and its table is unread un
   ]);
 });
 
-test.each(['+49 89 4711-80,a', '0301234500-509,a\n0301234500-519,a', '447 448*,a'])(
-  'the rows %j, which a release has accepted, come into force',
-  async (rows) => {
-    const [, observed] = await new Tables().write(rows, specWith(BY_TABLE, 'a'), PLAIN);
-    expect(observed?.numberTables).toEqual([{ source: 'ConfigMap dids', digest: expect.any(String) }]);
-  },
-);
+describe('a content that a former operator has put in force', () => {
+  const spec = specWith(BY_TABLE, 'a');
+  const source = 'ConfigMap dids';
+
+  test('is still sent to pods if only a check refuses it, and counts as refused until it is corrected', async () => {
+    const tables = new Tables({ dids: '1,b' });
+    expect((await tables.write('1,b', spec))[1]).toMatchObject({
+      numberTables: [{ digest: expect.any(String), problem: expect.stringContaining('no target "b"') }],
+      refusedTables: [source],
+    });
+    expect((await tables.write('1,c', spec))[1].refusedTables).toEqual([source]);
+    expect((await tables.write('1,a', spec))[1].refusedTables).toEqual([]);
+    expect((await tables.write('1,b', spec))[1].refusedTables).toEqual([]);
+  });
+
+  test('is not sent without the rows that cannot be read, but as a pod has it', async () => {
+    const rows = '1,a\n+49 89 4711-80,a';
+    const tables = new Tables({ dids: rows });
+    const [, observed] = await tables.write(rows, spec);
+    expect([observed.numberTables, observed.refusedTables]).toEqual([
+      [{ source, problem: expect.stringContaining('n.csv:3') }],
+      [source],
+    ]);
+    tables.recover(source, { digest: 'of a pod' });
+    expect(tables.observe(spec)).toMatchObject({
+      numberTables: [{ digest: 'of a pod' }],
+      refusedTables: [source],
+    });
+  });
+
+  test('does not make a later content good', async () => {
+    const [, observed] = await new Tables({ dids: '1,a' }).write('1,b', spec);
+    expect([observed.numberTables[0].digest, observed.refusedTables]).toEqual([undefined, []]);
+  });
+});
 
 test('a spec with a table on a volume comes into force without any ConfigMap', () => {
   const observed = new Tables().observe(

@@ -61,7 +61,7 @@ describe('a cluster with 1,000 routes and 10,000 source networks', () => {
     const body = JSON.parse(controlStateText(state));
     expect([...readControlStateAhead(body)].length).toBeGreaterThan(11_000);
     expect(parseControlState(body)).toEqual({ ok: true, value: state });
-    const broken = JSON.parse(controlStateText(state).replace('100.64.9.0/24', '100.64.9.0/99'));
+    const broken = JSON.parse(controlStateText(state).replace('"100.64.9.0/24"', '100'));
     Array.from(readControlStateAhead(broken));
     const problems = [{ path: 'settings.listeners[0].sources[2]' }];
     expect(parseControlState(broken)).toMatchObject({ ok: false, problems });

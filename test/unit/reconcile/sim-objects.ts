@@ -1,5 +1,6 @@
 import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/resources/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../../../src/schema/resources/object-type.ts';
+import { parsedSpecInForce } from '../../../src/schema/resources/parsed-specs.ts';
 import { lastValidSpec, type SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 import type { ObservedCluster, ObservedNode, ObservedShard } from '../../../src/reconcile/views/observed.ts';
 import type { StepOf } from '../../../src/reconcile/step.ts';
@@ -67,7 +68,8 @@ export class SimObjects {
   observedCluster(): ObservedCluster {
     const parsed = readSpec(this.written);
     const accepted = this.status?.specInForce;
-    const last = accepted && readSpec(lastValidSpec(this.status));
+    const checked = accepted && readSpec(lastValidSpec(this.status));
+    const last = checked?.ok ? checked.value : parsedSpecInForce(this.status);
     return {
       metadata: {
         name: 'edge',
@@ -79,7 +81,7 @@ export class SimObjects {
       spec: parsed.ok ? parsed.value : undefined,
       problems: parsed.ok ? [] : parsed.problems,
       written: this.written,
-      accepted: accepted && last?.ok ? { generation: accepted.generation, spec: last.value } : undefined,
+      accepted: last && { generation: accepted.generation, spec: last },
       status: this.status,
       configMap: this.configMap,
       keys: this.keys,

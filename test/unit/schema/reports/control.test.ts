@@ -104,7 +104,7 @@ describe('the state in PUT /v1/state', () => {
       'targets[0].addresses[0].transport CONFIG_VALUE',
       { targets: [{ name: 'a', addresses: [{ address: 'a', port: 1, transport: 'SCTP' }] }] },
     ],
-    ['rehoming.legsPerSecond CONFIG_VALUE', { rehoming: { legsPerSecond: 0 } }],
+    ['rehoming.legsPerSecond CONFIG_TYPE', { rehoming: { legsPerSecond: 'many' } }],
   ])('is rejected with %s', (problem, changes) => {
     expect(problemsIn({ ...STATE, ...changes })).toEqual([problem]);
   });
