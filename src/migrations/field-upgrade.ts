@@ -1,8 +1,8 @@
-import { isPlainObject } from '../common/plain-object.ts';
+import { fieldIn, isPlainObject } from '../common/plain-object.ts';
 
-/** A field that a release has accepted, and that the schemas no longer have. */
+/** A field that stored objects may have, and that the schemas no longer have. The CRDs keep it, or the API server would prune it. */
 export interface DeprecatedField {
-  /** From the root of the document; `[]` stands for each item of a list. */
+  /** From the root of the document. */
   readonly path: string;
   /** Its JSON Schema. */
   readonly json: object;
@@ -22,17 +22,16 @@ export interface DeprecatedField {
 /** The part of a JSON Schema that has the fields. */
 interface ObjectSchema {
   properties?: Record<string, ObjectSchema>;
-  items?: ObjectSchema;
 }
 
 type Holder = Record<string, unknown>;
 
 /** The document with today's fields in the place of deprecated ones. The given one is not changed. */
 export function upgraded<T>(document: T, fields: readonly DeprecatedField[]): T {
-  const used = fields.filter((field) => usesOf(document, field).length > 0);
+  const used = fields.filter((field) => holderOf(document, field) !== undefined);
   if (used.length === 0) return document;
   const copy = structuredClone(document);
-  for (const field of used) for (const { holder } of usesOf(copy, field)) replace(holder, field);
+  for (const field of used) replace(holderOf(copy, field) ?? {}, field);
   return copy;
 }
 
@@ -41,7 +40,7 @@ export function withDeprecated<T extends ObjectSchema>(schema: T, fields: readon
   const copy = structuredClone(schema);
   for (const field of fields) {
     let parent: ObjectSchema | undefined = copy;
-    for (const step of parentsOf(field)) parent = step === '[]' ? parent?.items : parent?.properties?.[step];
+    for (const step of parentsOf(field)) parent = parent?.properties?.[step];
     if (parent?.properties === undefined) throw new Error(`there is no place for ${field.path}`);
     const described: object = { description: `Deprecated: ${adviceOn(field)}.`, ...field.json };
     parent.properties[nameOf(field)] = described;
@@ -58,22 +57,14 @@ function replace(holder: Holder, field: DeprecatedField): void {
   if (!isSet) holder[renamed.to] = renamed.convert?.(value) ?? value;
 }
 
-/** The objects that have the field, each with the path that leads to it. */
-function usesOf(document: unknown, field: DeprecatedField): { holder: Holder; path: string }[] {
-  let places = [{ value: document, path: '' }];
-  for (const step of parentsOf(field))
-    places = places.flatMap(({ value, path }) => {
-      if (step !== '[]') return isPlainObject(value) ? [{ value: value[step], path: `${path}${step}.` }] : [];
-      const items: unknown[] = Array.isArray(value) ? value : [value];
-      return items.map((item, index) => ({ value: item, path: `${path.slice(0, -1)}[${index}].` }));
-    });
-  return places.flatMap(({ value, path }) =>
-    isPlainObject(value) && Object.hasOwn(value, nameOf(field)) ? [{ holder: value, path }] : [],
-  );
+/** The object in a document that has the field; undefined if the document does not use it. */
+function holderOf(document: unknown, field: DeprecatedField): Holder | undefined {
+  const parent = parentsOf(field).reduce(fieldIn, document);
+  return isPlainObject(parent) && Object.hasOwn(parent, nameOf(field)) ? parent : undefined;
 }
 
 function parentsOf({ path }: DeprecatedField): string[] {
-  return path.replaceAll('[]', '.[]').split('.').slice(0, -1);
+  return path.split('.').slice(0, -1);
 }
 
 function nameOf({ path }: DeprecatedField): string {

@@ -51,7 +51,7 @@ export function planStates(world: StateView): StatePlan {
   const shared = { ...sharedState(world), ...(isPaused && { paused: true }) };
   for (const pod of world.pods) {
     const { name, report, uid } = pod;
-    if (report === undefined || !getsState(pod, isPaused)) continue;
+    if (report === undefined || !getsState(pod)) continue;
     const routing = world.behind.some((each) => each.pod === pod) && understoodRouting(report, shared);
     const state = firstState(world, pod) ?? { ...shared, ...routing, ...ownState(world, pod) };
     if (hasState(pod, state, world.observed.operator.term)) planned.served.add(pod);
@@ -73,13 +73,8 @@ function firstState(world: StateView, pod: PodView): StateForPod | undefined {
   return { ...sharedState(former), ...ownState(former, pod) };
 }
 
-/**
- * Whether a pod is sent a state. While the operator is paused, pods that do not understand `paused` get none, because
- * they would apply all of it.
- */
-function getsState({ dead, mesh, reachable, report }: PodView, isPaused: boolean): boolean {
-  if (dead || !reachable || mesh === '') return false;
-  return !isPaused || report?.understands?.includes('paused') === true;
+function getsState({ dead, mesh, reachable }: PodView): boolean {
+  return !dead && reachable && mesh !== '';
 }
 
 /** Whether the pod has acknowledged this state and still has it. A restarted process has lost its state. */
@@ -145,7 +140,7 @@ function renamedIn({ observed, spec }: World): NonNullable<ControlState['renamed
 function ownState(world: StateView, pod: PodView): OwnState {
   const { draining, moves } = world;
   const found = draining.get(pod.name);
-  const hangUp = hangUpsFor(world, pod);
+  const hangUp = hangUpsFor(world);
   const cordoned = makesUnready(found);
   return {
     handOver: moves
@@ -161,15 +156,12 @@ function ownState(world: StateView, pod: PodView): OwnState {
 }
 
 function forceState(pod: PodView, world: StateView): Pick<OwnState, 'forceMoves'> {
-  const isUnderstood = pod.report?.understands?.includes('forceMoves') === true;
-  return isUnderstood && (isForced(pod) || hasRunOutOfTime(pod, world)) ? { forceMoves: true } : {};
+  return isForced(pod) || hasRunOutOfTime(pod, world) ? { forceMoves: true } : {};
 }
 
-function hangUpsFor({ observed }: World, { report }: PodView): string[] | undefined {
+function hangUpsFor({ observed }: World): string[] | undefined {
   const text = observed.cluster.metadata.annotations?.[ANNOTATIONS.hangUp.key];
-  return text !== undefined && report?.understands?.includes('hangUp[]') === true
-    ? parseHangUps(text)
-    : undefined;
+  return text === undefined ? undefined : parseHangUps(text);
 }
 
 /** All living pods, and the operator while it is a voter. */

@@ -59,7 +59,7 @@ export function addressWait(pod: PodView, world: World): string | undefined {
     : 'it waits for dns.lag, so that its name leads to it';
 }
 
-/** `status.pods[].advertised`. Pods that do not report their addresses have those of the spec that they started with. */
+/** `status.pods[].advertised`. Pods that have yet to report their addresses have those of the spec that they started with. */
 export function advertisedStatus(pod: PodView, world: World): readonly AdvertisedStatus[] {
   if (isOpen(pod)) return inUse(pod);
   if (!world.outdated.has(pod)) return wantedAddresses(world, pod);

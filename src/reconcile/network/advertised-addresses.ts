@@ -131,9 +131,6 @@ function isReserved(address: string, { reservedAddresses }: ClusterListener): bo
 
 /** The external address of the node of a media relay, preferably in the IP family of `internal`. */
 export function externalAddress(world: World, node: string, internal: string): string | undefined {
-  const sources = assignedListeners(world).map(({ advertise }) => advertise.from);
-  // Pods of release 0.2 would give the external address to the endpoints of every listener with an assigned address.
-  if (sources.length > 0 && !sources.includes('NodeExternalIP')) return undefined;
   return inFamilyOf(internal, externalAddresses(world, node));
 }
 

@@ -10,13 +10,9 @@ import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
 import { templateHash } from './template-hash.ts';
 
-/**
- * Whether a pod was created with all the settings of a spec. Pods that an operator of release 0.2 created have the hash
- * of their settings only in a label, not in an annotation.
- */
-export function hasStartedWith(pod: PodView, spec: SipClusterSpec): boolean {
-  const annotated = pod.object.metadata.annotations?.[ANNOTATIONS.settingsHash.key];
-  return (annotated ?? pod.templateHash) === templateHash(spec);
+/** Whether a pod was created with all the settings of a spec. */
+export function hasStartedWith({ object }: PodView, spec: SipClusterSpec): boolean {
+  return object.metadata.annotations?.[ANNOTATIONS.settingsHash.key] === templateHash(spec);
 }
 
 /** Whether a pod is known to take the settings of a spec while it runs. */
@@ -29,13 +25,12 @@ export function followsSettings({ report }: PodView, spec: SipClusterSpec): bool
  * reported is assumed to be able to.
  */
 export function hasFixedSettings(pod: PodView, spec: SipClusterSpec): boolean {
-  return restartHashOf(pod) === undefined || (pod.report !== undefined && !followsSettings(pod, spec));
+  return pod.report !== undefined && !followsSettings(pod, spec);
 }
 
 /** Whether a pod must be replaced for a spec. */
 export function needsReplacement(pod: PodView, spec: SipClusterSpec): boolean {
-  const annotated = restartHashOf(pod);
-  if (annotated !== undefined && annotated !== restartHash(spec)) return true;
+  if (restartHashOf(pod) !== restartHash(spec)) return true;
   return !hasStartedWith(pod, spec) && hasFixedSettings(pod, spec);
 }
 
@@ -54,10 +49,7 @@ export interface PodOptions {
   asStandIn?: boolean;
 }
 
-/**
- * The manifest of a new pod, with the hashes by which it is judged later. An operator of 0.6 would
- * remove the config of a stand-in, so the prefix of its hash makes that operator replace the pod.
- */
+/** The manifest of a new pod, with the hashes by which it is judged later. A prefix of the restart hash marks a stand-in. */
 export function newPod(
   { observed, pods, spec }: { observed: Observed; pods: readonly PodView[]; spec: SipClusterSpec },
   name: string,

@@ -27,7 +27,7 @@ export const restartHash: (spec: SipClusterSpec) => string = memoised((spec) => 
 
 /**
  * A volume as it is hashed. The list of files (`items`) of a Secret with certificates is ignored: it makes no
- * difference to a pod, and release 0.4 had no such list.
+ * difference to a pod, and the hashes in the annotations of running pods were computed without it.
  */
 function hashedVolume(volume: ReturnType<typeof podVolumes>['volumes'][number]): object {
   const { name, secret } = volume;

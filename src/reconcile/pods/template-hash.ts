@@ -34,7 +34,7 @@ export const HASHED_MEMBERS: readonly ObjectMember[] = (sipClusterSchema.members
 );
 
 /**
- * Hash of all that a pod is given when it starts, as an operator of release 0.2 computes it. Fields with their default are left out, so that a
+ * Hash of all that a pod is given when it starts. Fields with their default are left out, so that a
  * new version of the operator, with new fields, does not replace any pod.
  */
 export const templateHash: (spec: SipClusterSpec) => string = memoised((spec) => {

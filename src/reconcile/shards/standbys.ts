@@ -85,7 +85,7 @@ function costs(
   const index = standbys.indexOf(pod.member);
   return [
     // A pod that waits for its address cannot re-home a call.
-    pod.report?.status.advertised?.length === 0,
+    pod.report?.status.advertised.length === 0,
     world.draining.has(pod.name),
     owner !== undefined && isSame(pod.node, owner.node),
     copies.filter((copy) => isSame(pod.node, copy.node)).length,

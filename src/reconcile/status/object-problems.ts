@@ -103,7 +103,7 @@ function serviceSecretProblems(world: World): string[] {
   return [...new Set([...ofAccounts, ...found])];
 }
 
-/** Appends the cause to a problem, if there is one. Pods of older releases report none. */
+/** Appends the cause to a problem, if there is one. */
 function withCause(problem: string, why: string | undefined): string {
   return why === undefined ? problem : `${problem}: ${why}`;
 }

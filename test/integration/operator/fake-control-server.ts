@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { ControlProblem, ControlReport, ControlState } from '../../../src/schema/reports/control.ts';
+import { UNDERSTOOD_FIELDS } from '../../../src/schema/reports/understanding.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { serverSettings } from '../../../src/mesh/node/tls-settings.ts';
 
@@ -17,6 +18,7 @@ export function emptyReport(pod: string, boot: string): ControlReport {
     version: `${boot}-0`,
     term: 0,
     revision: 0,
+    understands: UNDERSTOOD_FIELDS,
     voterId: `voter-${pod}`,
     status: {
       pod,

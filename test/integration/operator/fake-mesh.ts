@@ -5,6 +5,7 @@ import type {
   TakeoverReport,
 } from '../../../src/schema/reports/control.ts';
 import type { ShardStatus } from '../../../src/schema/reports/pod-report.ts';
+import { UNDERSTOOD_FIELDS } from '../../../src/schema/reports/understanding.ts';
 
 const SYNC_MS = 40;
 const SETTLE_MS = 60;
@@ -63,6 +64,7 @@ export class FakeMesh {
     return {
       term: each.state?.term ?? 0,
       revision: each.state?.revision ?? 0,
+      understands: UNDERSTOOD_FIELDS,
       voterId: `voter-${each.member}`,
       status: {
         pod: each.member,
@@ -71,6 +73,8 @@ export class FakeMesh {
         boot: each.boot,
         ready: isReady,
         reason: isReady ? '' : 'not ready in the test',
+        readiness: isReady ? 'Ready' : 'Unready',
+        unsettledReason: isReady ? '' : 'not ready in the test',
         draining: each.draining,
         roster: {
           number: each.roster.number,

@@ -2,6 +2,7 @@ import type { ControlReport, ControlState, TakeoverReport } from '../../../src/s
 import { memberId } from '../../../src/schema/base/member-id.ts';
 import type { ObjectMeta } from '../../../src/schema/resources/object-type.ts';
 import type { ShardStatus } from '../../../src/schema/reports/pod-report.ts';
+import { UNDERSTOOD_FIELDS } from '../../../src/schema/reports/understanding.ts';
 import type { MeshReport, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
 import type { ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import type { SimNode } from '../node.ts';
@@ -14,6 +15,8 @@ const WORK_INTERVAL_MS = 100;
 const GRACE_MS = 10_000;
 /** A kubelet overwrites a condition Ready that someone else has written after this time at the latest. */
 const RECONCILE_MS = 10_000;
+
+const READINESS = { '': 'Ready', cordoned: 'Cordoned', draining: 'Draining' };
 
 /** The pods of the first image never start. Those of the second join the mesh, but lack a Secret. */
 export const BAD_IMAGES = ['rehome:absent', 'rehome:secret'] as const;
@@ -303,6 +306,7 @@ export class SimPod {
       version: '',
       term: this.#desired?.term ?? 0,
       revision: this.#desired?.revision ?? 0,
+      understands: UNDERSTOOD_FIELDS,
       voterId,
       status: {
         pod: this.member,
@@ -311,6 +315,9 @@ export class SimPod {
         boot,
         ready: this.#reason === '',
         reason: this.#reason,
+        unsettledReason: this.#reason,
+        readiness: READINESS[this.#reason] ?? 'Unready',
+        advertised: [],
         problems: this.image === BAD_IMAGES[1] ? [NO_SECRET] : [],
         scarceTargets: this.#isAdmitted && missedBy.length > 0 ? [{ target: 'carrier', missedBy }] : [],
         draining: false,

@@ -57,15 +57,13 @@ describe('a change of settings', () => {
     expect(applied(cluster)).toMatchObject({ status: 'True', observedGeneration: 3 });
   });
 
-  it('reaches the pods while the operator is paused, unless they would follow the rest of the state', () => {
+  it('reaches the pods while the operator is paused', () => {
     const cluster = running();
-    cluster.pod('edge-2').isOfEarlierRelease = true;
     cluster.annotations[ANNOTATIONS.paused.key] = 'incident';
     cluster.change(BLOCKING);
     cluster.run(2);
-    expect(cluster.pods.map(({ state }) => state?.paused)).toEqual([true, true, undefined]);
-    expect(sourcesOf(cluster)).toHaveLength(2);
-    expect(applied(cluster)).toMatchObject({ status: 'False', message: expect.stringContaining('edge-2') });
+    expect(cluster.pods.map(({ state }) => state?.paused)).toEqual([true, true, true]);
+    expect(sourcesOf(cluster)).toHaveLength(3);
   });
 
   it('lets a later pod spread among the earlier ones', () => {
@@ -77,11 +75,10 @@ describe('a change of settings', () => {
   });
 });
 
-describe('pods of release 0.2', () => {
-  it('stay when only the operator is upgraded', () => {
+describe('pods of an earlier release', () => {
+  it('stay while they have the settings that they started with', () => {
     const cluster = running({ image: EARLIER_IMAGE, ...BLOCKING, log: { level: 'debug' } });
     const uids = uidsOf(cluster);
-    for (const { metadata } of cluster.pods) metadata.annotations = {};
     cluster.settle();
     expect(uidsOf(cluster)).toEqual(uids);
     expect(applied(cluster)).toMatchObject({ status: 'True' });
@@ -102,7 +99,6 @@ describe('pods of release 0.2', () => {
   it.each([
     ['routes[].reject', REJECTING],
     ['routes[].match.methods[]=NOTIFY', { ...TO_PBX, match: { methods: ['NOTIFY'] } }],
-    ['more than 64 entries', { ...TO_PBX, match: { source: Array(65).fill('192.0.2.1') } }],
   ])('keep the former routes, also in their config, instead of getting %s', (name, route) => {
     const cluster = running({ image: EARLIER_IMAGE });
     const { configMap } = cluster.observed().cluster;

@@ -20,8 +20,10 @@ import type { Affinity } from './sim-scheduler.ts';
 
 type State = Omit<ControlState, 'term' | 'revision'>;
 
-/** The image of simulated pods of release 0.2. */
-export const EARLIER_IMAGE = 'rehome:35dc2ae6';
+/** The image of simulated pods of an earlier release, which lacks some fields. */
+export const EARLIER_IMAGE = 'rehome:earlier';
+const LATER_FIELD = /^(routes\[\]\.reject|routes.*=NOTIFY|capture|settings\.listeners\[\]\.sources)/;
+const EARLIER_FIELDS = UNDERSTOOD_FIELDS.filter((name) => !LATER_FIELD.test(name));
 
 /** A simulated pod. */
 export interface SimPod {
@@ -45,11 +47,12 @@ export interface SimPod {
   sick: boolean;
   /** What a sick pod reports. */
   sickness?: string;
+  readiness?: ControlReport['status']['readiness'];
   /** Fault: the node is cut off; this is the last report of the pod. Its process and kubelet do nothing. */
   cutOff?: ControlReport;
   /** Fault: the pod does not start, for this reason. With `failed`, its kubelet rejects it. */
   broken?: { trouble: string; failed: boolean };
-  /** It runs the image of release 0.2, which does not report what it understands. */
+  /** It runs `EARLIER_IMAGE`. */
   isOfEarlierRelease?: boolean;
   state: State | undefined;
   sentState: string;
@@ -110,12 +113,13 @@ export function reportOf(
 ): ControlReport {
   const { targetRegistrations, unavailableMediaRelays } = pod;
   const member = memberOf(pod);
+  const reason = pod.ready ? '' : (pod.sickness ?? 'not yet');
   const own = [...shards].filter(([, shard]) => shard.owner === member);
   return {
     version: '1',
     term: pod.state === undefined ? 0 : 1,
     revision: pod.state === undefined ? 0 : 1,
-    ...(pod.isOfEarlierRelease !== true && { understands: UNDERSTOOD_FIELDS }),
+    understands: pod.isOfEarlierRelease === true ? EARLIER_FIELDS : UNDERSTOOD_FIELDS,
     voterId: `voter-${member}`,
     status: {
       pod: member,
@@ -123,12 +127,12 @@ export function reportOf(
       role: 'proxy',
       boot: pod.boot ?? `boot-${member}`,
       ready: pod.ready,
-      reason: pod.ready ? '' : (pod.sickness ?? 'not yet'),
-      ...(pod.isOfEarlierRelease !== true && {
-        advertised: advertisedBy(pod),
-        problems: pod.problems.filter((each) => !isNote(each)),
-        notes: pod.problems.filter(isNote),
-      }),
+      reason,
+      unsettledReason: reason,
+      readiness: pod.ready ? 'Ready' : (pod.readiness ?? 'Unready'),
+      advertised: advertisedBy(pod),
+      problems: pod.problems.filter((each) => !isNote(each)),
+      notes: pod.problems.filter(isNote),
       draining: false,
       members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
       roster: { number: pod.rosterNumber, majority: 1, conflict: false },

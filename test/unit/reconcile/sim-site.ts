@@ -85,7 +85,7 @@ export class SimulatedSite extends SimulatedCluster {
   override tick(): void {
     for (const pod of this.pods) {
       pod.sick = pod.state?.settings?.sites?.drainTo !== undefined;
-      pod.sickness = pod.sick && pod.state?.cordoned === false ? 'site drained' : 'not yet';
+      pod.readiness = pod.sick && pod.state?.cordoned === false ? 'SiteDrained' : 'Unready';
     }
     super.tick();
   }

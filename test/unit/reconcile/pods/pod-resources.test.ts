@@ -27,7 +27,7 @@ test.each([
   expect(newPod({ resources }).spec.containers[0].resources).toEqual({ ...resources, requests });
 });
 
-test('a pod with default requests has the hashes that an operator of 0.3 gives it, so neither replaces it', () => {
+test('a pod with default requests has the hashes that running pods have, so no operator replaces it', () => {
   expect(newPod({}).metadata.annotations).toMatchObject({
     'sip.rehome.dev/restart-hash': 'c97c2f2e6f92a720',
     'sip.rehome.dev/settings-hash': '20fc7d0333d71265',

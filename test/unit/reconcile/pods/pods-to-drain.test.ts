@@ -84,7 +84,7 @@ describe('an unready pod that runs', () => {
 
   it('keeps its shards if it only cannot write its vote', () => {
     const cluster = settled();
-    Object.assign(cluster.pod('edge-1'), { sick: true, sickness: 'cannot vote: ENOSPC' });
+    Object.assign(cluster.pod('edge-1'), { sick: true, readiness: 'CannotVote' });
     cluster.run(20, checkPlan);
     expect(cluster.moves).toEqual([]);
   });

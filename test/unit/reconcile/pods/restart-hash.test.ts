@@ -108,7 +108,7 @@ describe('the hash of what replaces pods', () => {
     expect(restartHash(spec)).toBe('352678dc914ab726');
   });
 
-  it("is that of 0.4 for a database's CA, although pods no longer get its key", () => {
+  it("ignores which files of a database's CA the pods get", () => {
     const cdr = { postgres: { secretName: 'billing-app', caSecretName: 'billing-ca' } };
     const spec = specOf({ image: 'rehome:0.1.0', cdr });
     const { secret } = podVolumes('edge', spec).volumes.find(

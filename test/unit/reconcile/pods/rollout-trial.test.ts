@@ -1,10 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { sanitise } from '../../../../src/reconcile/views/observed.ts';
 import { plan } from '../../../../src/reconcile/plan.ts';
 import { conditionIn } from '../../../../src/reconcile/status/status.ts';
 import { checkPlan } from '../invariants.ts';
 import { eventCounts, settled } from '../settled.ts';
-import { EARLIER_IMAGE } from '../sim-pod.ts';
 
 const PROBLEM = {
   kind: 'FileUnusable',
@@ -63,13 +61,8 @@ describe.each([1, 0])('a rollout with maxSurge %i', (maxSurge) => {
   test.each([
     [{ brakeState: 'Trying', why: 'any words' }, 'False'],
     [{ brakeState: 'Holding', why: 'any words' }, 'True'],
-    // A pod of 0.6 reports only the text.
-    [{ why: 'a few calls move first' }, 'False'],
-    [{ why: 'calls stay at their pod, because target pbx drops calls' }, 'True'],
   ])('deletes no pod and drains no second one while the first reports %j', (brake, stalled) => {
     begin();
-    // The operator sanitises what it has observed, and that step translates the texts.
-    cluster.plan = () => plan(sanitise(cluster.observed()), cluster.nowMs);
     for (const pod of old) pod.brake = brake;
     cluster.run(70, (_, planned) => checkPlan(cluster, planned));
     expect([working().length, old.every((pod) => cluster.pods.includes(pod))]).toEqual([2, true]);
@@ -158,12 +151,6 @@ describe.each([1, 0])('a rollout with maxSurge %i', (maxSurge) => {
   test('is not halted by a problem that the old pods get, too', () => {
     halt();
     for (const pod of old) pod.problems = [{ ...PROBLEM, what: 'in other words' }];
-    runWith(PROBLEM, 100);
-    expect(condition('UpToDate').status).toBe('True');
-  });
-
-  test('is not halted if the old pods cannot list problems', () => {
-    begin(EARLIER_IMAGE);
     runWith(PROBLEM, 100);
     expect(condition('UpToDate').status).toBe('True');
   });

@@ -32,7 +32,7 @@ describe('the template hash', () => {
   it.each([
     ['rehome:0.1.0', '57efcc7e9178e610', '1df3fea60ae46638'],
     ['rehome:0.4.0', '60c0dfdeeda674e0', '056db4b142f7cbe7'],
-  ])('is the one that release 0.3 computes for the default image %s', (image, template, restart) => {
+  ])('is the one that running pods have for the default image %s', (image, template, restart) => {
     const spec = specOf({ image });
     expect([templateHash(spec), restartHash(spec)]).toEqual([template, restart]);
   });

@@ -77,7 +77,7 @@ describe('the owner of a shard', () => {
 it('a pod that the others consider dead gets no shards, although its kubelet reports it as ready', () => {
   const cluster = settled();
   cluster.run(30);
-  cluster.pod('edge-0').metadata.annotations = { 'sip.rehome.dev/cordon': '' };
+  cluster.pod('edge-0').metadata.annotations['sip.rehome.dev/cordon'] = '';
   // The first plan only closes the budget.
   cluster.perform(cluster.plan());
   const observed = cluster.observed();

@@ -61,14 +61,14 @@ describe('a pod that is ready but not settled', () => {
 });
 
 describe('an unready pod whose changes reach no standby', () => {
-  function rollOutWith(release, dialogs) {
+  function rollOutWith(dialogs) {
     const cluster = settled({}, NODES);
     const pod = cluster.pod('edge-0');
     pod.sick = true;
     for (const shard of cluster.ownership.values()) shard.dialogs = dialogs;
     cluster.isFrozen = (owner) => owner === memberOf(pod);
     const endEdits = editReports(cluster, (status) => {
-      const isAware = status.pod === memberOf(pod) && release !== '0.5';
+      const isAware = status.pod === memberOf(pod);
       for (const shard of status.shards.filter(({ owner }) => owner === memberOf(pod))) {
         shard.inSync = false;
         if (isAware) shard.standbysInSync = [];
@@ -81,8 +81,8 @@ describe('an unready pod whose changes reach no standby', () => {
     return { cluster, endEdits, pod };
   }
 
-  it.each(['0.5', '0.6'])('of %s is neither deleted nor evicted until its calls have copies', (release) => {
-    const { cluster, endEdits, pod } = rollOutWith(release, 5);
+  it('is neither deleted nor evicted until its calls have copies', () => {
+    const { cluster, endEdits, pod } = rollOutWith(5);
     expect(pod.metadata.deletionTimestamp).toBeUndefined();
     expect(cluster.budget.unhealthyPodEvictionPolicy).toBe('IfHealthyBudget');
     expect(cluster.budget.minAvailable).toBeGreaterThan(cluster.pods.filter(({ ready }) => ready).length);
@@ -96,7 +96,7 @@ describe('an unready pod whose changes reach no standby', () => {
   it.each([[['edge-0']], [OLD]])(
     'is neither deleted nor evicted while the operator does not reach %s',
     (silent) => {
-      const { cluster, pod } = rollOutWith('0.6', 5);
+      const { cluster, pod } = rollOutWith(5);
       const observe = cluster.observed.bind(cluster);
       cluster.observed = () => {
         const observed = observe();
@@ -113,6 +113,6 @@ describe('an unready pod whose changes reach no standby', () => {
   );
 
   it('is replaced if it has no calls', () => {
-    expect(rollOutWith('0.6', 0).pod.metadata.deletionTimestamp).toBeDefined();
+    expect(rollOutWith(0).pod.metadata.deletionTimestamp).toBeDefined();
   });
 });
