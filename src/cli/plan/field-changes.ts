@@ -25,7 +25,7 @@ interface Place {
 }
 
 /** The fields whose values are not shown, since plans end up in the logs of pipelines. */
-const HIDDEN = /\.(secret|token|password|env\[.*\]\.value)$/;
+const HIDDEN = /\.(secret|token|adminToken|password|env\[.*\]\.value)$/;
 const MAX_NAMED = 3;
 
 /** The changes between two values of a schema, whatever their spelling was. */
