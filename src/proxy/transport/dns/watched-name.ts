@@ -16,6 +16,8 @@ const MAX_KNOWN = 64;
 const KNOWN = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
 /** How many callers may wait for the first address of a name. Each may keep a datagram in memory. */
 const MAX_WAITING = 1000;
+/** The code by which a name server denies a name. */
+const NOT_FOUND = 'ENOTFOUND';
 
 /** Resolves to all addresses of a name, or rejects. */
 export type ResolveAll = (name: string, question?: AddressQuestion) => Promise<readonly string[]>;
@@ -48,6 +50,8 @@ interface Domain {
   servers: DomainServers;
   /** The lookup that has found `servers`. */
   lookup: Lookup;
+  /** Whether the last lookup has found no server, so that `servers` is an earlier answer. */
+  isDenied?: boolean;
 }
 
 /** The last answers for one host name. They stay while DNS fails. */
@@ -92,9 +96,10 @@ export class WatchedName {
 
   /** Why the last lookup has found no address, or has had to keep former records of its servers. Undefined if it has worked. */
   get failure(): string | undefined {
-    return (
-      this.#why ?? [...this.#domains.values()].find(({ lookup }) => lookup.whyOutdated)?.lookup.whyOutdated
+    const ofServers = [...this.#domains.values()].map(({ isDenied, lookup }) =>
+      isDenied ? NOT_FOUND : lookup.whyOutdated,
     );
+    return this.#why ?? ofServers.find((why) => why !== undefined);
   }
 
   get hasResolved(): boolean {
@@ -139,10 +144,11 @@ export class WatchedName {
   async lookUp(): Promise<void> {
     this.#isAsked = true;
     this.#askedMs = this.#parts.nowMs();
-    const searches = [...this.#domains].map(([only, domain]) => this.#search(domain, only));
     const lookup = new Lookup();
+    const own = this.#parts.resolve(this.name, this.#question(lookup));
+    const searches = [...this.#domains].map(([only, domain]) => this.#search(domain, only, own));
     try {
-      this.#learn(await this.#parts.resolve(this.name, this.#question(lookup)));
+      this.#learn(await own);
       this.#ttlSeconds = lookup.ttlSeconds;
     } catch (error) {
       for (const search of searches) await search;
@@ -184,17 +190,19 @@ export class WatchedName {
     this.#why = why;
   }
 
-  async #search(domain: Domain, only: Transport | undefined): Promise<void> {
-    const { lookup: former, servers: before } = domain;
+  async #search(domain: Domain, only: Transport | undefined, own: Promise<unknown>): Promise<void> {
+    const { isDenied: wasDenied = false, lookup: former, servers: before } = domain;
     const lookup = new Lookup(former);
     try {
-      domain.servers = await this.#parts.findServers(this.name, { lookup, only, bounds: KNOWN });
-      domain.lookup = lookup;
+      const servers = await this.#parts.findServers(this.name, { lookup, only, bounds: KNOWN });
+      domain.isDenied = servers.size === 0 && before.size > 0 && !(await hasGivenUpServers(lookup, own));
+      if (domain.isDenied) lookup.failures.set(`${this.name} SRV`, NOT_FOUND);
+      else [domain.servers, domain.lookup] = [servers, lookup];
     } catch (error) {
       lookup.failures.set(`${this.name} SRV`, whyFailed(error));
     }
     for (const [question, why] of lookup.failures)
-      this.#parts.failed(this, { question, why, isKnown: former.failures.has(question) });
+      this.#parts.failed(this, { question, why, isKnown: wasDenied || former.failures.has(question) });
     const addresses = [...domain.servers.values()].flat().flatMap((server) => server.addresses);
     this.#parts.answered(this, {
       // The order of the transports is their preference.
@@ -212,4 +220,14 @@ export class WatchedName {
       if (nowMs - answeredMs > REMEMBERED_MS && seen.delete(address)) hasChanged = true;
     return hasChanged;
   }
+}
+
+/**
+ * Whether a domain in which `lookup` has found no server is now meant to be called at its `own` address (RFC 3263 §4.2).
+ * It is not if it has no such address, or if its SRV records are only unusable.
+ */
+async function hasGivenUpServers({ failures }: Lookup, own: Promise<unknown>): Promise<boolean> {
+  if ([...failures.keys()].some((question) => question.endsWith(' SRV'))) return false;
+  const [{ status }] = await Promise.allSettled([own]);
+  return status === 'fulfilled';
 }

@@ -33,6 +33,7 @@ afterAll(() => {
 class Names {
   readonly runtime: Runtime = fakeRuntime(new ManualClock());
   readonly warned = jest.spyOn(this.runtime.log, 'warn');
+  readonly watched: WatchedNames;
   readonly hosts: TargetHosts;
   readonly #addresses: TargetAddress[];
   readonly #open: Promise<unknown>[] = [];
@@ -44,13 +45,12 @@ class Names {
       return query;
     };
     this.#addresses = addresses;
-    this.hosts = new TargetHosts(
-      new WatchedNames(
-        this.runtime,
-        (name) => watched(client.resolve4(name)),
-        (domain, search) => watched(findServers(client, domain, search)),
-      ),
+    this.watched = new WatchedNames(
+      this.runtime,
+      (name) => watched(client.resolve4(name)),
+      (domain, search) => watched(findServers(client, domain, search)),
     );
+    this.hosts = new TargetHosts(this.watched);
   }
 
   async lookUp(zone: Zone): Promise<this> {
@@ -152,10 +152,36 @@ describe('the servers of a target', () => {
 });
 
 test('a name without an address is a failure, unless it has servers', async () => {
-  const names = await new Names(DOMAIN).lookUp({ ...UDP, 'a.example A': [] });
-  expect(names.warned).not.toHaveBeenCalled();
-  await names.lookUp({ 'a.example A': [] });
-  expect(names.warned.mock.calls).toMatchObject([
+  const withServers = await new Names(DOMAIN).lookUp({ ...UDP, 'a.example A': [] });
+  expect(withServers.warned).not.toHaveBeenCalled();
+  const without = await new Names(DOMAIN).lookUp({ 'a.example A': [] });
+  expect(without.warned.mock.calls).toMatchObject([
     [expect.any(String), { question: 'a.example A', why: 'ENOTFOUND' }],
   ]);
+});
+
+describe('the last servers of a domain', () => {
+  test.each<[string, Zone, Zone]>([
+    ['all its names', { 'a.example A': [] }, { 'a.example A': [], 'one.example A': [] }],
+    ['all its names, and it had an address of its own', {}, { 'a.example A': [] }],
+    ['the hosts in its SRV records', {}, { ...UDP, 'one.example A': [] }],
+  ])('stay while DNS denies %s, which is reported', async (_what, before, denied) => {
+    const names = await new Names(DOMAIN).lookUp({ ...UDP, ...before });
+    await names.lookUp(denied);
+    const warnings = names.warned.mock.calls.length;
+    await names.lookUp(denied);
+    expect([names.servers(), names.watched.failing]).toMatchObject([
+      ['UDP 192.0.2.1 5070'],
+      [{ name: 'a.example', hasResolved: true }],
+    ]);
+    expect([warnings > 0, names.warned.mock.calls.length]).toEqual([true, warnings]);
+    await names.lookUp({ ...TLS, ...before });
+    expect([names.servers(), names.watched.failing]).toEqual([['TLS 192.0.2.2 5071'], []]);
+  });
+
+  test('go if its SRV records are removed, and its own address stays', async () => {
+    const names = await new Names(DOMAIN).lookUp(UDP);
+    await names.lookUp({});
+    expect([names.servers(), names.watched.failing]).toEqual([['UDP 192.0.2.9 5060'], []]);
+  });
 });
