@@ -5,6 +5,7 @@ export const REFUSAL_RULES = {
   route_redirect: 'its route redirects it',
   no_number_table: 'the pod does not have the number table of its route yet',
   forbidden_source: 'its source is not in the sources of the listener',
+  unresolved_source: 'its source is unknown, but may be a host name for which the pod has no address yet',
   forbidden_callee:
     'it names its callee by a Contact of a pod or by Replaces, and no route of its sender leads there',
   account_needed: 'only a route with match.account takes it, and its sender has not logged in',

@@ -21,6 +21,7 @@ export interface TransportServices {
   readonly listeners: Listeners;
   readonly named: NamedSources;
   readonly names: EndpointNames;
+  readonly sourceHosts: SourceHosts;
   readonly targetHosts: TargetHosts;
   readonly wire: Wire;
 }
@@ -40,7 +41,8 @@ export function buildTransport(
     targetHosts.replace(targets.filter(({ mediaRelays }) => mediaRelays === undefined));
   });
   const listeners = new Listeners(config.listeners, runtime.random);
-  const named = new NamedSources(config.listeners, targetHosts, new SourceHosts(hostNames), knownTargets);
+  const sourceHosts = new SourceHosts(hostNames);
+  const named = new NamedSources(config.listeners, targetHosts, sourceHosts, knownTargets);
   const slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   live.onChange(['listeners'], (changed) => {
     listeners.replace(changed.listeners);
@@ -56,6 +58,7 @@ export function buildTransport(
     names: new EndpointNames(newDns(), runtime.monotonicMs, () => {
       runtime.metrics.dnsFailures.inc({ of: 'endpoint' });
     }),
+    sourceHosts,
     targetHosts,
     wire: new Wire(runtime, sockets),
   };

@@ -89,6 +89,23 @@ describe('Trace 112: a pod that has lost its SIP network gives its calls to the 
     expect(unready(world)).toEqual([]);
     await expectCleanEnd(world, [call, later]);
   });
+
+  it.each([
+    ['stays unready while the others have a name in its sources', 'A', ['A']],
+    ['is ready if no pod has a name in its sources', 'ABC', []],
+  ])('and a pod that starts without DNS %s', async (_name, pods, expected) => {
+    const sources = ['any', byName('192.0.2.77')];
+    const run = await SteeredWorld.start({ layout: { forPhones: { sources } } });
+    for (const pod of pods) {
+      LASTING_FAILURES.noDns(run.calls, { pod, forMs: 90_000 });
+      await run.crash(pod);
+      await run.run(10_000);
+    }
+    await run.run(40_000);
+    expect(unready(run.calls)).toEqual(expected);
+    await run.run(80_000);
+    expect(unready(run.calls)).toEqual([]);
+  });
 });
 
 describe('Trace 113: no call moves', () => {

@@ -16,7 +16,7 @@ const MEANINGS: Readonly<Record<NameUse, Meaning>> = {
     cost: 'No call goes to this address, and calls from it are not recognised.',
     harmsCalls: true,
   },
-  source: { owner: "a listener's sources", cost: 'Calls from this host are refused.', harmsCalls: true },
+  source: { owner: "a listener's sources", cost: 'Calls from this host get 503.', harmsCalls: true },
   relay: { owner: 'a media relay', cost: 'No call gets this media relay.', harmsCalls: true },
   hook: { owner: 'a hook', cost: 'The hook is not asked about any call.', harmsCalls: true },
   contact: {

@@ -29,6 +29,7 @@ const EXPECTED: readonly string[] = [
   'login_limit',
   'unregistered',
   'unavailable',
+  'unresolved_source',
 ] satisfies RefusalRule[];
 
 /** A wrong number leads to these rules. So they are a problem only at a peer from which no call gets through. */

@@ -2,6 +2,8 @@ import type { SipMessage } from '../../../sip/index.ts';
 import type { LoginRefusal, Logins } from '../registrar/logins.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
+import type { SourceHosts } from '../../transport/dns/source-hosts.ts';
+import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { overloaded, NOT_ALLOWED, type RequestLocation } from './request-location.ts';
 
@@ -9,6 +11,13 @@ const FORBIDDEN: RequestLocation = {
   kind: 'refuse',
   reason: 'forbidden_source',
   answer: { status: 403, rule: 'forbidden_source' },
+};
+
+/** The sender may be the host of a name that has no address yet. After a 503 it tries another pod, but not after a 403. */
+const UNRESOLVED: RequestLocation = {
+  kind: 'refuse',
+  reason: 'forbidden_source',
+  answer: overloaded('unresolved_source'),
 };
 
 export const OTHER_ACCOUNT: RequestLocation = {
@@ -36,7 +45,9 @@ const LOGIN_REFUSALS: Readonly<Record<LoginRefusal, RequestLocation>> = {
 export interface EntryRulesParts {
   readonly logins: Logins;
   readonly routes: RouteTable;
+  readonly sourceHosts: SourceHosts;
   readonly sources: CallSources;
+  readonly targetHosts: TargetHosts;
 }
 
 /** Who may send requests outside dialogs: the sources of a listener, and its accounts. */
@@ -65,9 +76,10 @@ export class EntryRules {
   }
 
   #forStranger(request: SipMessage, flow: Flow): RequestLocation {
-    const { logins, routes } = this.#parts;
+    const { logins, routes, sourceHosts, targetHosts } = this.#parts;
     const { method } = request;
-    if (!logins.isOfferedAt(flow.listener) || method === 'ACK') return FORBIDDEN;
+    if (!logins.isOfferedAt(flow.listener) || method === 'ACK')
+      return sourceHosts.unresolvedAt(flow.listener, targetHosts).size > 0 ? UNRESOLVED : FORBIDDEN;
     const isForPod = method === 'REGISTER' && !routes.find(request, flow);
     return this.challenge(request, flow, isForPod ? 'registrar' : 'proxy');
   }

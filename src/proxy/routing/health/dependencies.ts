@@ -7,6 +7,7 @@ import type { Dependency } from '../../cluster/pod-message.ts';
 import { reachKey, type ReachRow, type ReachTable } from '../../cluster/reach/reach-table.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaRelays } from '../../media/relays.ts';
+import type { SourceHosts } from '../../transport/dns/source-hosts.ts';
 import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
 import type { PathComparisons } from './path-comparisons.ts';
 import type { PathTests } from './path-tests.ts';
@@ -18,7 +19,7 @@ const ROUND_MS = 1_000;
  * surveys this much earlier, in ms.
  */
 const HEAD_START_MS = STREAK * SURVEY_MS;
-/** For so long after its start, a pod waits to learn whether the others resolve a name that it cannot, in ms. */
+/** For so long after it has first heard another pod of its site, a pod waits to learn whether the others resolve a name that it cannot, in ms. */
 const START_MS = 15_000;
 
 export interface DependenciesParts {
@@ -29,6 +30,7 @@ export interface DependenciesParts {
   readonly siteReach: SiteReach;
   readonly relays: MediaRelays;
   readonly runtime: Runtime;
+  readonly sourceHosts: SourceHosts;
   readonly targetHosts: TargetHosts;
   readonly pathTests: PathTests;
 }
@@ -36,20 +38,19 @@ export interface DependenciesParts {
 /** Keeps the rows of DNS names, media relays and the other pods of the site, and has each of them compared while this pod misses it. */
 export class Dependencies {
   readonly #parts: DependenciesParts;
-  readonly #startedMs: number;
+  #joinedMs = Infinity;
   #rows: ReadonlySet<ReachRow> = new Set();
   #relayChanges = 0;
 
   constructor(parts: DependenciesParts) {
     const { live, mesh, relays, runtime } = parts;
     this.#parts = parts;
-    this.#startedMs = runtime.monotonicMs();
     const rounds = new RepeatedTask(runtime.wheel, ROUND_MS, this.#round.bind(this));
     const wake = rounds.wake.bind(rounds);
     const update = (): void => {
       if (this.#round()) wake();
     };
-    live.follow(['targets'], wake);
+    live.follow(['listeners', 'targets'], wake);
     mesh.onAlive(wake);
     mesh.onDeath(wake);
     relays.onChecked(() => {
@@ -57,16 +58,31 @@ export class Dependencies {
     });
   }
 
-  /** A name without which a new pod should not take calls yet. */
+  /**
+   * A name without which a new pod should not take calls yet. Other pods can place calls for this one, but it cannot pass
+   * on calls that it does not admit. So it waits for the name of a caller for as long as another pod can serve that caller.
+   */
   get awaitedName(): string | undefined {
-    const { comparisons, reach, runtime, targetHosts } = this.#parts;
-    if (runtime.monotonicMs() - this.#startedMs > START_MS || reach.sitePods.length === 0) return undefined;
-    return targetHosts.unresolved.find((name) => !comparisons.isAlike(reachKey({ kind: 'name', name })));
+    const { comparisons, live, reach, runtime, sourceHosts, targetHosts } = this.#parts;
+    if (reach.sitePods.length === 0) return undefined;
+    const callers = live.current.listeners.flatMap(({ name }) => [
+      ...sourceHosts.unresolvedAt(name, targetHosts),
+    ]);
+    const keyOf = (name: string): string => reachKey({ kind: 'name', name });
+    if (runtime.monotonicMs() - this.#joinedMs <= START_MS)
+      return [...callers, ...targetHosts.unresolved].find((name) => !comparisons.isAlike(keyOf(name)));
+    const served = comparisons.examined
+      .filter(({ comparison }) =>
+        comparison.opinions.some(({ state, takesCalls }) => state === 'reached' && takesCalls),
+      )
+      .map(({ row }) => row.key);
+    return callers.find((name) => served.includes(keyOf(name)));
   }
 
   /** Updates the rows, and has the unreachable ones compared with other pods. Returns whether any is unreachable. */
   #round(): boolean {
-    const { comparisons, reach, relays, pathTests } = this.#parts;
+    const { comparisons, reach, relays, runtime, pathTests } = this.#parts;
+    if (reach.sitePods.length > 0) this.#joinedMs = Math.min(this.#joinedMs, runtime.monotonicMs());
     const rows = new Set(this.#list().map((dependency) => reach.add(dependency)));
     for (const row of this.#rows) if (!rows.has(row)) reach.remove(row);
     this.#rows = rows;
@@ -78,9 +94,10 @@ export class Dependencies {
   }
 
   #list(): Dependency[] {
-    const { relays, targetHosts } = this.#parts;
+    const { relays, sourceHosts, targetHosts } = this.#parts;
+    const names = new Set([...targetHosts.names, ...sourceHosts.names]);
     return [
-      ...targetHosts.names.map((name): Dependency => ({ kind: 'name', name })),
+      ...[...names].map((name): Dependency => ({ kind: 'name', name })),
       ...relays.reports.map(({ address }): Dependency => ({ kind: 'relay', name: address })),
       ...this.#pods().map((name): Dependency => ({ kind: 'pod', name })),
     ];

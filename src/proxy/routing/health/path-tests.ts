@@ -7,6 +7,7 @@ import type { ServiceStates } from '../../cluster/service-states.ts';
 import type { MediaRelays } from '../../media/relays.ts';
 import { sendCheck, type CheckParts, type Outcome } from '../targets/probe-request.ts';
 import type { Servers } from '../targets/servers.ts';
+import type { SourceHosts } from '../../transport/dns/source-hosts.ts';
 import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
 import type { Flow } from '../../transport/flow.ts';
 
@@ -16,6 +17,7 @@ export interface PathTestsParts extends CheckParts {
   readonly relays: MediaRelays;
   readonly servers: Servers;
   readonly serviceStates: ServiceStates;
+  readonly sourceHosts: SourceHosts;
   readonly targetHosts: TargetHosts;
 }
 
@@ -55,9 +57,11 @@ export class PathTests {
    * stepped back counts as silent for all, so that missing it is no reason for another pod to step back.
    */
   findingOf({ kind, name }: Dependency): Finding {
-    const { mesh, relays, serviceStates, targetHosts } = this.#parts;
+    const { mesh, relays, serviceStates, sourceHosts, targetHosts } = this.#parts;
     if (kind === 'pod') return mesh.isAlive(name) && serviceStates.of(name) === 'serving' ? REACHED : SILENT;
-    return (kind === 'name' ? targetHosts.hasResolved(name) : relays.isAvailable(name)) ? REACHED : SILENT;
+    if (kind === 'name')
+      return targetHosts.hasResolved(name) || sourceHosts.hasResolved(name) ? REACHED : SILENT;
+    return relays.isAvailable(name) ? REACHED : SILENT;
   }
 
   #begin(dependency: Dependency): Outcome {

@@ -59,6 +59,8 @@ export class TargetHosts {
   #names: ReadonlyMap<string, ListedName> = new Map();
   /** The names of each address; undefined after a change, until they are needed. */
   #byAddress: SetMap<string> | undefined;
+  /** Undefined after a change, too. */
+  #unresolved: ReadonlySet<string> | undefined;
   #sites: ReachedSites = { own: NO_SITE, reaches: () => true };
   #changed: () => void = () => undefined;
   #serversOn: (address: string) => readonly KnownServer[] = () => [];
@@ -67,7 +69,7 @@ export class TargetHosts {
     this.#watched = watched;
     this.find = watched.find;
     watched.follow('target', (_name, { areOthersRemembered, isOtherAnswer }) => {
-      if (areOthersRemembered) this.#byAddress = undefined;
+      if (areOthersRemembered) this.#byAddress = this.#unresolved = undefined;
       if (isOtherAnswer) this.#changed();
     });
   }
@@ -107,8 +109,8 @@ export class TargetHosts {
   }
 
   /** The names in the config for which DNS has given no address yet. */
-  get unresolved(): string[] {
-    return [...this.#names.keys()].filter((name) => !this.hasResolved(name));
+  get unresolved(): ReadonlySet<string> {
+    return (this.#unresolved ??= new Set(this.names.filter((name) => !this.hasResolved(name))));
   }
 
   /** The names in the config. */
@@ -211,7 +213,7 @@ export class TargetHosts {
         { withServers: length > 0, sites: [...sites.get(name)] },
       ]),
     );
-    this.#byAddress = undefined;
+    this.#byAddress = this.#unresolved = undefined;
     this.#watched.replace('target', names);
   }
 }
