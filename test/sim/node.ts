@@ -69,6 +69,8 @@ export class SimNode implements Endpoint {
   process = 0;
   mesh: Mesh | undefined;
   disk: Uint8Array | undefined;
+  /** No write of the voter file succeeds. */
+  isDiskFailing = false;
   paused = false;
   /** Whether it is reading input that arrived during a pause, possibly from processes that have ended since. */
   catchingUp = false;
@@ -343,6 +345,7 @@ export class SimNode implements Endpoint {
 
   #save(token: number, bytes: Uint8Array): void {
     const { process } = this;
+    if (this.isDiskFailing) return;
     if (this.#store !== undefined) {
       this.#store(bytes, () => {
         if (this.process !== process) return;

@@ -9,7 +9,8 @@ export const FIVE: string[] = ['A', 'B', 'C', 'D', 'E'];
 export function settled(options: Partial<WorldOptions> = {}, seed = 1): World {
   const world = new World(seed, { pods: THREE, preferred: new Map([['T', 'A']]), ...options });
   world.startAll();
-  expect(world.actsWithin(10_000, 'A')).toBeLessThan(8000);
+  const { suspectAfterMs = 1000 } = options;
+  expect(world.actsWithin(suspectAfterMs + 9000, 'A')).toBeLessThan(suspectAfterMs + 7000);
   world.run(1500);
   return world;
 }

@@ -28,6 +28,8 @@ const YIELD_BACK_OFF_MS = 100;
 const RETRY_SPREAD_MS = 50;
 /** In a large cluster, claims to vacant shards pause for this after each datagram, however the voters answer. */
 const VACANT_PAUSE_MS = 10;
+/** How long a voter's objection counts. A pod that misses the owner asks again several times meanwhile. */
+const DEFENDED_MS = 2000;
 /** Claims per request, so that the response fits into a datagram. */
 const CLAIMS_PER_REQUEST = 8;
 
@@ -122,6 +124,7 @@ export class Claims {
       if (state === undefined) continue;
       ownership.learn(state, vote.owner);
       this.#recordGrant(state, vote);
+      if (defendsOwner(vote)) state.ownerDefendedAtMs = this.#core.nowMs;
       const { attempt } = state;
       if (attempt === undefined || !isVoteFor(attempt, vote)) continue;
       if (this.#hasExpired(attempt)) {
@@ -132,6 +135,17 @@ export class Claims {
       else if (isVoter) attempt.grantedBy.add(peer.pod);
       this.#receiveVote(state, attempt, peer.pod, vote.answer);
     }
+  }
+
+  /**
+   * Whether a shard should have a new owner by now: this pod's turn to claim it has come, and no voter objects that the
+   * owner may be alive. That is true for moments in each failover, and lasts if an election cannot succeed.
+   */
+  isSuccessorDue(state: ShardState): boolean {
+    const { nowMs, settled } = this.#core;
+    if (!settled || state.orphanSinceMs === Infinity || nowMs - state.ownerDefendedAtMs < DEFENDED_MS)
+      return false;
+    return (this.#parts.candidates.of(state)?.dueAtMs ?? Infinity) <= nowMs;
   }
 
   /** Gives up a pre-vote if the sender of this request is a better candidate. */
@@ -387,6 +401,11 @@ function claimOf(state: ShardState, attempt: Attempt): Claim {
  */
 function isPointless({ orphanSinceMs }: ShardState, { preVote, reason }: Attempt): boolean {
   return preVote && reason === 'vacant' && orphanSinceMs === Infinity;
+}
+
+/** A voter that has granted a newer epoch gives the same answer for another reason: it awaits the end of that election. */
+function defendsOwner({ answer, granted, owner }: Vote): boolean {
+  return answer === 'reason' && owner !== undefined && (granted?.epoch ?? 0) <= owner.epoch;
 }
 
 function isVoteFor(attempt: Attempt, vote: Vote): boolean {

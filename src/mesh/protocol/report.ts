@@ -48,6 +48,8 @@ export interface ShardReport {
   digest: number;
   /** Number of ended records that are still remembered. */
   ended: number;
+  /** Whether the owner is dead or unknown, and all waits before an election are over. */
+  isSuccessorDue: boolean;
   /** Why this pod's last claim failed; '' if none did. */
   claimFailure: string;
 }
@@ -133,6 +135,7 @@ function reportShard(core: MeshCore, state: ShardState, parts: MeshParts): Shard
     records: store.size,
     digest: store.summary(),
     ended: store.ended.size,
+    isSuccessorDue: parts.claims.isSuccessorDue(state),
     claimFailure: state.claimFailure,
   };
 }

@@ -178,6 +178,8 @@ export class ShardState {
   leaseAskedAtMs: number;
   /** Since when there has been no living owner; Infinity while there is one. */
   orphanSinceMs: number;
+  /** When a voter last refused a claim of this pod because it still hears the owner, or has not missed it for long enough. */
+  ownerDefendedAtMs = -Infinity;
   /** The owner's permission to take the shard over (protocol §5). */
   release: { epoch: number; to: string; sequence: number } | undefined;
   /** How far this pod's copy is as a standby. */

@@ -58,7 +58,7 @@ export const PROBLEM_KINDS = {
   ShardsOutOfService: {
     severity: 'critical',
     cost: 'In-dialog requests of their calls are held, and get 503 after 20 s.',
-    action: 'Check that more than half of the pods run, and the network between the pods.',
+    action: 'Check that more than half of the pods run and can vote, and the network between the pods.',
     afterMs: SETTLING_MS,
   },
   FloatingAddressMissing: {

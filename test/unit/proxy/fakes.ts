@@ -147,6 +147,7 @@ const SHARD_REPORT: ShardReport = {
   records: 3,
   digest: 0,
   ended: 0,
+  isSuccessorDue: false,
   claimFailure: '',
 };
 

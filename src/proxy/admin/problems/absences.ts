@@ -36,7 +36,7 @@ export class Absences {
     return leaving.hasJustLeft(pod) || (isNew && role === 'proxy' && !mesh.wasAlive(pod));
   }
 
-  /** The calls that this pod has taken over since the death of another one, without those that were lost on the way. */
+  /** The calls that this pod has taken over and re-homed since the death of another one. */
   callsTakenFrom(pod: string): number {
     const sinceMs = (this.#deathsMs.get(pod) ?? Infinity) - EARLY_MS;
     const takeovers = this.#parts.history
@@ -44,6 +44,6 @@ export class Absences {
       .filter(
         ({ claim, from, startedAtMs }) => from === pod && claim !== 'handover' && startedAtMs >= sinceMs,
       );
-    return sumOf(takeovers, ({ dialogs, lost }) => dialogs - lost);
+    return sumOf(takeovers, ({ rehomed }) => rehomed);
   }
 }

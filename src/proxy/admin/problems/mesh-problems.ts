@@ -134,7 +134,7 @@ function streamProblems({ members, pod: self }: MeshReport): Finding[] {
 }
 
 function shardProblems(
-  { members, roster, shards, wantsRemoteCopies }: MeshReport,
+  { majorityAlive, members, roster, settled, shards, wantsRemoteCopies }: MeshReport,
   config: Settings,
   isPlanned: boolean,
 ): Finding[] {
@@ -142,14 +142,13 @@ function shardProblems(
   const isLastProxy = !members.some(({ alive, role }) => alive && role === 'proxy');
   const wantsCopies =
     config.replication.factor !== 0 && roster.members > 1 && members.some(({ role }) => role === 'proxy');
+  // A pod that hears no majority cannot tell whether the other pods are dead.
+  const isOutOfService = ({ isSuccessorDue, owner, phase }: ShardReport): boolean =>
+    phase === 'isolated' || (majorityAlive ? isSuccessorDue : settled && owner === undefined);
   const of = (kind: Finding['kind'], what: string, found: readonly ShardReport[]): Finding[] =>
     found.length === 0 ? [] : [{ kind, what: `${what}: ${found.map(({ shard }) => shard).join(', ')}` }];
   return [
-    ...of(
-      'ShardsOutOfService',
-      'shards that no pod acts for',
-      shards.filter(({ owner, phase }) => owner === undefined || phase === 'isolated'),
-    ),
+    ...of('ShardsOutOfService', 'shards that no pod acts for', shards.filter(isOutOfService)),
     ...of(
       'NoCopy',
       'shards without a complete replica',

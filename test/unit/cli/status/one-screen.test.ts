@@ -155,6 +155,18 @@ test('without a quorum, the dead pods come first, and the shards that are out of
   expect(lines.join('\n')).toMatch(/SHARDS OUT OF SERVICE\nedge-0 +s0/);
 });
 
+test('the first line says that calls have no owner, unless other pods act for the shards of an isolated pod', async () => {
+  const problems = [entry('ShardsOutOfService', '', 'shards that no pod acts for: s0'), down('edge-0')];
+  const shards = [{ shard: 's0', owner: 'edge-0', epoch: 1, role: 'standby' }];
+  const firstLine = async (...reports) => (await status(reports))[0];
+  expect(await firstLine(...withoutFirst({ problems, shards }))).toMatch(/^Some calls have no owner/);
+  expect(await firstLine(...withoutFirst({ problems, shards, ready: false }))).toBe(
+    'No pod is ready for new calls, and some live calls have no owner.',
+  );
+  const isolated = report('edge-0', { problems, shards: [{ ...shards[0], shard: 'of-edge-1' }] });
+  expect(await firstLine(isolated, ...withoutFirst({}))).toMatch(/^Some calls fail\./);
+});
+
 test('a pod that answers the command is not called down', async () => {
   const problems = [entry('NoMajority', '', 'there is no quorum'), down('edge-1'), down('edge-2')];
   const isolated = report('edge-0', { silent: PODS, ready: false, problems });
