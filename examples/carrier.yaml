@@ -25,7 +25,7 @@ spec:
       advertise: { from: NodeExternalIP }
       # Nobody else may call.
       sources: [192.0.2.0/24]
-    # Without `sources`, only targets may call: here the PBX.
+    # Without `sources`, only the targets on this side may call: the PBX, but not the trunk.
     - name: internal
       port: 5070
       contact: Service

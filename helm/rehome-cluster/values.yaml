@@ -25,7 +25,7 @@ spec:
     resources:
       # -- Resource requests of the pods. On a busy node, a pod without a CPU request may get no CPU time, and its peers then consider it dead.
       requests: { cpu: 250m, memory: 256Mi }
-  # -- Ports and transports for SIP on every pod. `sources` of a listener says who may call there; without it, only the targets may. Many load balancers take either UDP or TCP: see `spec.service.protocols` and `spec.services`.
+  # -- Ports and transports for SIP on every pod. `sources` of a listener says who may call there; without it, only the targets on its side may. Many load balancers take either UDP or TCP: see `spec.service.protocols` and `spec.services`.
   listeners:
     - name: sip
       transports: [UDP, TCP]

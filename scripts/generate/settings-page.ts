@@ -48,10 +48,10 @@ A file may be UTF-8 or UTF-16, with any line ends, anchors and merge keys (\`<<\
 | string | As typed, also without quotes: \`0049\`, \`+49\`. |
 | number | With or without quotes. |
 | \`true\` or \`false\` | Also \`yes\`, \`no\`, \`on\` and \`off\`, with or without quotes. |
-| empty | The setting counts as left out. A section that turns something on, such as \`probe:\`, must not be empty: write \`probe: {}\` for its defaults. |
+| empty | Refused, as when all entries of a list are commented out. Remove the setting, or write \`probe: {}\` for the defaults of a section. |
 
 A SipCluster has the same spellings of durations, SIP addresses and words such as \`UDP\`. The operator, not the API server, checks the
-range of a duration with a unit, and reports an empty section such as \`probe:\`.
+range of a duration with a unit, and reports an empty setting.
 For kubectl and Helm, write lists as lists, numbers and \`true\` without quotes, and text that looks like a number, such as \`'+49'\`, in quotes. \`rehome plan\` and
 \`rehome local\` accept the other forms, too.
 

@@ -4,7 +4,10 @@ import { DocumentPosition } from '../schema/base/document-position.ts';
 import { sourceOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import { checkFamilies } from '../schema/config/proxy-config-checks.ts';
-import type { DraftRouting } from '../schema/routing/routing-draft.ts';
+import { openTrunkCauses } from '../schema/routing/access-checks.ts';
+import { isTrunk } from '../schema/routing/default-callers.ts';
+import { plainMediaCauses } from '../schema/routing/encrypted-media.ts';
+import type { DraftRoute, DraftRouting } from '../schema/routing/routing-draft.ts';
 import { plainTextCauses } from '../schema/routing/secured-target.ts';
 import { checkTransports } from '../schema/routing/transport-checks.ts';
 import type { NumberTable } from './number-table.ts';
@@ -93,10 +96,20 @@ function conflictsOf(
     if (route) conflicts.set(route.to, `via of the route ${message}`);
   }
   const causesOf = plainTextCauses(document);
+  const guards = [openTrunkCauses(routing), plainMediaCauses(routing)];
   for (const [name, target] of byName(routing.targets)) {
+    const ways =
+      isTrunk(target) || (target.endpoints ?? target.account) ? own.map((route) => onlyTo(route, name)) : [];
+    const [unguarded] = ways.flatMap((route) => guards.flatMap((guard) => guard(route) ?? []));
+    if (unguarded !== undefined) conflicts.set(name, unguarded);
     const [cause] = causesOf(target);
     if (cause !== undefined) conflicts.set(name, `tls of target ${name} has no effect, because ${cause}`);
     if (target.mediaRelays) conflicts.set(name, `target ${name} has media relays, which take no calls`);
   }
   return conflicts;
+}
+
+/** A route with the conditions and relays of this one, which leads to one target. */
+function onlyTo({ from, match, media, via }: DraftRoute, to: string | undefined): DraftRoute {
+  return { from, match, media, to, via };
 }

@@ -1,6 +1,7 @@
 import { H, headerId, headerName, type HeaderId } from './header-names.ts';
-import { headerValue, type HeaderTable } from './header-table.ts';
-import { SipMessage } from './message.ts';
+import { headerValue } from './header-table.ts';
+import type { SipMessage } from './message.ts';
+import { withLines } from './with-lines.ts';
 
 /** Headers without which a message cannot be relayed or answered. */
 const NEEDED: ReadonlySet<HeaderId> = new Set([
@@ -37,8 +38,8 @@ export class HeaderFilter {
   /** The message without the header fields that the filter matches; the same object if it matches none. */
   apply(message: SipMessage): SipMessage {
     const { headers } = message;
-    const isKept = headers.ids.map((id, line) => !this.#removes(id, message, line));
-    return isKept.includes(false) ? withLines(message, isKept) : message;
+    const changed = headers.ids.map((id, line) => (this.#removes(id, message, line) ? '' : undefined));
+    return withLines(message, changed);
   }
 
   /** Whether the filter removes the header with this id. */
@@ -62,20 +63,4 @@ export class HeaderFilter {
     const lower = name.toLowerCase();
     return this.#names.has(lower) || this.#starts.some((start) => lower.startsWith(start));
   }
-}
-
-function withLines({ headers, startLine, text }: SipMessage, isKept: readonly boolean[]): SipMessage {
-  const { starts } = headers;
-  const kept: HeaderTable = { ids: [], starts: [], colons: [], mayHaveFolds: headers.mayHaveFolds };
-  let out = text.slice(0, starts[0]);
-  for (const [line, id] of headers.ids.entries()) {
-    if (isKept[line] !== true) continue;
-    const start = starts[line] ?? 0;
-    kept.ids.push(id);
-    kept.starts.push(out.length);
-    kept.colons.push(out.length + (headers.colons[line] ?? 0) - start);
-    out += text.slice(start, starts[line + 1]);
-  }
-  kept.starts.push(out.length);
-  return new SipMessage(out + text.slice(starts[headers.ids.length]), startLine, kept);
 }

@@ -97,7 +97,7 @@ export {
 } from './uri.ts';
 export { isSameDestination, isSameHost, isSameUri } from './uri-equality.ts';
 export { phoneContexts, splitUser, userParams, usersIn, withoutUser } from './user-part.ts';
-export { verstatOf, withVerstat } from './verstat.ts';
+export { verstatOf, withoutVerstat, withVerstat } from './verstat.ts';
 export { parseVia, type Via } from './via.ts';
 export {
   step,

@@ -72,7 +72,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           secretNames: ['sip-tls'],
           clients: { secretName: 'trunk-ca', names: ['trunk.example'], otherPurposes: ['serverAuth'] },
         },
-        sources: ['any', '192.0.2.0/24', '2001:db8::1'],
+        sources: ['trunk.example', '192.0.2.0/24', '2001:db8::1'],
         accounts: { secretName: 'accounts', realm: 'sip.example', algorithms: ['MD5', 'SHA-256'] },
         trusted: false,
         dialing: DIALING,
@@ -158,6 +158,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           columns: { number: 1, target: 'Trunk', ...TERM_COLUMNS },
         },
         via: 'internal',
+        media: 'relays',
       },
       {
         from: 'public',
@@ -175,13 +176,20 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           order: 'Rate',
         },
         via: 'internal',
+        media: 'relays',
         maxDuration: '1h',
       },
-      { from: 'public', numbers: { claimName: 'tables', file: 'numbers.csv' }, via: 'internal' },
+      {
+        from: 'public',
+        numbers: { claimName: 'tables', file: 'numbers.csv' },
+        via: 'internal',
+        media: 'relays',
+      },
       {
         from: 'public',
         numbers: { claimName: 'tables', decks: [{ target: 'pbx', file: 'pbx.csv' }] },
         via: 'internal',
+        media: 'relays',
       },
       { from: 'public', reject: { status: 403, reason: 'Blocked' } },
       { from: 'public', redirect: { contacts: ['sip:pbx.example'] } },
@@ -191,7 +199,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       {
         name: 'relays',
         addresses: ['10.0.3.30:2223'],
-        mediaRelays: { engine: 'rtpengine', flags: ['trust-address'], whenUnavailable: 'Bypass' },
+        mediaRelays: { engine: 'rtpengine', flags: ['trust-address'], whenUnavailable: 'Reject' },
       },
       {
         name: 'media',

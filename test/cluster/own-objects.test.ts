@@ -38,6 +38,7 @@ const SPECS: [string, Record<string, unknown>][] = [
         loadBalancerSourceRanges: ['192.0.2.0/24'],
       },
       targets: [{ name: 'media', addresses: ['192.0.2.9'], credentials: { secretName: 'trunk.login' } }],
+      routes: [],
       podTemplate: EVERYTHING,
     },
   ],

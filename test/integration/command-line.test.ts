@@ -211,7 +211,12 @@ describe('rehome proxy', () => {
 
   test('--check exits with 2 when a directory that the config names does not exist', async () => {
     const targets = [{ name: 'media', addresses: ['10.0.3.10'], credentials: { directory: 'nowhere' } }];
-    const ended = await rehome(['proxy', '--check', '--config', write(sampleDocument({ targets }))]);
+    const ended = await rehome([
+      'proxy',
+      '--check',
+      '--config',
+      write(sampleDocument({ routes: [], targets })),
+    ]);
     expect(ended.code).toBe(2);
     expect(ended.stderr).toContain('targets[0].credentials.directory');
     expect(ended.stderr).toContain('the directory nowhere does not exist');

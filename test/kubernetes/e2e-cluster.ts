@@ -76,8 +76,8 @@ export class E2eCluster {
         shards,
         relayWait: '10s',
         listeners: [
-          { name: 'public', transports: ['UDP', 'TCP'], port: PUBLIC_PORT, sources },
-          { name: 'internal', transports: ['UDP', 'TCP'], port: 5070, sources },
+          { name: 'public', transports: ['UDP', 'TCP'], port: PUBLIC_PORT, sources, trusted: true },
+          { name: 'internal', transports: ['UDP', 'TCP'], port: 5070, sources, trusted: true },
         ],
         routes: [{ from: 'public', to: 'phones', via: 'internal' }],
         targets: [{ name: 'phones', service: { name: 'phones', port: 'sip' } }],

@@ -56,11 +56,14 @@ async function withCarrier(suite, spec = {}) {
 }
 
 const sources = ['0.0.0.0/0'];
+const PRIVATE = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16'];
 const PUBLIC = { name: 'public', transports: ['UDP', 'TCP'], port: PUBLIC_PORT, sources };
 const INTERNAL = { name: 'internal', transports: ['UDP', 'TCP'], port: 5070, sources };
 const BAD_CHANGES = {
   secret: () =>
-    cluster.upgrade({ listeners: [{ ...PUBLIC, accounts: { secretName: 'accounts-2' } }, INTERNAL] }),
+    cluster.upgrade({
+      listeners: [{ ...PUBLIC, sources: PRIVATE, accounts: { secretName: 'accounts-2' } }, INTERNAL],
+    }),
   image: () => cluster.upgrade({}, `${readSettings().image}-missing`),
 };
 

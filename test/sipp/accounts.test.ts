@@ -72,8 +72,10 @@ function isAcknowledged(call: PhoneCall | undefined): boolean {
       { from: 'web', to: 'trunk', via: 'outside' },
       { from: 'outside', match: { requestUri: 'page' }, to: 'dialled', via: 'web' },
     ];
+    // An account may have registered at the listener for browsers, so each route to one needs the relays.
+    config['routes'].push(routes[1], { from: 'outside', to: 'dialled', via: 'customers' });
     useRelays(config, relays);
-    config['routes'].push(...routes, { from: 'outside', to: 'dialled', via: 'customers' });
+    config['routes'].push(routes[0]);
   }
 
   async function registered(): Promise<string[]> {

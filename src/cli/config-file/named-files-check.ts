@@ -1,28 +1,19 @@
 import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { accountsAt } from '../../proxy/b2bua/registrar/account-files.ts';
+import { sharedNamesProblem, type NamedTable } from '../../proxy/b2bua/registrar/shared-names.ts';
 import { openNamedFiles } from '../../proxy/admin/problems/named-files.ts';
 import type { Problem } from '../../schema/base/problem.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { accountReadingText } from './account-reading.ts';
-import { accountWarnings, type ListenerAccounts } from './account-warnings.ts';
-
-const EXAMPLE_KEY = 'an-example-that-everyone-knows';
 
 /** Warnings about settings with which a pod starts, but should not run on this machine; one line each. */
-export function setupWarnings({ dataDir, http, mesh, tokens }: ProxyConfig): string[] {
-  const secrets = [...mesh.keys, ...(tokens.keys ?? [])].map(({ secret }) => secret);
-  const warnings: string[] = [];
-  if ([...secrets, http.token, http.adminToken].includes(EXAMPLE_KEY))
-    warnings.push(
-      'the key of the examples is public, and lets anybody read and take over calls: make your own with "openssl rand -hex 32"',
-    );
+export function setupWarnings({ dataDir }: ProxyConfig): string[] {
   const why = whyUnwritable(resolve(dataDir));
-  if (why !== undefined)
-    warnings.push(
-      `dataDir: this user cannot write to ${resolve(dataDir)} (${why}), so its pod could neither vote nor save calls`,
-    );
-  return warnings;
+  if (why === undefined) return [];
+  return [
+    `dataDir: this user cannot write to ${resolve(dataDir)} (${why}), so its pod could neither vote nor save calls`,
+  ];
 }
 
 /**
@@ -47,7 +38,7 @@ export async function checkAccountFiles(
 ): Promise<{ problems: Problem[]; warnings: string[]; readings: string }> {
   const problems: Problem[] = [];
   const warnings: string[] = [];
-  const tables: ListenerAccounts[] = [];
+  const tables: NamedTable[] = [];
   let readings = '';
   for (const [index, { accounts, dialing, name, trusted }] of listeners.entries()) {
     if (!accounts) continue;
@@ -58,9 +49,16 @@ export async function checkAccountFiles(
     const listener = { name, isTrusted: trusted, hasDialing: dialing !== undefined };
     if (read.problems.isEmpty)
       readings += read.files.map((file) => accountReadingText(file, listener)).join('');
-    tables.push({ listener: name, path: resolve(dirname(configFile), accounts.file), table: read.table });
+    const table = {
+      name: accounts.file,
+      path: resolve(dirname(configFile), accounts.file),
+      table: read.table,
+    };
+    const message = sharedNamesProblem(table, tables);
+    if (message !== undefined) problems.push({ path, code: 'CONFIG_CONFLICT', message });
+    tables.push(table);
   }
-  return { problems, warnings: [...warnings, ...accountWarnings(tables)], readings };
+  return { problems, warnings, readings };
 }
 
 /** The problems of the certificates, keys and credentials that a config names, each at its setting. */

@@ -17,6 +17,7 @@ import {
 import {
   buildResponse,
   HeaderFilter,
+  withoutVerstat,
   isSameHost,
   parseMessage,
   parseUri,
@@ -237,12 +238,12 @@ function keepsHost(
   return addresses.length > 0 && !addresses.some(({ address }) => isSameHost(address, host));
 }
 
-/** The message without the headers that a listener removes if it does not trust its endpoints. */
+/** The message without what a listener removes if it does not trust its endpoints. */
 function asAdmitted(
   message: SipMessage,
   { listeners, topologyHiding }: PreviewedRouting,
   listener: string,
 ): SipMessage {
   if (listeners?.find(({ name }) => name === listener)?.trusted !== false) return message;
-  return new HeaderFilter(topologyHiding?.untrustedHeaders ?? []).apply(message);
+  return withoutVerstat(new HeaderFilter(topologyHiding?.untrustedHeaders ?? []).apply(message));
 }

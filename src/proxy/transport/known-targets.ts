@@ -6,8 +6,10 @@ import type { PeerAddress } from '../../dialog/record.ts';
 import { isReferred } from '../../policy/replacement/referred-headers.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
 import {
+  defaultCallers,
   facingListeners,
   ownTargets,
+  type DefaultCallers,
   type RouteConfig,
   type TargetConfig,
 } from '../../schema/config/proxy-config.ts';
@@ -42,6 +44,7 @@ export class KnownTargets {
   #networks = new TargetNetworks();
   /** The listeners that face each target; empty unless some target has `sources`. */
   #facing: ReturnType<typeof facingListeners> = new Map();
+  #callers: ReadonlyMap<string, DefaultCallers> = new Map();
   /** Whether some target has `sources` or `calledDomains`. */
   hasTenants = false;
 
@@ -68,6 +71,7 @@ export class KnownTargets {
     this.#networks = new TargetNetworks(targets);
     this.hasTenants = targets.some(isTenant);
     this.#facing = this.hasTenants ? facingListeners({ routes, targets }) : new Map();
+    this.#callers = defaultCallers({ routes, targets });
     this.#senders = new SetMap();
     for (const target of targets) {
       const reached = target.addresses.filter((each) => this.#hosts.reaches(each));
@@ -122,6 +126,11 @@ export class KnownTargets {
   /** Whether the address is in the `sources` of a target that the listener faces. */
   isFacedBy(listener: string, address: string): boolean {
     return this.#networks.at(address).some(({ name }) => this.#facing.get(name)?.has(listener));
+  }
+
+  /** The targets that may call at a listener without `sources`; undefined if all may. */
+  callersAt(listener: string): DefaultCallers | undefined {
+    return this.#callers.get(listener);
   }
 
   /** The hosts in the addresses of a target that stand for this IP address. */

@@ -62,6 +62,16 @@ export class NamedSources {
     return sources.networks.has(address) || this.#hosts.has(listener, address);
   }
 
+  /** Whether a listener without `sources` admits the address. */
+  admitsByDefault(listener: string, address: string): boolean {
+    const callers = this.#known.callersAt(listener);
+    if (!callers) return this.has({ address, listener });
+    const there = this.#known.at(address);
+    if (there.some(({ name }) => callers.admitted.has(name)) || this.lists(listener, address)) return true;
+    if (!there.some(({ name }) => callers.unlessListed.has(name))) return false;
+    return ![...this.#byListener.keys()].some((other) => this.lists(other, address));
+  }
+
   /** The catch-all entries in a listener's `sources`, such as `any`. Undefined for a listener without `sources`. */
   unnamedAt(listener: string): Readonly<Unnamed> | undefined {
     return this.#byListener.get(listener);

@@ -43,7 +43,12 @@ export const templateHash: (spec: SipClusterSpec) => string = memoised((spec) =>
   const members = HASHED_MEMBERS.filter(({ name }) => !LIVE_FIELDS.some((live) => live === name));
   const template = sipClusterSchema.write({
     ...spec,
-    listeners: spec.listeners.map((listener) => ({ ...listener, reservedAddresses: undefined })),
+    listeners: spec.listeners.map((listener) => ({
+      ...listener,
+      reservedAddresses: undefined,
+      // The hashes that release 0.8 has given to its pods leave out `true`, which was its default.
+      trusted: listener.trusted ? undefined : false,
+    })),
     dns: lagMs === undefined && podNames === undefined ? undefined : { lagMs, podNames },
     replication: { ...replication, factor: undefined },
     failover: { ...failover, unreadyAfterMs: undefined },

@@ -40,12 +40,9 @@ function cleanObject(
   typed: Record<string, unknown>,
   { properties = {}, additionalProperties }: JsonSchema,
 ): unknown {
-  const entries = Object.entries(given).flatMap(([key, each]): [string, unknown][] => {
-    const field = Object.hasOwn(properties, key) ? properties[key] : undefined;
-    // An empty setting counts as left out, as for the API server.
-    if (each === null && field !== undefined && field.nullable !== true) return [];
-    const schema = field ?? additionalProperties;
-    return [[key, typeof schema === 'object' ? cleanSpelling(each, typed[key], schema) : each]];
+  const entries = Object.entries(given).map(([key, each]): [string, unknown] => {
+    const schema = Object.hasOwn(properties, key) ? properties[key] : additionalProperties;
+    return [key, typeof schema === 'object' ? cleanSpelling(each, typed[key], schema) : each];
   });
   return Object.fromEntries(entries);
 }

@@ -1,6 +1,7 @@
 import { parsePeer, PEER, type AddressAndPort } from '../base/address.ts';
+import type { DocumentPosition } from '../base/document-position.ts';
 import { memorySize } from '../base/memory-size.ts';
-import { list, MAX_ENTRIES, object, type Schema, type ValueOf } from '../base/schema.ts';
+import { list, MAX_ENTRIES, object, type Draft, type Schema, type ValueOf } from '../base/schema.ts';
 import { choice, flag, host, line, matching, text } from '../base/schema-value.ts';
 
 const HEP_PORT = 9060;
@@ -77,4 +78,14 @@ export type HepSettings = ValueOf<typeof hep>;
 /** The host and port of the collector. */
 export function collectorOf({ address }: HepSettings): AddressAndPort {
   return parsePeer(address, HEP_PORT) ?? { address, port: HEP_PORT };
+}
+
+/** Reports settings for TLS at a collector that gets plain text. */
+export function checkCollector(given: Draft<HepSettings> | undefined, at: DocumentPosition): void {
+  if (given === undefined || given.transport === 'TLS' || at.key('transport').hasProblem()) return;
+  for (const key of ['ca', 'serverName'] as const)
+    if (given[key] !== undefined)
+      at.key(key).conflict(
+        'has no effect, because the collector is reached in plain text: set transport: TLS, or remove it',
+      );
 }

@@ -28,7 +28,7 @@ const buffer = {
 
 const headers = {
   schema: list(withoutRule(headerName), { maxItems: 8 }),
-  doc: 'Headers of the INVITE that each CDR keeps, such as P-Charge-Info, with up to 256 bytes each. This needs no receiver. A listener with `trusted: false` has removed `P-*` and `X-*` by then.',
+  doc: 'Headers of the INVITE that each CDR keeps, such as P-Charge-Info, with up to 256 bytes each. This needs no receiver. An untrusted listener has removed `P-*` and `X-*` by then.',
   optional: true,
 } as const;
 

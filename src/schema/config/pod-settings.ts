@@ -2,7 +2,7 @@ import { without } from '../../common/without.ts';
 import { cdr } from './cdr-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { list, object, type ValueOf } from '../base/schema.ts';
-import { name } from '../base/schema-value.ts';
+import { flag, name } from '../base/schema-value.ts';
 import { liveListenerFields, sharedSettings } from './shared-settings.ts';
 import { siteFields } from './site-settings.ts';
 
@@ -25,6 +25,7 @@ export const podSettings = object({
       object({
         name: { schema: name, doc: 'Name of the listener.' },
         ...liveListenerFields,
+        trusted: { schema: flag, doc: 'The operator has filled in the default.', default: false },
       }),
       { keys: ['name'] },
     ),

@@ -17,7 +17,7 @@ import { checkRequestUriPatterns } from '../routing/request-uri-checks.ts';
 import type { Draft } from '../base/schema.ts';
 import { numberedShards } from '../base/shard-names.ts';
 import { checkRelays } from '../routing/relay-checks.ts';
-import { checkTargetSites } from '../routing/target-sites.ts';
+import { checkRepeatedAddresses, checkTargetSites } from '../routing/target-sites.ts';
 import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from '../routing/transport-checks.ts';
 import { checkStaticSites } from './site-checks.ts';
 
@@ -60,8 +60,12 @@ function checkAddresses({ targets }: DraftDocument, list: DocumentPosition): voi
  * Checks that the sites of the targets are in the roster. A managed pod knows only its own site, so the operator checks
  * its targets.
  */
-function checkSitesOfTargets({ managed, roster, targets }: DraftDocument, at: DocumentPosition): void {
+function checkSitesOfTargets(
+  { managed, roster, sites: given, targets }: DraftDocument,
+  at: DocumentPosition,
+): void {
   if (managed === true || roster?.members === undefined) return;
+  checkRepeatedAddresses(targets, given?.reachable, at);
   const sites = new Set(roster.members.flatMap((member) => member?.site ?? []));
   checkTargetSites(targets, { sites, remedy: 'give each member of the roster a site, or remove this' }, at);
 }

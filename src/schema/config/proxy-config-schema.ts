@@ -124,7 +124,6 @@ const listener = object({
     doc: 'Address in Contact and Via, if it differs from the bound address.',
     restart: KNOWN_TO_ENDPOINTS,
     optional: true,
-    mayBeEmpty: true,
   },
 });
 

@@ -66,7 +66,7 @@ export const endpoints = {
     },
     media: {
       schema: endpointMedia,
-      doc: 'What the endpoints are offered first in calls with a media relay. A call keeps what it has negotiated. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do.',
+      doc: 'What the endpoints are offered first. SRTP and WebRTC need `media` in each route from or via the listener. A call keeps what it has negotiated. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do.',
       default: 'RTP',
     },
     mediaInterface: {
@@ -82,7 +82,7 @@ export const endpoints = {
 /** Who may begin calls at a listener. */
 export const sources = {
   schema: list(source, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
-  doc: 'Networks, addresses and host names that may send out-of-dialog requests, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets, and the `sources` of the targets that this listener faces. Everyone gets an answer to OPTIONS.',
+  doc: 'Networks, addresses and host names that may send out-of-dialog requests, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records. `any` stands for everyone; it cannot be combined with `accounts`, and routes from such a listener to a trunk need a `match.source`. Default: the addresses of the targets on this side of the proxy, and the `sources` of the targets that this listener faces (docs/start/concepts.md#who-may-call). Everyone gets an answer to OPTIONS.',
   optional: true,
 } as const;
 
@@ -113,8 +113,8 @@ export const proxyProtocol = {
 /** Whether a listener is inside the trust domain. */
 export const trusted = {
   schema: flag,
-  doc: 'Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it.',
-  default: true,
+  doc: 'Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` and any `verstat` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: false for a listener that has `accounts` or is open to anyone, otherwise true.',
+  optional: true,
 } as const;
 
 /** The fields of a listener that running pods follow. */
@@ -237,7 +237,7 @@ export const sharedSettings = {
       },
       untrustedHeaders: {
         schema: list(headerPattern, { maxItems: MAX_ENTRIES }),
-        doc: 'Headers that are removed from the messages of endpoints at listeners with `trusted: false`. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.',
+        doc: 'Headers that are removed from the messages of endpoints at untrusted listeners. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.',
         default: ['P-*', 'X-*', 'Remote-Party-ID', 'Diversion', 'History-Info'],
       },
     }),
@@ -347,7 +347,7 @@ export const targetFields = {
       },
       whenUnavailable: {
         schema: choice('Reject', 'Bypass'),
-        doc: 'What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other.',
+        doc: 'What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other; not for routes with SRTP or WebRTC.',
         default: 'Reject',
       },
     }),

@@ -207,11 +207,6 @@ export const PROBLEM_KINDS = {
     cost: 'Without its voter file a pod cannot vote. Without its call file, calls end if all pods restart.',
     action: 'Repair the full, slow or read-only disk of dataDir, or replace the pod.',
   },
-  OpenToStrangers: {
-    severity: 'warning',
-    cost: 'Anybody can use the routes of this listener that have no match.account, at your expense.',
-    action: 'Remove that entry from sources. Accounts can log in from anywhere without it.',
-  },
   DrainWaiting: {
     severity: 'warning',
     cost: 'The pod stays. Its cordon, its eviction, or the drain of its node waits, and a node upgrade may time out.',

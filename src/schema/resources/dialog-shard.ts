@@ -2,6 +2,7 @@ import { DEPRECATED_SHARD_FIELDS } from '../../migrations/deprecated-fields.ts';
 import { upgraded } from '../../migrations/field-upgrade.ts';
 import { freeze } from '../base/freeze.ts';
 import { DocumentPosition } from '../base/document-position.ts';
+import { checkEmptyValues } from '../base/empty-values.ts';
 import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from '../base/problem.ts';
 import { checkUnique } from '../routing/checks.ts';
@@ -55,6 +56,7 @@ export function checkDialogShardName(name: string): Problem[] {
 export function parseDialogShardSpec(spec: unknown): Parsed<DialogShardSpec> {
   const at = new DocumentPosition('spec');
   const draft = dialogShardSchema.read(upgraded({ spec }, DEPRECATED_SHARD_FIELDS).spec, at);
+  checkEmptyValues(spec, dialogShardSchema.members, at);
   checkUnique(draft?.preferredPods ?? [], at.key('preferredPods'));
   return at.result(freeze(draft));
 }

@@ -10,6 +10,11 @@ export function ownTargets({ ask, hook, numbers, overflow = [], to }: DraftRoute
   return [to, ...tableTargets(numbers), ...overflow, ...ofServices].filter((name) => name !== undefined);
 }
 
+/** A route without the redirect server that it asks, which gets no calls. */
+export function withoutRedirectServer(route: DraftRoute): DraftRoute {
+  return { ...route, ask: { targets: route.ask?.targets } };
+}
+
 function tableTargets(numbers: DraftRoute['numbers']): (string | undefined)[] {
   const { decks = [], table } = numbers ?? {};
   return table?.targets?.map((target) => target?.name) ?? decks.map((deck) => deck?.target);

@@ -103,7 +103,6 @@ export const hookAnswerSchema = object({
     schema: rejection,
     doc: 'The sender gets this response, whatever else the answer has. Of the other fields, only `headers` and `fields` are used.',
     optional: true,
-    mayBeEmpty: true,
   },
   targets: {
     schema: list(targetName, { minItems: 1, maxItems: MAX_ENTRIES }),

@@ -1,3 +1,4 @@
+import { isPlainObject } from '../../common/plain-object.ts';
 import type { JsonSchema } from '../base/json-schema.ts';
 import {
   list,
@@ -32,6 +33,17 @@ const onePattern: Schema<string> = {
   },
 };
 
+// The API server would drop a header without a pattern, and the route would take more requests.
+const headerPatterns = record({ ...patterns, json: { ...EITHER, nullable: true } }, MAX_HEADERS);
+const headers: typeof headerPatterns = {
+  ...headerPatterns,
+  read(given, at) {
+    if (isPlainObject(given) && Object.keys(given).length === 0)
+      at.problem('CONFIG_VALUE', 'must have at least 1 entries');
+    return headerPatterns.read(given, at);
+  },
+};
+
 /** The conditions of a route. */
 export const match = object({
   methods: {
@@ -63,7 +75,7 @@ export const match = object({
   to: { schema: patterns, doc: 'The same for the URI in To.', optional: true },
   assertedIdentity: {
     schema: patterns,
-    doc: 'The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at a listener with `trusted: false`.',
+    doc: 'The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at an untrusted listener.',
     optional: true,
   },
   account: {
@@ -72,8 +84,7 @@ export const match = object({
     optional: true,
   },
   headers: {
-    // The API server would drop a header without a pattern, and the route would take more requests.
-    schema: record({ ...patterns, json: { ...EITHER, nullable: true } }, MAX_HEADERS),
+    schema: headers,
     doc: "Headers that the request has, by name, each with a pattern for its value or a list of which one matches. The only wildcard is `*`, so `'*'` asks only for the header. Letter case does not count. Each field of a repeated header, and each element of a comma list, is a value.",
     optional: true,
   },

@@ -95,13 +95,10 @@ const address = object({
   },
 });
 
-const rewritten = (
-  what: string,
-): { schema: typeof address; doc: string; optional: true; mayBeEmpty: true } => ({
+const rewritten = (what: string): { schema: typeof address; doc: string; optional: true } => ({
   schema: address,
   doc: what,
   optional: true,
-  mayBeEmpty: true,
 });
 
 /** How requests are changed on their way to a target. */
@@ -138,7 +135,6 @@ export const rewrite = {
   }),
   doc: 'Changes to what is sent to the target in calls to it, not in calls from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
   optional: true,
-  mayBeEmpty: true,
 } as const;
 
 /** How requests are changed on their way to a target. */

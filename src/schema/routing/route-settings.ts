@@ -53,7 +53,6 @@ const routeFields = {
     schema: match,
     doc: 'Further conditions. All of them must hold.',
     optional: true,
-    mayBeEmpty: true,
   },
   to: {
     schema: targetName,

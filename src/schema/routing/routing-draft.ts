@@ -13,9 +13,11 @@ export type DraftListener = Draft<{
   accounts: object;
   dialing: object;
   endpoints: { media: string };
-  proxyProtocol: { terminatesTls: boolean };
+  proxyProtocol: { from: readonly string[]; terminatesTls: boolean };
+  sources: readonly string[];
   tls: { clients: object };
   transports: readonly Transport[];
+  trusted: boolean;
 }>;
 
 interface Target extends BalanceSettings {
@@ -26,9 +28,10 @@ interface Target extends BalanceSettings {
   calledDomains: readonly string[];
   probe: object;
   contact: string;
+  credentials: object;
   dialing: object;
   endpoints: { media: string; mediaFlags: readonly string[] };
-  mediaRelays: { engine: string; flags: readonly string[] };
+  mediaRelays: { engine: string; flags: readonly string[]; whenUnavailable: string };
   redirects: { to: readonly string[]; copyHeaders: readonly string[] };
   register: { via: string };
   rewrite: RewriteConfig;

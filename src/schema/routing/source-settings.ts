@@ -1,10 +1,10 @@
 import type { DocumentPosition } from '../base/document-position.ts';
 import { list, MAX_ENTRIES } from '../base/schema.ts';
 import { host, network, withoutRule } from '../base/schema-value.ts';
+import { openEntryIn } from './open-listeners.ts';
 import type { DraftTarget } from './routing-draft.ts';
 
 const MAX_NETWORKS = 1024;
-const WHOLE_FAMILY = /\/0+$/;
 
 /** The fields of a target that say which calls are its own. */
 export const sourceSettings = {
@@ -23,7 +23,7 @@ export const sourceSettings = {
 /** Reports sources that would make everybody a target, or that belong to a target which never calls by its address. */
 export function checkSources(target: DraftTarget, at: DocumentPosition): void {
   for (const [entry, position] of at.key('sources').each(target.sources))
-    if (WHOLE_FAMILY.test(entry))
+    if (openEntryIn([entry]) !== undefined)
       position.problem('CONFIG_VALUE', 'stands for everybody: list the networks that the peer has published');
   for (const field of ['sources', 'calledDomains'] as const) {
     if (target[field] === undefined) continue;

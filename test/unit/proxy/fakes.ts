@@ -32,29 +32,37 @@ export const POD = 'a';
 export const SHARD = 't';
 export const EPOCH = 9;
 
-/** The config of a pod with a public listener and one for its target. Settings of the top level can be replaced. */
+/** The condition by which a route lets everyone call a target with credentials. */
+export const FROM_ANYONE = { source: ['0.0.0.0/0', '::/0'] };
+/** The route of {@link proxyConfig}, with that condition. */
+export const OPEN_ROUTES = [{ from: 'public', match: FROM_ANYONE, to: 'pbx', via: 'trunk' }];
+
+/**
+ * The config of a pod with a public listener and one for its target. Settings of the top level can be replaced.
+ * A listener is trusted, also with `any`, unless it has the key `trusted`.
+ */
 export function proxyConfig(changes: Record<string, unknown> = {}): ProxyConfig {
-  const parsed = parseProxyConfig(
-    sampleDocument({
-      pod: POD,
-      roster: { members: ['a', 'b', 'c'].map((pod) => ({ pod, mesh: `${pod}.example:7946` })) },
-      shards: [SHARD],
-      listeners: [
-        {
-          name: 'public',
-          formerNames: ['outside'],
-          bind: '203.0.113.1',
-          transports: ['UDP', 'TCP'],
-          sources: ['any'],
-        },
-        { name: 'trunk', bind: '10.0.0.1', transports: ['UDP', 'TCP'], sources: ['any'] },
-      ],
-      routes: [{ from: 'public', to: 'pbx', via: 'trunk' }],
-      targets: [{ name: 'pbx', addresses: ['10.0.0.9'] }],
-      replication: { durability: 'async' },
-      ...changes,
-    }),
-  );
+  const document = sampleDocument({
+    pod: POD,
+    roster: { members: ['a', 'b', 'c'].map((pod) => ({ pod, mesh: `${pod}.example:7946` })) },
+    shards: [SHARD],
+    listeners: [
+      {
+        name: 'public',
+        formerNames: ['outside'],
+        bind: '203.0.113.1',
+        transports: ['UDP', 'TCP'],
+        sources: ['any'],
+      },
+      { name: 'trunk', bind: '10.0.0.1', transports: ['UDP', 'TCP'], sources: ['any'] },
+    ],
+    routes: [{ from: 'public', to: 'pbx', via: 'trunk' }],
+    targets: [{ name: 'pbx', addresses: ['10.0.0.9'] }],
+    replication: { durability: 'async' },
+    ...changes,
+  });
+  const listeners = (document['listeners'] as object[]).map((listener) => ({ trusted: true, ...listener }));
+  const parsed = parseProxyConfig({ ...document, listeners });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return parsed.value;
 }

@@ -100,6 +100,7 @@ function listenerCases(): LiveCase[] {
     },
     {
       setting: 'listeners.endpoints',
+      given: { routes: [] },
       change: listener({ endpoints: { reach: 'Source', media: 'SRTP', mediaInterface: 'outer' } }),
       observe: ({ pod: { listeners } }) => [
         listeners.reachOf('public'),

@@ -12,7 +12,9 @@ export function specOf(written: Record<string, unknown> = {}): SipClusterSpec {
       { name: 'public', transports: ['UDP', 'TCP'], port: 5060 },
       { name: 'internal', port: 5070 },
     ],
-    routes: [{ from: 'public', to: 'media', via: 'public', shardGroup: 'gold' }],
+    routes: [
+      { from: 'public', match: { source: ['192.0.2.0/24'] }, to: 'media', via: 'public', shardGroup: 'gold' },
+    ],
     targets: [{ name: 'media', addresses: ['10.0.3.10:5060', '10.0.3.11:5061;transport=tcp'] }],
     ...written,
   });

@@ -9,16 +9,15 @@ const routing = (requestUri: string): Record<string, unknown> => ({
   targets: [{ name: 'pbx', addresses: ['192.0.2.9'] }],
 });
 
-test('a config file with a pattern that can never match has a mistake', () => {
+test('a config file with a pattern that can never match is refused', () => {
   expect(parseProxyConfig(sampleDocument(routing('_4930.')))).toMatchObject({
-    value: { mistakes: [{ path: 'routes[0].match.requestUri' }] },
+    problems: [{ path: 'routes[0].match.requestUri' }],
   });
 });
 
-test('a SipCluster may keep a pattern that can never match, but cannot get a new one', () => {
+test('a SipCluster with a pattern that can never match is refused, even if it had the pattern before', () => {
   const stored = sampleSpec(routing('_4930.'));
-  const refused = { problems: [{ path: 'spec.routes[0].match.requestUri' }] };
-  expect(parseSipClusterSpec(stored)).toMatchObject(refused);
-  expect(parseSipClusterSpec(stored, stored).ok).toBe(true);
-  expect(parseSipClusterSpec(sampleSpec(routing('_4940.')), stored)).toMatchObject(refused);
+  expect(parseSipClusterSpec(stored, stored)).toMatchObject({
+    problems: [{ path: 'spec.routes[0].match.requestUri' }],
+  });
 });

@@ -57,11 +57,13 @@ spec:
                       message: must be a name of letters, digits, ".", "-" and "_", or empty
                   maxLength: 63
                   default: ""
+                  nullable: true
                   type: string
                 preferredPods:
                   description: Names of the pods that should own the shard whenever possible, best first; any pod if empty.
                   maxItems: 64
                   default: []
+                  nullable: true
                   type: array
                   items:
                     x-kubernetes-validations:

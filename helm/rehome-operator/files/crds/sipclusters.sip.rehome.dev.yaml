@@ -46,12 +46,14 @@ spec:
                   minimum: 1
                   maximum: 50
                   default: 3
+                  nullable: true
                   type: integer
                 shards:
                   description: "Number of shards (DialogShards) that the operator creates. Calls are distributed over the shards and move with them. Use at least one per pod, preferably four. The number can only grow, because the calls of a removed shard would have no owner. From 1 to 1024. Default: 12."
                   minimum: 1
                   maximum: 1024
                   default: 12
+                  nullable: true
                   type: integer
                   x-kubernetes-validations:
                     - rule: self >= oldSelf
@@ -63,16 +65,19 @@ spec:
                       message: must be the name of an image, such as registry.example/rehome:0.9.0
                   maxLength: 512
                   default: rehome:0.9.0
+                  nullable: true
                   type: string
                 podTemplate:
                   description: Additional fields of the pods, named as in a PodSpec. After a change the pods are drained and replaced one at a time. If the API server rejects a pod, the Event PodRefused says why, and the existing pods keep running. A change replaces the pods. It is part of the manifest of a pod.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     labels:
                       description: Additional labels of the pods. Keys that start with sip.rehome.dev/ are reserved for the operator.
                       maxProperties: 64
                       default: {}
+                      nullable: true
                       type: object
                       additionalProperties:
                         x-kubernetes-validations:
@@ -87,6 +92,7 @@ spec:
                       description: Additional annotations of the pods. Keys that start with sip.rehome.dev/ are reserved for the operator.
                       maxProperties: 64
                       default: {}
+                      nullable: true
                       type: object
                       additionalProperties:
                         type: string
@@ -96,11 +102,13 @@ spec:
                     resources:
                       description: CPU and memory of a pod, in quantities such as 500m and 256Mi.
                       default: {}
+                      nullable: true
                       type: object
                       properties:
                         requests:
                           description: Resources that the scheduler reserves for a pod. A new pod requests 250m of CPU and 256Mi of memory, each unless a request, a limit or a LimitRange says otherwise. With a CPU request of 0, a pod on a full node can be starved until the others consider it dead.
                           maxProperties: 64
+                          nullable: true
                           type: object
                           additionalProperties:
                             pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
@@ -111,6 +119,7 @@ spec:
                         limits:
                           description: "Maximum resources of a pod. Avoid a CPU limit: throttling causes pauses that the others can mistake for its death."
                           maxProperties: 64
+                          nullable: true
                           type: object
                           additionalProperties:
                             pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
@@ -120,12 +129,14 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                     affinity:
                       description: Scheduling constraints (core/v1 Affinity). By default the pods prefer different nodes and zones.
+                      nullable: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
                       description: Taints that the pods tolerate.
                       maxItems: 64
                       default: []
+                      nullable: true
                       type: array
                       items:
                         type: object
@@ -136,9 +147,11 @@ spec:
                               - rule: self.matches(r"^(?:[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                                 message: must be a name, optionally after a domain, such as example.org/name
                             maxLength: 317
+                            nullable: true
                             type: string
                           operator:
                             description: "Exists ignores the value of the taint. Default: Equal. Values: Exists, Equal."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -150,9 +163,11 @@ spec:
                               - rule: self.matches(r"^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$")
                                 message: must be a name of letters, digits, ".", "-" and "_", or empty
                             maxLength: 63
+                            nullable: true
                             type: string
                           effect:
                             description: "Effect of the taint; any effect if left out. Values: NoSchedule, PreferNoSchedule, NoExecute."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -160,6 +175,7 @@ spec:
                                 message: must be one of NoSchedule, PreferNoSchedule, NoExecute
                           tolerationSeconds:
                             description: Seconds that a pod stays on a node with a NoExecute taint; forever if left out. A duration from 0s to 8760h.
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0
@@ -180,6 +196,7 @@ spec:
                         - topologyKey
                         - whenUnsatisfiable
                       default: []
+                      nullable: true
                       type: array
                       items:
                         required:
@@ -191,6 +208,7 @@ spec:
                             minimum: 1
                             maximum: 64
                             default: 1
+                            nullable: true
                             type: integer
                           topologyKey:
                             description: Node label whose values are the domains.
@@ -202,6 +220,7 @@ spec:
                           whenUnsatisfiable:
                             description: "Whether a pod that would exceed maxSkew is scheduled. Values: DoNotSchedule, ScheduleAnyway. Default: ScheduleAnyway."
                             default: ScheduleAnyway
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -213,6 +232,7 @@ spec:
                         - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                           message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
                       maxLength: 253
+                      nullable: true
                       type: string
                     serviceAccountName:
                       description: ServiceAccount of the pods; its token is not mounted.
@@ -220,9 +240,11 @@ spec:
                         - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                           message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
                       maxLength: 253
+                      nullable: true
                       type: string
                     imagePullPolicy:
                       description: "When the image is pulled. Default: as Kubernetes decides. Values: Always, IfNotPresent, Never."
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -232,6 +254,7 @@ spec:
                       description: Names of the Secrets with the credentials of the image registry.
                       maxItems: 64
                       default: []
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -246,6 +269,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                       default: []
+                      nullable: true
                       type: array
                       items:
                         required:
@@ -261,9 +285,11 @@ spec:
                             type: string
                           value:
                             description: Value of the variable.
+                            nullable: true
                             type: string
                           valueFrom:
                             description: Source of the value (core/v1 EnvVarSource).
+                            nullable: true
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                         x-kubernetes-validations:
@@ -271,16 +297,19 @@ spec:
                             message: a variable has either value or valueFrom
                     securityContext:
                       description: core/v1 PodSecurityContext. Fields that it leaves out keep their defaults, which satisfy Pod Security restricted.
+                      nullable: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     containerSecurityContext:
                       description: core/v1 SecurityContext of the container. Fields that it leaves out keep their defaults, which satisfy Pod Security restricted.
+                      nullable: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 nodeSelector:
                   description: Labels that a node must have to run the pods. A change replaces the pods. It is part of the manifest of a pod.
                   maxProperties: 64
                   default: {}
+                  nullable: true
                   type: object
                   additionalProperties:
                     x-kubernetes-validations:
@@ -294,12 +323,14 @@ spec:
                 hostNetwork:
                   description: "Whether the pods use the network and the address of their node. A node then has room for one pod, or for several with a portStep, and a NetworkPolicy has no effect. A change replaces the pods. It is part of the manifest of a pod. Default: false."
                   default: false
+                  nullable: true
                   type: boolean
                 portStep:
                   description: "Lets pods share an address: pod CLUSTER-K adds K times this number to all of its ports. 0 if each pod has its own address. A change replaces the pods. It decides which sockets the pod binds. From 0 to 1000. Default: 0."
                   minimum: 0
                   maximum: 1000
                   default: 0
+                  nullable: true
                   type: integer
                 listeners:
                   description: Ports that receive SIP. They are the same on every pod, so that calls can move.
@@ -327,6 +358,7 @@ spec:
                         maxItems: 5
                         default:
                           - UDP
+                        nullable: true
                         type: array
                         items:
                           type: string
@@ -335,9 +367,10 @@ spec:
                             - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS', 'WS', 'WSS']
                               message: must be one of UDP, TCP, TLS, WS, WSS
                       sources:
-                        description: "Networks, addresses and host names that may send out-of-dialog requests, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Do not use it beside `accounts`, since it lets strangers call without a password. Default: the addresses of all targets, and the `sources` of the targets that this listener faces. Everyone gets an answer to OPTIONS."
+                        description: "Networks, addresses and host names that may send out-of-dialog requests, such as an INVITE; others get 403, or a challenge if the listener has `accounts`. A name stands for all its addresses and for the servers in its SRV records. `any` stands for everyone; it cannot be combined with `accounts`, and routes from such a listener to a trunk need a `match.source`. Default: the addresses of the targets on this side of the proxy, and the `sources` of the targets that this listener faces (docs/start/concepts.md#who-may-call). Everyone gets an answer to OPTIONS."
                         minItems: 1
                         maxItems: 10000
+                        nullable: true
                         type: array
                         items:
                           pattern: ^([0-9A-Fa-f:.]+(/[0-9]{1,3})?|[A-Za-z0-9][A-Za-z0-9.-]*)$
@@ -363,11 +396,13 @@ spec:
                               - rule: self.matches(r"^[^\r\n]+$")
                                 message: must be a single line of text
                             maxLength: 1024
+                            nullable: true
                             type: string
                           algorithms:
                             description: "The algorithms that are offered, in this order. Many clients read only the first challenge, and know only MD5. SHA-256 needs a column `password` or `ha1_sha256`, and is always accepted. Default: MD5. Values: MD5, SHA-256."
                             minItems: 1
                             maxItems: 2
+                            nullable: true
                             type: array
                             items:
                               type: string
@@ -376,8 +411,8 @@ spec:
                                 - rule: self.upperAscii() in ['MD5', 'SHA-256']
                                   message: must be one of MD5, SHA-256
                       trusted:
-                        description: "Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: true."
-                        default: true
+                        description: "Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` and any `verstat` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: false for a listener that has `accounts` or is open to anyone, otherwise true."
+                        nullable: true
                         type: boolean
                       dialing:
                         description: How the endpoints write telephone numbers. Routes, tables, hooks, hash keys, searches and CDRs then have their public numbers in E.164. What is sent changes only with `format` in a `rewrite`.
@@ -399,25 +434,30 @@ spec:
                             pattern: ^[0-9]{1,6}$
                             maxLength: 6
                             x-kubernetes-int-or-string: true
+                            nullable: true
                           international:
                             description: Whether a public number without `+` or `0` begins with its country code.
+                            nullable: true
                             type: boolean
                       endpoints:
                         description: How the endpoints of the listener are reached.
                         default: {}
+                        nullable: true
                         type: object
                         properties:
                           reach:
                             description: "Where requests to an endpoint go if no proxy has put itself into the route. Contact: to the address in its Contact. Source: to the address that it last sent from. Auto: to the source if the Contact is not where the endpoint is, as behind NAT, otherwise to the Contact. Set Contact if endpoints send through a gateway that lets nothing back in. Values: Auto, Contact, Source. Default: Auto."
                             default: Auto
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
                               - rule: self.upperAscii() in ['AUTO', 'CONTACT', 'SOURCE']
                                 message: must be one of Auto, Contact, Source
                           media:
-                            description: "What the endpoints are offered first in calls with a media relay. A call keeps what it has negotiated. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do. Values: RTP, SRTP, WebRTC. Default: RTP."
+                            description: "What the endpoints are offered first. SRTP and WebRTC need `media` in each route from or via the listener. A call keeps what it has negotiated. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do. Values: RTP, SRTP, WebRTC. Default: RTP."
                             default: RTP
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -429,11 +469,13 @@ spec:
                               - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                                 message: must be a name of letters, digits, ".", "-" and "_"
                             maxLength: 63
+                            nullable: true
                             type: string
                       origins:
                         description: "Origins of the web pages that may open a WebSocket, such as https://phone.example; others get 403. Clients other than browsers send none and may connect. Default: any."
                         minItems: 1
                         maxItems: 64
+                        nullable: true
                         type: array
                         items:
                           x-kubernetes-validations:
@@ -459,6 +501,7 @@ spec:
                               type: string
                           terminatesTls:
                             description: "Whether the load balancers terminate TLS, and pass on plain text. All their connections then count as TLS or WSS, and the listener needs no certificate. It cannot have TCP, WS or `tls.clients`. Default: false."
+                            nullable: true
                             type: boolean
                       tls:
                         description: Certificates of the listener, for TLS and WSS. Renewed certificates take effect without a restart. Without them, TLS only connects to targets.
@@ -496,6 +539,7 @@ spec:
                                 description: "Domains of clients. The certificate must have one of them, as a DNS name or SIP URI (RFC 5922). Default: any."
                                 minItems: 1
                                 maxItems: 256
+                                nullable: true
                                 type: array
                                 items:
                                   type: string
@@ -503,6 +547,7 @@ spec:
                                 description: "Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked. Such a client may send only one issuer of each certificate, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none. Values: serverAuth, sipDomain."
                                 minItems: 1
                                 maxItems: 2
+                                nullable: true
                                 type: array
                                 items:
                                   type: string
@@ -515,19 +560,23 @@ spec:
                         minimum: 1
                         maximum: 65535
                         default: 5060
+                        nullable: true
                         type: integer
                       hostPort:
                         description: "Whether the port is also opened on the node (hostPort). A node then has room for one such pod, or for several with a portStep. A change replaces the pods. It is part of the manifest of a pod. Default: false."
                         default: false
+                        nullable: true
                         type: boolean
                       advertise:
                         description: Address and port that a pod puts into Contact and Via. Endpoints send all later messages of a call there, unless the listener has a `contact`. A change replaces the pods. The endpoints of running calls send to this address.
                         default: {}
+                        nullable: true
                         type: object
                         properties:
                           from:
                             description: "Source of the address. PodIP: the pod. HostIP: the internal address of its node. NodeExternalIP: the external address of its node. Annotation: an annotation of the pod. Map: a map by pod name. Values: PodIP, HostIP, NodeExternalIP, Annotation, Map. Default: PodIP."
                             default: PodIP
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -539,10 +588,12 @@ spec:
                               - rule: self.matches(r"^(?:[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                                 message: must be a name, optionally after a domain, such as example.org/name
                             maxLength: 317
+                            nullable: true
                             type: string
                           map:
                             description: "host or host:port by pod name (CLUSTER-0, CLUSTER-1 and so on), IPv6 in brackets; only for `from: Map`. Every pod needs an entry."
                             maxProperties: 64
+                            nullable: true
                             type: object
                             additionalProperties:
                               x-kubernetes-validations:
@@ -553,11 +604,13 @@ spec:
                           hostname:
                             description: "A name that is advertised in place of the address, as trunks with TLS need it, such as `{pod}.sip.example.com`. {pod}: the name of the pod. {index}: the number at its end. {node}: the name of its node, up to the first dot. {ip}: the address, with hyphens for dots and colons. {site}: `sites.self`."
                             maxLength: 253
+                            nullable: true
                             type: string
                           port:
                             description: "Advertised port, if a NAT or firewall changes it. Default: the port of the listener. From 1 to 65535."
                             minimum: 1
                             maximum: 65535
+                            nullable: true
                             type: integer
                         x-kubernetes-validations:
                           - rule: (has(self.from) && self.from.upperAscii() in ['MAP']) == has(self.map)
@@ -567,11 +620,13 @@ spec:
                       contact:
                         description: "An address that outlives pods: host:port, or, for endpoints inside Kubernetes, Service: the cluster IP of the first Service that exposes the listener. Endpoints that use UDP, or the transports in `contactTransports`, get it in Contact instead of the address of a pod, so that a retransmitted request reaches a living pod. It must lead to any living pod, as a load balancer does. The `contact` of a target takes precedence, and applies to all transports."
                         maxLength: 270
+                        nullable: true
                         type: string
                       contactTransports:
                         description: "The transports whose endpoints get the `contact`. Add TCP or TLS if endpoints cannot reach the pods, or keep sending to the first Contact of a call. The load balancer must then close the connections of a pod that fails. Default: UDP. Values: UDP, TCP, TLS, WS, WSS."
                         minItems: 1
                         maxItems: 5
+                        nullable: true
                         type: array
                         items:
                           type: string
@@ -583,6 +638,7 @@ spec:
                         description: "The addresses or networks that the listener may advertise, such as those that a carrier allows; only for `advertise.from` NodeExternalIP and Annotation. A pod is unready until it has one of them. Default: any."
                         minItems: 1
                         maxItems: 64
+                        nullable: true
                         type: array
                         items:
                           x-kubernetes-validations:
@@ -601,6 +657,7 @@ spec:
                   description: Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. In-dialog requests need no route.
                   maxItems: 4096
                   default: []
+                  nullable: true
                   type: array
                   items:
                     required:
@@ -616,12 +673,14 @@ spec:
                         type: string
                       match:
                         description: Further conditions. All of them must hold.
+                        nullable: true
                         type: object
                         properties:
                           methods:
                             description: "Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. NOTIFY and INFO mean those outside dialogs, such as a notice of voicemail; without a route they get 481. A REFER makes phones call any number: name its sources. Values: INFO, INVITE, MESSAGE, NOTIFY, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE."
                             minItems: 1
                             maxItems: 64
+                            nullable: true
                             type: array
                             items:
                               type: string
@@ -637,24 +696,31 @@ spec:
                             pattern: ^[^\r\n]+$
                             maxLength: 1024
                             x-kubernetes-int-or-string: true
+                            nullable: true
                           requestUris:
                             description: Patterns as in `requestUri`, one of which matches the Request-URI. If a route has both settings, a pattern of either is enough.
+                            nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           from:
                             description: Pattern for the URI in From (the caller ID), as in `requestUri`, or a list of which one matches. Any caller can forge its From.
+                            nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           to:
                             description: The same for the URI in To.
+                            nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           assertedIdentity:
-                            description: "The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at a listener with `trusted: false`."
+                            description: The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at an untrusted listener.
+                            nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           account:
                             description: Pattern for the account whose password the sender has proven, in any letter case, or a list of which one matches. The only wildcard is `*`, so `'*'` takes every account, and no sender without an account.
+                            nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           headers:
                             description: Headers that the request has, by name, each with a pattern for its value or a list of which one matches. The only wildcard is `*`, so `'*'` asks only for the header. Letter case does not count. Each field of a repeated header, and each element of a comma list, is a value.
                             maxProperties: 16
+                            nullable: true
                             type: object
                             additionalProperties:
                               nullable: true
@@ -663,6 +729,7 @@ spec:
                             description: Networks, one of which contains the source address.
                             minItems: 1
                             maxItems: 10000
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$
@@ -674,6 +741,7 @@ spec:
                           - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be the name of a target
                         maxLength: 63
+                        nullable: true
                         type: string
                       numbers:
                         description: A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.
@@ -686,11 +754,13 @@ spec:
                               - rule: self.matches(r"^[^\r\n]+$")
                                 message: must be a single line of text
                             maxLength: 1024
+                            nullable: true
                             type: string
                           configMaps:
                             description: "In a SipCluster: names of ConfigMaps in its namespace. Each of their keys is a CSV file with a header, and all make one table. A ConfigMap holds 1 MiB."
                             minItems: 1
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
@@ -700,11 +770,13 @@ spec:
                             description: "In a SipCluster, instead of ConfigMaps: name of a PersistentVolumeClaim with `file`, or with the files of `decks`. Pods on all nodes must be able to read it. Pods mount the PersistentVolumeClaim, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
                             pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                             maxLength: 253
+                            nullable: true
                             type: string
                           decks:
                             description: "Instead of `file` or `configMaps`: the rate deck of each carrier, which needs no column for the target. `order` is then Rate by default."
                             minItems: 1
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               required:
@@ -720,11 +792,13 @@ spec:
                                   description: Path of the CSV file, like `numbers.file`.
                                   pattern: ^[^\r\n]+$
                                   maxLength: 1024
+                                  nullable: true
                                   type: string
                                 configMap:
                                   description: "In a SipCluster: name of the ConfigMap with its files."
                                   pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                                   maxLength: 253
+                                  nullable: true
                                   type: string
                                 columns:
                                   description: The columns of this deck, in place of `numbers.columns`.
@@ -733,6 +807,7 @@ spec:
                                   properties:
                                     prefix:
                                       description: Prefixes, which need no `*`.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -740,6 +815,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     number:
                                       description: "Instead of `prefix`: numbers or ranges."
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -747,6 +823,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     priority:
                                       description: Priorities.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -754,6 +831,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     rate:
                                       description: Prices of a minute.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -761,6 +839,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     callers:
                                       description: Prefixes of the callers that a row is for.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -768,6 +847,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     firstDay:
                                       description: The day on which a row begins.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -775,6 +855,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     lastDay:
                                       description: The day after which a row ends.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -782,6 +863,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     state:
                                       description: Words such as new, blocked or deleted.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -789,6 +871,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     blocked:
                                       description: Yes for a row that is blocked.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -796,6 +879,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     enabled:
                                       description: No for a row that is blocked.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -803,6 +887,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     weight:
                                       description: Weights.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -810,6 +895,7 @@ spec:
                                       x-kubernetes-int-or-string: true
                                     reject:
                                       description: Yes or a status for a row that rejects.
+                                      nullable: true
                                       maxLength: 128
                                       pattern: ^[^\r\n]+$
                                       minimum: 1
@@ -818,6 +904,7 @@ spec:
                                     ignore:
                                       description: Columns that are not read, and get no warning.
                                       maxItems: 64
+                                      nullable: true
                                       type: array
                                       items:
                                         maxLength: 128
@@ -829,6 +916,7 @@ spec:
                                   description: "The country code that its prefixes lack. Default: 1 for a column `NPANXX`, and otherwise none. From 1 to 999."
                                   minimum: 1
                                   maximum: 999
+                                  nullable: true
                                   type: integer
                           columns:
                             description: What the columns mean, each named by its header or by its position from 1 on. A file without a header needs positions. Other columns are recognised by their usual headers.
@@ -837,6 +925,7 @@ spec:
                             properties:
                               target:
                                 description: Targets.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -844,6 +933,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               prefix:
                                 description: Prefixes, which need no `*`.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -851,6 +941,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               number:
                                 description: "Instead of `prefix`: numbers or ranges."
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -858,6 +949,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               priority:
                                 description: Priorities.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -865,6 +957,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               rate:
                                 description: Prices of a minute.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -872,6 +965,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               callers:
                                 description: Prefixes of the callers that a row is for.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -879,6 +973,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               firstDay:
                                 description: The day on which a row begins.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -886,6 +981,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               lastDay:
                                 description: The day after which a row ends.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -893,6 +989,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               state:
                                 description: Words such as new, blocked or deleted.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -900,6 +997,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               blocked:
                                 description: Yes for a row that is blocked.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -907,6 +1005,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               enabled:
                                 description: No for a row that is blocked.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -914,6 +1013,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               weight:
                                 description: Weights.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -921,6 +1021,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               reject:
                                 description: Yes or a status for a row that rejects.
+                                nullable: true
                                 maxLength: 128
                                 pattern: ^[^\r\n]+$
                                 minimum: 1
@@ -929,6 +1030,7 @@ spec:
                               ignore:
                                 description: Columns that are not read, and get no warning.
                                 maxItems: 64
+                                nullable: true
                                 type: array
                                 items:
                                   maxLength: 128
@@ -938,6 +1040,7 @@ spec:
                                   x-kubernetes-int-or-string: true
                           order:
                             description: "Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without those columns. Values: Longest, Priority, Rate."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -945,6 +1048,7 @@ spec:
                                 message: must be one of Longest, Priority, Rate
                           lookUp:
                             description: "The field whose number is looked up. Default: RequestUri. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -952,6 +1056,7 @@ spec:
                                 message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
                           international:
                             description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and for rows that reject."
+                            nullable: true
                             type: boolean
                         x-kubernetes-validations:
                           - rule: "has(self.claimName) ? has(self.file) != has(self.decks) && !has(self.configMaps) : has(self.configMaps) != has(self.decks) && !has(self.file)"
@@ -972,6 +1077,7 @@ spec:
                             description: Reason phrase. Without it, the standard phrase of the status.
                             pattern: ^[^\x00-\x1f\x7f]+$
                             maxLength: 100
+                            nullable: true
                             type: string
                       redirect:
                         description: The pod answers the request with 302 and these Contacts.
@@ -992,6 +1098,7 @@ spec:
                       overflow:
                         description: "Further targets, in this order, for calls and other out-of-dialog requests that the target in `to` or `numbers` cannot take: it has no room (its `maxCalls` or `callsPerSecond`), cannot be reached, or answers 408 or 5xx before the callee rings (`nextOn` chooses other statuses). If all are full, the caller gets 503 with Retry-After. REGISTER needs a route of its own then, whose `overflow` names registrars."
                         maxItems: 64
+                        nullable: true
                         type: array
                         items:
                           pattern: ^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$
@@ -1000,6 +1107,7 @@ spec:
                       nextOn:
                         description: Takes the place of the `nextOn` of each target, for the requests of this route.
                         maxItems: 64
+                        nullable: true
                         type: array
                         items:
                           pattern: ^[456]([0-9]{2}|[xX]{2})$
@@ -1014,6 +1122,7 @@ spec:
                         properties:
                           ringing:
                             description: Time from the INVITE until a response other than 100 Trying. A duration from 100ms to 1h.
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.1
@@ -1021,6 +1130,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           answer:
                             description: Time from the INVITE until the final response. A duration from 100ms to 1h.
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.1
@@ -1028,6 +1138,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                       maxDuration:
                         description: Maximum duration of its answered calls, which then get a BYE. If a hook or `calls.maxDuration` sets a shorter limit, the shortest limit applies. A duration from 1s to 720h.
+                        nullable: true
                         pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                         maxLength: 40
                         minimum: 1
@@ -1039,6 +1150,7 @@ spec:
                           - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be the name of a listener
                         maxLength: 63
+                        nullable: true
                         type: string
                       media:
                         description: Name of a target with `mediaRelays`. The media of the calls then flows through one of these relays. Without it, the endpoints send their media to each other.
@@ -1046,6 +1158,7 @@ spec:
                           - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be the name of a target
                         maxLength: 63
+                        nullable: true
                         type: string
                       shardGroup:
                         description: Group of DialogShards that carry the calls of this route. Without it, the calls get shards of no group.
@@ -1053,17 +1166,21 @@ spec:
                           - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be a name of letters, digits, ".", "-" and "_"
                         maxLength: 63
+                        nullable: true
                         type: string
                       rewrite:
                         description: "Changes to what is sent to the target in calls to it, not in calls from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
+                        nullable: true
                         type: object
                         properties:
                           requestUri:
                             description: Changes to the Request-URI.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1071,6 +1188,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1080,6 +1198,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1089,17 +1208,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1109,12 +1231,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1123,6 +1248,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1130,10 +1256,12 @@ spec:
                                   type: string
                           from:
                             description: Changes to the URI in From. An anonymous one (RFC 3323) stays.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1141,6 +1269,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1150,6 +1279,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1159,17 +1289,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1179,12 +1312,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1193,6 +1329,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1200,10 +1337,12 @@ spec:
                                   type: string
                           to:
                             description: Changes to the URI in To.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1211,6 +1350,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1220,6 +1360,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1229,17 +1370,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1249,12 +1393,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1263,6 +1410,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1270,10 +1418,12 @@ spec:
                                   type: string
                           assertedIdentity:
                             description: Changes to the URIs in P-Asserted-Identity.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1281,6 +1431,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1290,6 +1441,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1299,17 +1451,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1319,12 +1474,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1333,6 +1491,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1340,10 +1499,12 @@ spec:
                                   type: string
                           preferredIdentity:
                             description: Changes to the URIs in P-Preferred-Identity.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1351,6 +1512,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1360,6 +1522,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1369,17 +1532,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1389,12 +1555,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1403,6 +1572,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1410,10 +1580,12 @@ spec:
                                   type: string
                           diversion:
                             description: Changes to the URIs in Diversion.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1421,6 +1593,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1430,6 +1603,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1439,17 +1613,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1459,12 +1636,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1473,6 +1653,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1480,10 +1661,12 @@ spec:
                                   type: string
                           identities:
                             description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By, and its `domain` for Referred-By.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1491,6 +1674,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -1500,6 +1684,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -1509,17 +1694,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -1529,12 +1717,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -1543,6 +1734,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -1552,6 +1744,7 @@ spec:
                             description: Headers that are removed. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.
                             maxItems: 16
                             default: []
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9.!%_+`'~-]+\*?$
@@ -1564,6 +1757,7 @@ spec:
                             x-kubernetes-list-map-keys:
                               - name
                             default: []
+                            nullable: true
                             type: array
                             items:
                               required:
@@ -1588,14 +1782,17 @@ spec:
                         description: Maximum number of concurrent calls, on all pods of a site together; further calls are rejected with 503. Pods tell each other their numbers every 100 ms, so calls that begin within this time at several pods may exceed it. Pods that cannot reach each other count separately. From 1 to 10000000.
                         minimum: 1
                         maximum: 10000000
+                        nullable: true
                         type: integer
                       callsPerSecond:
                         description: Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. A target also has `clusterCallsPerSecond`. From 1 to 1000000.
                         minimum: 1
                         maximum: 1000000
+                        nullable: true
                         type: integer
                       admitFirst:
                         description: An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Meant for emergency calls. Limits such as `maxCalls` still apply.
+                        nullable: true
                         type: boolean
                       ask:
                         description: Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/configure/routing.md).
@@ -1611,6 +1808,7 @@ spec:
                             type: string
                           timeout:
                             description: "Time for the final response. Default: 2s. A duration from 10ms to 10s."
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.01
@@ -1618,6 +1816,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           onFailure:
                             description: "What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503. Without the setting, Default. Values: Default, Reject."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1626,6 +1825,7 @@ spec:
                           copyHeaders:
                             description: Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Headers with these names from the caller are removed, except P-Asserted-Identity.
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9.!%_+`'~-]+$
@@ -1634,6 +1834,7 @@ spec:
                           targets:
                             description: Targets to which the Contacts of a 302 may lead the call. Without it, or if no Contact names an address of such a target, the call keeps its targets.
                             maxItems: 64
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$
@@ -1653,6 +1854,7 @@ spec:
                             type: string
                           timeout:
                             description: "Time for the whole answer. Default: 2s. A duration from 10ms to 10s."
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.01
@@ -1660,6 +1862,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           onFailure:
                             description: "What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503. Without the setting, Reject, but Default on a route with `admitFirst`. Values: Default, Reject."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1668,6 +1871,7 @@ spec:
                           targets:
                             description: Targets that an answer may name, besides the targets of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.
                             maxItems: 64
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$
@@ -1676,6 +1880,7 @@ spec:
                           sendHeaders:
                             description: Names of further headers that the hook gets.
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9.!%_+`'~-]+$
@@ -1685,11 +1890,13 @@ spec:
                             description: "Secret with the key `token`, which is sent as `Authorization: Bearer`. Running pods follow its content. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
                             pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                             maxLength: 253
+                            nullable: true
                             type: string
                           caSecretName:
                             description: "With HTTPS, a Secret whose `ca.crt` has the CA certificates that verify the service. Default: the public CAs that Node.js trusts. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
                             pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                             maxLength: 253
+                            nullable: true
                             type: string
                     x-kubernetes-validations:
                       - rule: "!has(self.overflow) || size(self.overflow) == 0 || !has(self.match) || !has(self.match.methods) || !sets.contains(self.match.methods.map(word, word.upperAscii()), ['INVITE', 'REGISTER'])"
@@ -1705,6 +1912,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                   default: []
+                  nullable: true
                   type: array
                   items:
                     required:
@@ -1726,10 +1934,12 @@ spec:
                         pattern: ^[^\r\n]+$
                         maxLength: 1024
                         x-kubernetes-int-or-string: true
+                        nullable: true
                       sources:
                         description: Networks and addresses from which the target calls, besides its `addresses`. These calls get its `tls`, `contact`, `dialing` and `transfers`, and count towards its `maxCalls`. In its own calls, its credentials are used only if both the caller and the next hop are in `addresses`. A listener without `sources` admits these networks if routes lead to the target via that listener, and none from it.
                         minItems: 1
                         maxItems: 1024
+                        nullable: true
                         type: array
                         items:
                           pattern: ^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$
@@ -1739,6 +1949,7 @@ spec:
                         description: "Hosts in the Request-URI of calls from the target. A call with another host does not belong to the target, so that several tenants can share addresses and `sources`. Default: any host, but of several such targets, the one whose `contact` has the host is chosen."
                         minItems: 1
                         maxItems: 64
+                        nullable: true
                         type: array
                         items:
                           type: string
@@ -1749,6 +1960,7 @@ spec:
                         properties:
                           method:
                             description: "The request that re-homes the legs of this target, whatever their User-Agent prefers. Set Update for a server that passes re-INVITEs on, such as FreeSWITCH under another name. Default: `rehoming.method`. Values: Reinvite, Update, Auto, Challenge."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1761,6 +1973,7 @@ spec:
                         properties:
                           media:
                             description: "What the servers are offered first. A call keeps what it has negotiated. Default: `endpoints.media` of the listener. Values: RTP, SRTP, WebRTC."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1772,10 +1985,12 @@ spec:
                               - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                                 message: must be a name of letters, digits, ".", "-" and "_"
                             maxLength: 63
+                            nullable: true
                             type: string
                           mediaFlags:
                             description: Flags of rtpengine for the session descriptions that the servers get, in addition to `mediaRelays.flags`. Codecs that they remove are also removed from the offers of the servers, unless no codec would remain. Flags about the source of media, such as `strict-source`, apply to the media that the servers send.
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[^\r\n]+$
@@ -1788,6 +2003,7 @@ spec:
                         properties:
                           engine:
                             description: "The program that the relays run. RTPProxy cannot translate, so the listeners and targets of its routes must have `endpoints.media: RTP`. Default: rtpengine. Values: rtpengine, RTPProxy."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1797,14 +2013,16 @@ spec:
                             description: Flags for the relays, in addition to those that the calls need, as in the ng protocol of rtpengine. RTPProxy takes none.
                             maxItems: 16
                             default: []
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[^\r\n]+$
                               maxLength: 1024
                               type: string
                           whenUnavailable:
-                            description: "What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other. Values: Reject, Bypass. Default: Reject."
+                            description: "What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other; not for routes with SRTP or WebRTC. Values: Reject, Bypass. Default: Reject."
                             default: Reject
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1812,6 +2030,7 @@ spec:
                                 message: must be one of Reject, Bypass
                       scope:
                         description: "To which site the addresses without ;site= belong, and the endpoints of a Service. Global: to none. Site: to the site of the pod that has this config, so that each site has its own servers at them. Default: Global. Values: Global, Site."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1819,6 +2038,7 @@ spec:
                             message: must be one of Global, Site
                       balance:
                         description: "Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a retransmitted INVITE to the same address. LeastCalls: the server with the fewest calls on all pods. Hash: the server that has calls with the same key (`hashBy`), or else one chosen by a hash of the key. Default: Ordered with addresses, CallId with a service. Values: Ordered, CallId, LeastCalls, Hash."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1826,6 +2046,7 @@ spec:
                             message: must be one of Ordered, CallId, LeastCalls, Hash
                       hashBy:
                         description: "The key of `balance: Hash`. CalledUser: the user in the Request-URI. CallingUser: the user in From. Both count after rewriting. Header: the value of `hashHeader` as it arrives. Calls without a key are spread over all addresses. Default: CalledUser. Values: CalledUser, CallingUser, Header."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1835,14 +2056,17 @@ spec:
                         description: "Name of the header for `hashBy: Header`."
                         pattern: ^[A-Za-z0-9.!%_+`'~-]+$
                         maxLength: 128
+                        nullable: true
                         type: string
                       maxCallsPerAddress:
                         description: Most calls of each server on all pods, including ringing ones and those that it has made. A full server is skipped. If all are full, a call goes to the `overflow` of its route, or gets 503 with Retry-After. Without it, there is no limit. From 1 to 1000000.
                         minimum: 1
                         maximum: 1000000
+                        nullable: true
                         type: integer
                       largeRequests:
                         description: "How requests of more than 1,300 bytes go to a server of the target that is reached over UDP. TryTCP: over TCP at the same port, if the listener has TCP and the server takes it, and otherwise over UDP (RFC 3261, section 18.1.1). UDP: always over UDP, in fragments. Default: TryTCP. Values: TryTCP, UDP."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1856,6 +2080,7 @@ spec:
                           intervalSeconds:
                             description: "Seconds from one OPTIONS to the next. A duration from 1s to 1h. Default: 5."
                             default: 5
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 1
@@ -1864,6 +2089,7 @@ spec:
                           timeoutSeconds:
                             description: "Seconds without an answer that count as a failure. 408 and 503 are failures, too. A duration from 1s to 30s. Default: 2."
                             default: 2
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 1
@@ -1874,15 +2100,18 @@ spec:
                             minimum: 1
                             maximum: 100
                             default: 3
+                            nullable: true
                             type: integer
                           successThreshold:
                             description: "Consecutive answers after which it counts as up again. From 1 to 100. Default: 1."
                             minimum: 1
                             maximum: 100
                             default: 1
+                            nullable: true
                             type: integer
                       whenServerLost:
                         description: "What happens to the calls of a server that no longer answers, or has restarted. Keep: they stay until an endpoint or a timer ends them. HangUp: the other endpoint gets a BYE with a Reason at once. Replace: each call that `replacement.calls` allows goes on at another address of the target, and the others end as with HangUp. With HangUp and Replace, a target without `probe` is probed with its defaults. Default: Keep. Values: Keep, HangUp, Replace."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1890,6 +2119,7 @@ spec:
                             message: must be one of Keep, HangUp, Replace
                       whenServerDrains:
                         description: "What happens to the calls of an address that drains. Wait: they stay until they end. Replace: each call that `replacement.calls` allows goes on at another address of the target, and the others stay. Default: Wait. Values: Wait, Replace."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1902,6 +2132,7 @@ spec:
                         properties:
                           calls:
                             description: "Which calls may get another server. WithState: calls whose server has sent a key in `X-Rehome-State`. All: also calls whose server has sent no such header; use it only if a second call does no harm. An empty value always withdraws the consent. Default: WithState. Values: WithState, All."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -1910,6 +2141,7 @@ spec:
                           keepHeaders:
                             description: "Headers of the caller's INVITE that the new server gets again, up to 2,048 bytes for each call. * at the end matches any rest. Credentials, Identity and the headers of the dialog are never repeated. Default: none."
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9.!%_+`'~-]+\*?$
@@ -1917,6 +2149,7 @@ spec:
                               type: string
                           giveUpAfter:
                             description: "How long the pod looks for a new server. After that, the caller of a lost server gets a BYE, and the call of a draining server stays there. If there is a further server, a silent server is given up after 4s, and a ringing server after half of this time. Default: 10s. A duration from 1s to 5m."
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 1
@@ -1926,9 +2159,11 @@ spec:
                             description: "Maximum number of new servers for one call, since one call may crash every server. A server counts unless it has refused the call or could not be reached. Moves by hand do not count. Default: 3. From 1 to 100."
                             minimum: 1
                             maximum: 100
+                            nullable: true
                             type: integer
                       transfers:
                         description: "What happens to an in-dialog REFER from a server. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass. Values: Pass, Handle."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1936,6 +2171,7 @@ spec:
                             message: must be one of Pass, Handle
                       dtmf:
                         description: "How the servers get DTMF digits that the other endpoint sends by SIP INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass. Values: Pass, RFC4733."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -1944,10 +2180,12 @@ spec:
                       contact:
                         description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of the address of the pod or listener. It must lead to any living pod, as a load balancer does. A change affects only new calls."
                         maxLength: 270
+                        nullable: true
                         type: string
                       nextOn:
                         description: "Statuses of this target after which its next address is tried, and then the next target, even if the callee has rung: codes such as 404, or the classes 4xx, 5xx and 6xx. 4xx leaves out 401, 407, 422 and 423. An address that cannot be reached is always passed over. Default: 408 and 503 for the next address, and 408 and 5xx before ringing for the next target."
                         maxItems: 64
+                        nullable: true
                         type: array
                         items:
                           pattern: ^[456]([0-9]{2}|[xX]{2})$
@@ -1962,6 +2200,7 @@ spec:
                         properties:
                           ringing:
                             description: Time from the INVITE until a response other than 100 Trying. A duration from 100ms to 1h.
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.1
@@ -1969,6 +2208,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           answer:
                             description: Time from the INVITE until the final response. A duration from 100ms to 1h.
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 0.1
@@ -1994,8 +2234,10 @@ spec:
                             pattern: ^[0-9]{1,6}$
                             maxLength: 6
                             x-kubernetes-int-or-string: true
+                            nullable: true
                           international:
                             description: Whether a public number without `+` or `0` begins with its country code.
+                            nullable: true
                             type: boolean
                       redirects:
                         description: Makes the pod follow a 300, 301 or 302 of this target to an out-of-dialog request. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.
@@ -2016,6 +2258,7 @@ spec:
                           copyHeaders:
                             description: Names of headers that the request gets from the URI in the Contact, or else from the redirect.
                             maxItems: 16
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9.!%_+`'~-]+$
@@ -2045,6 +2288,7 @@ spec:
                             type: string
                           contact:
                             description: "The address that is registered. Pod: the address of the pod. Listener: the `contact` of the listener, for a carrier that cannot reach the pods; over a transport that does not use `contact`, the address of the pod. Default: Pod. Values: Pod, Listener."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -2052,6 +2296,7 @@ spec:
                                 message: must be one of Pod, Listener
                           sendFrom:
                             description: "The pods from which requests leave for the target. RegisteredPod: all go through the pod that has registered. AllPods: each pod sends its own, for a trunk that needs more than one pod can carry; the target must then accept all pods. Default: RegisteredPod. Values: RegisteredPod, AllPods."
+                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -2060,6 +2305,7 @@ spec:
                           expiresSeconds:
                             description: "Requested duration of the registration. The target may grant another duration. The pod registers again after 50 to 90 % of the duration. A duration from 1m to 24h. Default: 600."
                             default: 600
+                            nullable: true
                             pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                             maxLength: 40
                             minimum: 60
@@ -2067,6 +2313,7 @@ spec:
                             x-kubernetes-int-or-string: true
                       requestHost:
                         description: "The host in the Request-URI of requests to the target, before `rewrite`. An address of the cluster always gives way to the host in the address of the target. Auto: so does a name of the cluster, except for a registrar; a transfer to a tel URI gets that host, too. Own: every Request-URI has that host, and so has To in a call, as most carriers require. Dialled: names, tel URIs and Refer-To stay. Default: Auto. Values: Auto, Own, Dialled."
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -2074,14 +2321,17 @@ spec:
                             message: must be one of Auto, Own, Dialled
                       rewrite:
                         description: "Changes to what is sent to the target in calls to it, not in calls from it. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
+                        nullable: true
                         type: object
                         properties:
                           requestUri:
                             description: Changes to the Request-URI.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2089,6 +2339,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2098,6 +2349,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2107,17 +2359,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2127,12 +2382,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2141,6 +2399,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2148,10 +2407,12 @@ spec:
                                   type: string
                           from:
                             description: Changes to the URI in From. An anonymous one (RFC 3323) stays.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2159,6 +2420,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2168,6 +2430,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2177,17 +2440,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2197,12 +2463,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2211,6 +2480,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2218,10 +2488,12 @@ spec:
                                   type: string
                           to:
                             description: Changes to the URI in To.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2229,6 +2501,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2238,6 +2511,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2247,17 +2521,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2267,12 +2544,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2281,6 +2561,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2288,10 +2569,12 @@ spec:
                                   type: string
                           assertedIdentity:
                             description: Changes to the URIs in P-Asserted-Identity.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2299,6 +2582,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2308,6 +2592,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2317,17 +2602,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2337,12 +2625,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2351,6 +2642,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2358,10 +2650,12 @@ spec:
                                   type: string
                           preferredIdentity:
                             description: Changes to the URIs in P-Preferred-Identity.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2369,6 +2663,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2378,6 +2673,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2387,17 +2683,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2407,12 +2706,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2421,6 +2723,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2428,10 +2731,12 @@ spec:
                                   type: string
                           diversion:
                             description: Changes to the URIs in Diversion.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2439,6 +2744,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2448,6 +2754,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2457,17 +2764,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2477,12 +2787,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2491,6 +2804,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2498,10 +2812,12 @@ spec:
                                   type: string
                           identities:
                             description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By, and its `domain` for Referred-By.
+                            nullable: true
                             type: object
                             properties:
                               copyFrom:
                                 description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2509,6 +2825,7 @@ spec:
                                     message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled
                               format:
                                 description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                nullable: true
                                 type: string
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -2518,6 +2835,7 @@ spec:
                                 description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
+                                nullable: true
                                 type: array
                                 items:
                                   type: object
@@ -2527,17 +2845,20 @@ spec:
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     add:
                                       description: Prefix to add instead, in quotes. `#` is sent as `%23`.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
+                                      nullable: true
                                       type: string
                                     length:
                                       description: Digits that the whole number must have. From 1 to 32.
                                       minimum: 1
                                       maximum: 32
+                                      nullable: true
                                       type: integer
                               user:
                                 description: New user part, such as the name of an account.
@@ -2547,12 +2868,15 @@ spec:
                                 pattern: ^([A-Za-z0-9_.!~*'()&=+$,/#-]|%23)+$
                                 maxLength: 256
                                 x-kubernetes-int-or-string: true
+                                nullable: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                nullable: true
                                 type: string
                               removeParameters:
                                 description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
@@ -2561,6 +2885,7 @@ spec:
                               setParameters:
                                 description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
                                 maxItems: 16
+                                nullable: true
                                 type: array
                                 items:
                                   pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
@@ -2570,6 +2895,7 @@ spec:
                             description: Headers that are removed. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.
                             maxItems: 16
                             default: []
+                            nullable: true
                             type: array
                             items:
                               pattern: ^[A-Za-z0-9.!%_+`'~-]+\*?$
@@ -2582,6 +2908,7 @@ spec:
                             x-kubernetes-list-map-keys:
                               - name
                             default: []
+                            nullable: true
                             type: array
                             items:
                               required:
@@ -2606,21 +2933,25 @@ spec:
                         description: Maximum number of concurrent calls to the target, on all pods of a site together; further calls go to the `overflow` targets of the route, or are rejected with 503. If the target has `sources`, its own calls count, too. Pods tell each other their numbers every 100 ms, so calls that begin within this time at several pods may exceed it. Pods that cannot reach each other count separately. From 1 to 10000000.
                         minimum: 1
                         maximum: 10000000
+                        nullable: true
                         type: integer
                       callsPerSecond:
                         description: Maximum number of new calls and MESSAGEs per second, on each pod; further ones are rejected with 503. A target also has `clusterCallsPerSecond`. From 1 to 1000000.
                         minimum: 1
                         maximum: 1000000
+                        nullable: true
                         type: integer
                       clusterCallsPerSecond:
                         description: Maximum number of new calls and MESSAGEs per second to the target, from all pods and sites together; further ones go to the `overflow` targets of the route, or are rejected with 503. Pods tell each other of each call. Calls that begin at several pods before that news arrives may exceed the rate, and are deducted from the following seconds. Pods that cannot reach each other count separately. From 1 to 1000000.
                         minimum: 1
                         maximum: 1000000
+                        nullable: true
                         type: integer
                       addresses:
                         description: "host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order, unless `balance` says otherwise. For that, an address can have ;weight= with 0 to 1000 (default 1); an address with 0 is tried last. With ;site= it belongs to that site, whose pods prefer it. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses, a service or an account."
                         maxItems: 32
                         default: []
+                        nullable: true
                         type: array
                         items:
                           pattern: ^<?([A-Za-z]+:/*)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9.-]+)(:[1-9][0-9]{0,4})?( *;[\w =;-]*)?>?$
@@ -2647,6 +2978,7 @@ spec:
                               - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                                 message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
                             maxLength: 253
+                            nullable: true
                             type: string
                           port:
                             description: Number or name of a port of the Service. The protocol of the port is the transport.
@@ -2662,6 +2994,7 @@ spec:
                         properties:
                           serverName:
                             description: "Domain that the certificate of the target must have. Default: the host in its address."
+                            nullable: true
                             type: string
                           caSecretName:
                             description: "Name of a Secret in the same namespace with the CA certificates that verify the certificate of the target, under `ca.crt`. Default: the public CAs that Node.js trusts. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
@@ -2669,6 +3002,7 @@ spec:
                               - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                                 message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
                             maxLength: 253
+                            nullable: true
                             type: string
                           secretName:
                             description: Name of a Secret of type kubernetes.io/tls in the same namespace with a certificate that the pods show to the target. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
@@ -2676,6 +3010,7 @@ spec:
                               - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
                                 message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
                             maxLength: 253
+                            nullable: true
                             type: string
                       credentials:
                         description: "Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other out-of-dialog requests except REGISTER, to in-dialog requests, and to requests of the pods themselves. The callers do not see these responses. Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760)."
@@ -2697,6 +3032,7 @@ spec:
                               - rule: self.matches(r"^[^\r\n]+$")
                                 message: must be a single line of text
                             maxLength: 1024
+                            nullable: true
                             type: string
                     x-kubernetes-validations:
                       - rule: "size(self.addresses) > 0 ? !has(self.service) && !has(self.account) : has(self.service) != has(self.account)"
@@ -2704,15 +3040,18 @@ spec:
                 service:
                   description: The Service for new calls. It has the name of the cluster and leads to any pod. Later messages of a call go to the address that its pod advertises, or to the `contact` of the listener.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     enabled:
                       description: "Whether the operator creates the Service. Default: true."
                       default: true
+                      nullable: true
                       type: boolean
                     type:
                       description: "Type of the Service: reachable inside the Kubernetes cluster, on a port of every node, or through a load balancer. Values: ClusterIP, NodePort, LoadBalancer. Default: ClusterIP."
                       default: ClusterIP
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -2722,6 +3061,7 @@ spec:
                       description: Annotations of the Service. Cloud load balancers are configured with them.
                       maxProperties: 64
                       default: {}
+                      nullable: true
                       type: object
                       additionalProperties:
                         type: string
@@ -2732,6 +3072,7 @@ spec:
                       description: Additional labels of the Service.
                       maxProperties: 64
                       default: {}
+                      nullable: true
                       type: object
                       additionalProperties:
                         x-kubernetes-validations:
@@ -2745,6 +3086,7 @@ spec:
                     externalTrafficPolicy:
                       description: "Local: only pods on the receiving node get traffic, and they see the source address. Cluster: any pod may get it, and the source address is lost. Ignored for type ClusterIP. Values: Local, Cluster. Default: Local."
                       default: Local
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -2756,11 +3098,13 @@ spec:
                         - rule: self.matches(r"^(?:[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                           message: must be a name, optionally after a domain, such as example.org/name
                       maxLength: 317
+                      nullable: true
                       type: string
                     loadBalancerSourceRanges:
                       description: Networks (CIDR) that may use the load balancer, all if empty; only for type LoadBalancer.
                       maxItems: 64
                       default: []
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -2772,6 +3116,7 @@ spec:
                       description: Names of the listeners that the Service exposes; all if empty.
                       maxItems: 64
                       default: []
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -2782,6 +3127,7 @@ spec:
                     nodePorts:
                       description: "The port on the nodes for each listener, by its name, such as `{ public: 30060 }`; only for the types NodePort and LoadBalancer. It holds for UDP and TCP, and must be in the range of the Kubernetes cluster, usually 30000 to 32767. Default: Kubernetes chooses."
                       maxProperties: 64
+                      nullable: true
                       type: object
                       additionalProperties:
                         minimum: 1
@@ -2791,6 +3137,7 @@ spec:
                       description: "Protocols that the Service exposes; TCP includes TLS and WebSocket. Many load balancers take only one. Default: both. Values: UDP, TCP."
                       minItems: 1
                       maxItems: 2
+                      nullable: true
                       type: array
                       items:
                         type: string
@@ -2809,6 +3156,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                  nullable: true
                   type: array
                   items:
                     required:
@@ -2825,6 +3173,7 @@ spec:
                       type:
                         description: "Type of the Service: reachable inside the Kubernetes cluster, on a port of every node, or through a load balancer. Values: ClusterIP, NodePort, LoadBalancer. Default: ClusterIP."
                         default: ClusterIP
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -2834,6 +3183,7 @@ spec:
                         description: Annotations of the Service. Cloud load balancers are configured with them.
                         maxProperties: 64
                         default: {}
+                        nullable: true
                         type: object
                         additionalProperties:
                           type: string
@@ -2841,6 +3191,7 @@ spec:
                         description: Additional labels of the Service.
                         maxProperties: 64
                         default: {}
+                        nullable: true
                         type: object
                         additionalProperties:
                           x-kubernetes-validations:
@@ -2851,6 +3202,7 @@ spec:
                       externalTrafficPolicy:
                         description: "Local: only pods on the receiving node get traffic, and they see the source address. Cluster: any pod may get it, and the source address is lost. Ignored for type ClusterIP. Values: Local, Cluster. Default: Local."
                         default: Local
+                        nullable: true
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
@@ -2862,11 +3214,13 @@ spec:
                           - rule: self.matches(r"^(?:[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be a name, optionally after a domain, such as example.org/name
                         maxLength: 317
+                        nullable: true
                         type: string
                       loadBalancerSourceRanges:
                         description: Networks (CIDR) that may use the load balancer, all if empty; only for type LoadBalancer.
                         maxItems: 64
                         default: []
+                        nullable: true
                         type: array
                         items:
                           x-kubernetes-validations:
@@ -2878,6 +3232,7 @@ spec:
                         description: Names of the listeners that the Service exposes; all if empty.
                         maxItems: 64
                         default: []
+                        nullable: true
                         type: array
                         items:
                           x-kubernetes-validations:
@@ -2888,6 +3243,7 @@ spec:
                       nodePorts:
                         description: "The port on the nodes for each listener, by its name, such as `{ public: 30060 }`; only for the types NodePort and LoadBalancer. It holds for UDP and TCP, and must be in the range of the Kubernetes cluster, usually 30000 to 32767. Default: Kubernetes chooses."
                         maxProperties: 64
+                        nullable: true
                         type: object
                         additionalProperties:
                           minimum: 1
@@ -2897,6 +3253,7 @@ spec:
                         description: "Protocols that the Service exposes; TCP includes TLS and WebSocket. Many load balancers take only one. Default: both. Values: UDP, TCP."
                         minItems: 1
                         maxItems: 2
+                        nullable: true
                         type: array
                         items:
                           type: string
@@ -2912,6 +3269,7 @@ spec:
                     annotations:
                       description: Annotations of CLUSTER-ready, the headless Service of the ready pods, such as those for external-dns.
                       maxProperties: 64
+                      nullable: true
                       type: object
                       additionalProperties:
                         type: string
@@ -2919,6 +3277,7 @@ spec:
                       description: "Names of the listeners whose ports the headless Services have. Default: all."
                       minItems: 1
                       maxItems: 64
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -2928,15 +3287,18 @@ spec:
                         type: string
                     podNames:
                       description: "Whether each pod has a DNS name from its start to its end, ready or not: POD.CLUSTER-pods.NAMESPACE.svc. Pods then have `hostname` and `subdomain`, and the headless Service CLUSTER-pods lists them all. Default: false. A change replaces the pods. It is part of the manifest of a pod."
+                      nullable: true
                       type: boolean
                     podAnnotations:
                       description: Annotations of CLUSTER-pods; only with `podNames`.
                       maxProperties: 64
+                      nullable: true
                       type: object
                       additionalProperties:
                         type: string
                     lag:
                       description: "How long DNS may lag behind the pods: the TTL, plus the time until a change is published. A pod that shuts down passes new calls on for this long. A new pod whose `advertise.hostname` has {pod} or {index} stays unready for this long. Default: 0s. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1h."
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -2945,16 +3307,19 @@ spec:
                 networkPolicy:
                   description: The NetworkPolicy of the pods.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     enabled:
                       description: "Whether a NetworkPolicy restricts the mesh and the control API to the pods and the operator. Default: true."
                       default: true
+                      nullable: true
                       type: boolean
                     httpFrom:
                       description: Peers that may connect to health, metrics and `/servers/drain` (networking/v1 NetworkPolicyPeer); all if empty. `rehome status` connects from the API server.
                       maxItems: 64
                       default: []
+                      nullable: true
                       type: array
                       items:
                         type: object
@@ -2962,6 +3327,7 @@ spec:
                     meshFrom:
                       description: "With `sites`: the voters and the pods of other sites, which may connect to the mesh (networking/v1 NetworkPolicyPeer). Default: all; the mesh still requires its key."
                       maxItems: 64
+                      nullable: true
                       type: array
                       items:
                         type: object
@@ -2969,11 +3335,13 @@ spec:
                 keys:
                   description: "Keys in the Secret `rehome-keys`: those of the mesh, and of the tokens by which pods recognise their calls."
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     rotateEvery:
                       description: "Age at which the operator replaces a key that it created; 0s disables that. No pod restarts, and an old key is kept while a call uses it. A duration from 0s to 8760h. Default: 0s."
                       default: 0s
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -2990,6 +3358,7 @@ spec:
                 deletionWait:
                   description: "How long a pod that is shutting down keeps calls that no other pod can take. After that it ends them with BYE. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1h. Default: 30s."
                   default: 30s
+                  nullable: true
                   pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                   maxLength: 40
                   minimum: 0
@@ -2998,6 +3367,7 @@ spec:
                 relayWait:
                   description: "How long a drained pod forwards the messages that endpoints still send to it. Endpoints retransmit a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1m. Default: 32s."
                   default: 32s
+                  nullable: true
                   pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                   maxLength: 40
                   minimum: 0
@@ -3006,6 +3376,7 @@ spec:
                 drain:
                   description: How the pods of a node are drained.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     taints:
@@ -3016,6 +3387,7 @@ spec:
                         - ToBeDeletedByClusterAutoscaler
                         - karpenter.sh/disrupted
                         - karpenter.sh/disruption
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -3025,6 +3397,7 @@ spec:
                         type: string
                     callWait:
                       description: "How long calls that cannot move keep their pod from being evicted, unless the eviction comes before the operator has seen the cordon, as it usually does with `kubectl drain`. On a node that is drained, they then move even if their peer drops them. Keep it at least 3 minutes below the drain timeout of your provider. Default: 10m. A duration from 0s to 24h."
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3033,16 +3406,19 @@ spec:
                 replication:
                   description: How dialogs are replicated to other pods, which take the calls over when their pod dies.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     factor:
                       description: "Number of standbys with a replica of each dialog. Calls survive as long as the owner or one standby is left. It must be below spec.replicas, the number of pods. Default: 2, or as many as there are other pods. From 0 to 16."
                       minimum: 0
                       maximum: 16
+                      nullable: true
                       type: integer
                     durability:
                       description: "acknowledged: an answer is relayed only when a standby has a replica of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost. Values: acknowledged, async. Default: acknowledged."
                       default: acknowledged
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3051,6 +3427,7 @@ spec:
                     protectTimeout:
                       description: "Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time, and at most 70ms, on batching. Raising it up to 100ms saves CPU time, but delays answers longer. A duration from 1ms to 1m. Default: 50ms."
                       default: 50ms
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0.001
@@ -3058,15 +3435,18 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     saveToDisk:
                       description: "Whether pods save their calls and replicas in dataDir, so that these survive a restart of all pods. With false, a pod removes its saved calls. Default: true."
+                      nullable: true
                       type: boolean
                 failover:
                   description: When the calls of a dead or unready pod are taken over.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     suspectAfter:
                       description: "Silence after which a pod counts as dead. A process that dies closes its connections and is detected at once. Below 1s, pauses of a busy node are taken for deaths. A change replaces the pods. Leases that were granted under the old value must run out first. A duration from 100ms to 1m. Default: 1s."
                       default: 1s
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0.1
@@ -3075,6 +3455,7 @@ spec:
                     delay:
                       description: "Time between the detection of a death and the claim to the shards of the dead pod. A pod that was stalled or unreachable, and is heard again within this time, keeps them. A duration from 0s to 1h. Default: 0s."
                       default: 0s
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3083,13 +3464,16 @@ spec:
                     trustReset:
                       description: "Whether a pod counts as dead, without waiting for silence, when its connection closes and a new one is refused. Default: true."
                       default: true
+                      nullable: true
                       type: boolean
                     warmUp:
                       description: "Whether a pod of a busy cluster simulates takeovers, so that their code is compiled before another pod dies. This takes up to 10% of a core for a few minutes, and some memory. Without it, the first takeover of a pod is slower. Default: true."
+                      nullable: true
                       type: boolean
                     unreadyAfter:
                       description: "How long a running pod may be unready before its calls are moved. A duration from 0s to 1h. Default: 5s."
                       default: 5s
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3098,6 +3482,7 @@ spec:
                 rollout:
                   description: How pods are replaced after a change of image or template. They are always drained first, one at a time.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     maxSurge:
@@ -3105,9 +3490,11 @@ spec:
                       minimum: 0
                       maximum: 1
                       default: 1
+                      nullable: true
                       type: integer
                     progressDeadline:
                       description: "How long a rollout may make no progress, or no pod may be ready, before the cluster is `Stalled`. `dns.lag`, or the grace period of a pod that is stopping, is added. The rollout still goes on when it can. Default: 10m. A duration from 30s to 24h."
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 30
@@ -3116,17 +3503,20 @@ spec:
                 rebalance:
                   description: How calls are distributed again when a pod joins.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     enabled:
                       description: "Whether a new pod gets its share of the shards, with their calls. Default: true."
                       default: true
+                      nullable: true
                       type: boolean
                     maxShardsInFlight:
                       description: "Maximum number of shards that move at the same time to balance the load. From 1 to 1024. Default: 2."
                       minimum: 1
                       maximum: 1024
                       default: 2
+                      nullable: true
                       type: integer
                     maxTagsInFlight:
                       description: "Deprecated: use maxShardsInFlight."
@@ -3181,11 +3571,13 @@ spec:
                       description: "Number of the list of voters. Raise it everywhere when a voter is replaced or has lost its volume. Default: 1. From 1 to 1000000."
                       minimum: 1
                       maximum: 1000000
+                      nullable: true
                       type: integer
                     rosterResets:
                       description: "How often a quorum of the voters was lost for good. Raise it together with `rosterNumber`, and only when they are off. Default: 0. From 0 to 999999."
                       minimum: 0
                       maximum: 999999
+                      nullable: true
                       type: integer
                     keysSecretName:
                       description: Name of a Secret in the same namespace with the keys `mesh` and `tokens`, which have the same content in all sites. The operator reads it, and never changes it. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
@@ -3202,6 +3594,7 @@ spec:
                         from:
                           description: "Source of the address. PodIP: the pod, if pod networks are routed between the sites. HostIP: the internal address of its node, on which the mesh port is then opened. Map: a map by pod name. A change replaces the pods. It decides whether the mesh port is opened on the node. Values: PodIP, HostIP, Map. Default: PodIP."
                           default: PodIP
+                          nullable: true
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
@@ -3210,6 +3603,7 @@ spec:
                         map:
                           description: "host:port by pod name (SITE-CLUSTER-0 and so on); only for `from: Map`. Every pod needs an entry, which must forward TCP and UDP to its mesh port."
                           maxProperties: 64
+                          nullable: true
                           type: object
                           additionalProperties:
                             x-kubernetes-validations:
@@ -3219,6 +3613,7 @@ spec:
                             type: string
                     takeoverAfter:
                       description: "How long a site may be silent before another one takes its calls. A shorter outage of the WAN moves nothing. Default: 5s. A duration from 0s to 1h."
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3228,10 +3623,12 @@ spec:
                       description: "Number of standbys of each shard in other sites than its owner, besides replication.factor in its own. If that site has too few pods, other sites provide the missing standbys. With 0, calls die with their site. Default: 1. From 0 to 4."
                       minimum: 0
                       maximum: 4
+                      nullable: true
                       type: integer
                     reachable:
                       description: "Private networks that are routed between all sites, so that an address means the same host in each. A pod sends nothing to other private addresses of another site. Default: none."
                       maxItems: 64
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -3245,6 +3642,7 @@ spec:
                         - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?$")
                           message: must be a short name in lower case, such as fra or us-east-1
                       maxLength: 16
+                      nullable: true
                       type: string
                   x-kubernetes-validations:
                     - rule: self.voters.exists(each, each.site == self.self)
@@ -3255,17 +3653,20 @@ spec:
                   description: Further names and addresses by which endpoints dial the cluster, at any port. In a Request-URI or Refer-To, a target gets its own host instead; see `requestHost`. The names of the Services of a SipCluster and the hosts of each `contact` need not be listed.
                   minItems: 1
                   maxItems: 256
+                  nullable: true
                   type: array
                   items:
                     type: string
                 rehoming:
                   description: "How endpoints learn their new address when a call moves to another pod: by which request, and how fast."
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     method:
                       description: "The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. With a media relay, Challenge is the same as Reinvite. FreeSWITCH gets an UPDATE with Reinvite and Auto too, if `body` is Outbound. A target can set its own method. Values: Reinvite, Update, Auto, Challenge. Default: Reinvite."
                       default: Reinvite
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3274,6 +3675,7 @@ spec:
                     body:
                       description: "The session description in a re-INVITE that re-homes a leg. Outbound: what this endpoint was last sent. Inbound: what the other endpoint sent last; the media relay translates it again, and a call without a relay gets one if its route names some by now. None: none; the endpoint makes an offer, and gets what it was last sent as the answer. Inbound and None need method Reinvite or Auto. Values: Outbound, Inbound, None. Default: Outbound."
                       default: Outbound
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3281,25 +3683,31 @@ spec:
                           message: must be one of Outbound, Inbound, None
                     brake:
                       description: "Whether a restart, rollout, cordon or rebalance first moves a few calls of each peer, and stops if the peer does not follow. Default: true."
+                      nullable: true
                       type: boolean
                     checkCalls:
                       description: "Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Also turns on the checks behind a load balancer after a lost node, and the counter-checks of failed moves. Default: true."
+                      nullable: true
                       type: boolean
                     checkTargets:
                       description: "Whether each pod sends an OPTIONS to the servers of targets without a `probe` at its start and every five minutes, to find a firewall that admits only some pods. A pod with calls also checks one server of a listener that has been silent for ten seconds, and each pod tests every `contact` twice a minute. Default: true."
+                      nullable: true
                       type: boolean
                     stepBack:
                       description: "Whether a pod that has lost its SIP network, DNS or its link to another pod becomes unready and hands all its calls to the others. With false, it only passes on the calls that need a broken path. Default: true."
+                      nullable: true
                       type: boolean
                     legsPerSecond:
                       description: "Maximum number of requests that one pod sends by itself per second in its calls: re-homes, refreshes, INVITEs to new servers, BYEs and keep-alives together. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is. From 1 to 1000000. Default: 4000."
                       minimum: 1
                       maximum: 1000000
                       default: 4000
+                      nullable: true
                       type: integer
                     perPeer:
                       description: Limits for a single address, so that a trunk with a rate limit is not flooded.
                       default: {}
+                      nullable: true
                       type: object
                       properties:
                         legsPerSecond:
@@ -3307,12 +3715,14 @@ spec:
                           minimum: 1
                           maximum: 1000000
                           default: 1000
+                          nullable: true
                           type: integer
                         maxInFlight:
                           description: "Maximum number of unanswered re-home requests to one address. From 1 to 1000000. Default: 200."
                           minimum: 1
                           maximum: 1000000
                           default: 200
+                          nullable: true
                           type: integer
                   x-kubernetes-validations:
                     - rule: "!has(self.body) || self.body.upperAscii() in ['OUTBOUND'] || !has(self.method) || self.method.upperAscii() in ['REINVITE', 'AUTO']"
@@ -3320,11 +3730,13 @@ spec:
                 calls:
                   description: When a pod ends a call by itself.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     maxDuration:
                       description: "Maximum duration of an answered call. After that, both sides get a BYE. 0s: no limit. A duration from 0s to 720h. Default: 12h."
                       default: 12h
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3332,6 +3744,7 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     mediaTimeout:
                       description: "Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never. A duration from 2s to 1h."
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 2
@@ -3345,6 +3758,7 @@ spec:
                         every:
                           description: "Time without a message from an endpoint after which it gets an OPTIONS request. A duration from 1s to 1h. Default: 1m."
                           default: 1m
+                          nullable: true
                           pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                           maxLength: 40
                           minimum: 1
@@ -3355,6 +3769,7 @@ spec:
                           minimum: 1
                           maximum: 100
                           default: 3
+                          nullable: true
                           type: integer
                 capture:
                   description: Traces of calls. Running pods follow a change.
@@ -3363,6 +3778,7 @@ spec:
                   properties:
                     recent:
                       description: "Memory in which each pod keeps its recent messages and decisions for `rehome trace`, such as `64Mi`; 0 keeps none. A pod takes at most an eighth of its memory limit. Default: 16Mi, or 1/32 of the memory limit if that is less."
+                      nullable: true
                       pattern: ^(0|[0-9]{1,4}[MG]i)$
                       maxLength: 6
                       minimum: 0
@@ -3370,6 +3786,7 @@ spec:
                       x-kubernetes-int-or-string: true
                     maskInput:
                       description: "Masks keyed digits and `X-Rehome-State` before a message is kept, so that not even `rehome trace --show-secrets` reveals them. Default: false."
+                      nullable: true
                       type: boolean
                     hep:
                       description: Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.
@@ -3387,6 +3804,7 @@ spec:
                           type: string
                         transport:
                           description: "Transport to the collector. Default: UDP. Values: UDP, TCP, TLS."
+                          nullable: true
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
@@ -3394,6 +3812,7 @@ spec:
                               message: must be one of UDP, TCP, TLS
                         serverName:
                           description: "With TLS, the domain that the certificate of the collector must have. Default: the host in `address`."
+                          nullable: true
                           type: string
                         ca:
                           description: "With TLS, the CA certificates that verify the collector, as PEM text. Default: the public CAs that Node.js trusts."
@@ -3401,6 +3820,7 @@ spec:
                             - rule: self.matches(r"-----BEGIN CERTIFICATE-----")
                               message: must be certificates in PEM
                           maxLength: 32768
+                          nullable: true
                           type: string
                         password:
                           description: "Authentication key for collectors that ask for one. It is no secret: each packet contains it, and collectors may store it."
@@ -3408,10 +3828,12 @@ spec:
                             - rule: self.matches(r"^[^\r\n]+$")
                               message: must be a single line of text
                           maxLength: 1024
+                          nullable: true
                           type: string
                         excludeMethods:
                           description: "Methods whose requests and responses are not sent. Default: OPTIONS."
                           maxItems: 64
+                          nullable: true
                           type: array
                           items:
                             x-kubernetes-validations:
@@ -3422,18 +3844,20 @@ spec:
                 topologyHiding:
                   description: What one side of a call can see of the other. Via, Record-Route, Route and Contact are always hidden.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     callId:
                       description: "pass: both legs have the same Call-ID and tags. mask: each leg has its own. Values: pass, mask. Default: pass."
                       default: pass
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.upperAscii() in ['PASS', 'MASK']
                           message: must be one of pass, mask
                     untrustedHeaders:
-                      description: "Headers that are removed from the messages of endpoints at listeners with `trusted: false`. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed. Default: P-*, X-*, Remote-Party-ID, Diversion, History-Info."
+                      description: "Headers that are removed from the messages of endpoints at untrusted listeners. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed. Default: P-*, X-*, Remote-Party-ID, Diversion, History-Info."
                       maxItems: 64
                       default:
                         - P-*
@@ -3441,6 +3865,7 @@ spec:
                         - Remote-Party-ID
                         - Diversion
                         - History-Info
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -3451,11 +3876,13 @@ spec:
                 sip:
                   description: Timers of SIP transactions (RFC 3261, section 17), and the batching of messages.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     t1:
                       description: "Timer T1: estimated round-trip time. A message over UDP is sent again after T1. A duration from 10ms to 1m. Default: 500ms."
                       default: 500ms
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0.01
@@ -3464,6 +3891,7 @@ spec:
                     t2:
                       description: "Timer T2: longest interval between two retransmissions. A duration from 10ms to 1m. Default: 4s."
                       default: 4s
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0.01
@@ -3472,6 +3900,7 @@ spec:
                     t4:
                       description: "Timer T4: longest time that a message stays in the network. A duration from 10ms to 1m. Default: 5s."
                       default: 5s
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0.01
@@ -3480,6 +3909,7 @@ spec:
                     batchDelay:
                       description: "How long a pod that receives more than 500 messages a second collects them before it handles them. This saves up to a third of its CPU time, and delays each message by up to this time. 0s turns it off. A duration from 0s to 50ms. Default: 8ms."
                       default: 8ms
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3488,11 +3918,13 @@ spec:
                 log:
                   description: Log lines on standard output.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     level:
                       description: "Lowest level that is logged. Values: error, warn, info, debug. Default: info."
                       default: info
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3501,6 +3933,7 @@ spec:
                 limits:
                   description: Limits that protect a pod from overload.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     maxDialogs:
@@ -3508,68 +3941,80 @@ spec:
                       minimum: 1
                       maximum: 10000000
                       default: 200000
+                      nullable: true
                       type: integer
                     callBytes:
                       description: Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their replicas 14 %. From 1000000 to 1000000000000.
                       minimum: 1000000
                       maximum: 1000000000000
+                      nullable: true
                       type: integer
                     registrations:
                       description: "Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are registrations that do not fit into its memory. From 1 to 10000000. Default: 200000."
                       minimum: 1
                       maximum: 10000000
                       default: 200000
+                      nullable: true
                       type: integer
                     heldMessages:
                       description: "Maximum number of messages that a pod holds while the new owner of their call is being elected. From 0 to 1000000. Default: 10000."
                       minimum: 0
                       maximum: 1000000
                       default: 10000
+                      nullable: true
                       type: integer
                     transactions:
                       description: "Maximum number of open SIP transactions per pod. Further calls are rejected with 503; requests of existing calls have a reserve of a quarter. From 100 to 100000000. Default: 200000."
                       minimum: 100
                       maximum: 100000000
                       default: 200000
+                      nullable: true
                       type: integer
                     transactionBytes:
                       description: Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, up to 12 % of the memory limit of the pod. From 1000000 to 1000000000000.
                       minimum: 1000000
                       maximum: 1000000000000
+                      nullable: true
                       type: integer
                     messageBytes:
                       description: "Maximum size of a request outside a dialog; longer ones are rejected with 513. Inside a dialog it is 64 KiB. From 1000 to 65536. Default: 16384."
                       minimum: 1000
                       maximum: 65536
                       default: 16384
+                      nullable: true
                       type: integer
                     callsPerSource:
                       description: "Maximum number of concurrent calls from one source, such as a phone with an account or a caller that `any` admits. Listed networks and targets have no limits per source. A source is an IPv4 address or an IPv6 /64. The same limit applies to its subscriptions, which are counted separately. From 1 to 10000000. Default: 1000."
                       minimum: 1
                       maximum: 10000000
                       default: 1000
+                      nullable: true
                       type: integer
                     callsPerSecondPerSource:
                       description: "Maximum number of new calls, MESSAGEs, registrations and the like per second from such a source; further ones are rejected with 503. Subscriptions are counted separately. From 1 to 1000000. Default: 100."
                       minimum: 1
                       maximum: 1000000
                       default: 100
+                      nullable: true
                       type: integer
                     connections:
                       description: "Maximum number of TCP connections that a listener accepts. At the default, the memory limit of the pod also bounds the connections of all listeners: to some 20,000 over TCP or 2,500 over TLS with 512 MiB. Any other number lifts that bound. From 1 to 1000000. Default: 20000."
                       minimum: 1
                       maximum: 1000000
                       default: 20000
+                      nullable: true
                       type: integer
                     connectionsPerSource:
                       description: "Maximum number of TCP connections that a listener accepts from one IPv4 address or IPv6 /64. Increase it if many phones share an address. From 1 to 1000000. Default: 1000."
                       minimum: 1
                       maximum: 1000000
                       default: 1000
+                      nullable: true
                       type: integer
                 bans:
                   description: Bans of sources that flood a pod or scan for open proxies. A banned source gets no answer, but its existing calls go on. Networks in `sources` of a listener, targets and pods are never banned.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     requestsPerSecond:
@@ -3577,6 +4022,7 @@ spec:
                       minimum: 1
                       maximum: 1000000
                       default: 2000
+                      nullable: true
                       type: integer
                     userAgents:
                       description: "Parts of the User-Agent headers of scanners, in upper or lower case. A source is banned at its first such request. Default: friendly-request, friendly-scanner, pplsip, sip-scan, siparmyknife, sipcli, sipvicious, sundayddr, VaxIPUserAgent, VaxSIPUserAgent."
@@ -3592,6 +4038,7 @@ spec:
                         - sundayddr
                         - VaxIPUserAgent
                         - VaxSIPUserAgent
+                      nullable: true
                       type: array
                       items:
                         x-kubernetes-validations:
@@ -3602,6 +4049,7 @@ spec:
                     duration:
                       description: "How long a source is banned. A duration from 1s to 24h. Default: 5m."
                       default: 5m
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 1
@@ -3610,11 +4058,13 @@ spec:
                 registrations:
                   description: Registrations that pass through the pods, where a route takes REGISTER.
                   default: {}
+                  nullable: true
                   type: object
                   properties:
                     header:
                       description: "How the registrar finds the way back to a phone. Path: by a Path header (RFC 3327), for Kamailio, OpenSIPS and Asterisk with `support_path`. Contact: the Contact names a pod instead of the phone, for registrars that ignore Path, and for FreeSWITCH. Values: Path, Contact. Default: Path."
                       default: Path
+                      nullable: true
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3622,9 +4072,11 @@ spec:
                           message: must be one of Path, Contact
                     address:
                       description: "The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Default: the `contact` of the listener towards the registrar, or else the address of the pod that relayed the REGISTER."
+                      nullable: true
                       type: string
                     expires:
                       description: How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that phones notice a dead pod soon, without load on the registrar. Without it, a phone gets what the registrar grants. A duration from 20s to 24h.
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 20
@@ -3632,6 +4084,7 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     keepAlive:
                       description: Time between the OPTIONS that keep the NAT of a phone over UDP open; 20s if left out. 0 turns them off. A duration from 0s to 1h.
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 0
@@ -3640,6 +4093,7 @@ spec:
                     registrarExpires:
                       description: "With `expires`, how long a registration shall last at the registrar. A duration from 1m to 24h. Default: 1h."
                       default: 1h
+                      nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
                       minimum: 60
@@ -3666,6 +4120,7 @@ spec:
                           description: Secret whose `ca.crt` has the CA certificates that verify the server. It implies `sslmode=verify-full`. Running pods follow its content, and get no `ca.key`. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
                           pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                           maxLength: 253
+                          nullable: true
                           type: string
                         table:
                           description: "The table, with or without its schema. Pods create it if it is missing. Default: cdrs."
@@ -3673,6 +4128,7 @@ spec:
                             - rule: self.matches(r"^([a-z_][a-z0-9_]{0,62}[.])?[a-z_][a-z0-9_]{0,62}$")
                               message: must be a name in lower case, such as billing.cdrs
                           maxLength: 127
+                          nullable: true
                           type: string
                     http:
                       description: Posts CDRs in batches, as lines of JSON. A 2xx response confirms them. Its host needs `policy.hooks` in the Helm chart of the operator.
@@ -3690,22 +4146,26 @@ spec:
                           description: "Secret with the key `token`, which is sent as `Authorization: Bearer`. Running pods follow its content. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
                           pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                           maxLength: 253
+                          nullable: true
                           type: string
                         caSecretName:
                           description: "With HTTPS, a Secret whose `ca.crt` has the CA certificates that verify the service. Default: the public CAs that Node.js trusts. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
                           pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                           maxLength: 253
+                          nullable: true
                           type: string
                     buffer:
                       description: "Memory for the CDRs that wait at each pod; its standbys need as much again. A pod takes at most an eighth of its memory limit. Default: 64Mi, which holds an hour of 10 calls a second."
+                      nullable: true
                       pattern: ^(0|[0-9]{1,4}[MG]i)$
                       maxLength: 6
                       minimum: 0
                       maximum: 0
                       x-kubernetes-int-or-string: true
                     headers:
-                      description: "Headers of the INVITE that each CDR keeps, such as P-Charge-Info, with up to 256 bytes each. This needs no receiver. A listener with `trusted: false` has removed `P-*` and `X-*` by then."
+                      description: Headers of the INVITE that each CDR keeps, such as P-Charge-Info, with up to 256 bytes each. This needs no receiver. An untrusted listener has removed `P-*` and `X-*` by then.
                       maxItems: 8
+                      nullable: true
                       type: array
                       items:
                         pattern: ^[A-Za-z0-9.!%_+`'~-]+$

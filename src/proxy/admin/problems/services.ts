@@ -24,7 +24,7 @@ import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
 import { nameProblems } from './name-problems.ts';
 import { peerProblems } from './peer-problems.ts';
-import { deckProblems, listenerProblems, tableProblems } from './setting-problems.ts';
+import { deckProblems, tableProblems } from './setting-problems.ts';
 import { pathProblems } from './path-problems.ts';
 import { descriptorProblems, outputProblems } from './process-problems.ts';
 import { relayProblems } from './relay-problems.ts';
@@ -63,10 +63,6 @@ export function buildProblems(
   const files = new FileProblems(runtime, live);
   const absences = new Absences(given);
   const ofTargets = { ...given, ...network };
-  let ofListeners: Finding[] = [];
-  live.follow(['listeners'], ({ listeners }) => {
-    ofListeners = listenerProblems(listeners);
-  });
   problems.watch(
     () => meshProblems(node.report(), live.current, absences, node.peersWithOtherKey),
     () => endedCalls(given.config.pod, given.lastCalls.ended),
@@ -80,7 +76,6 @@ export function buildProblems(
         severity: 'warning',
       })),
     () => accountProblems(accountFiles),
-    () => ofListeners,
     () => tableProblems(numbers.tables.statuses),
     () => loadProblems(given.config.pod, given.overloadRefusals.recent),
     () => loginProblems(given),

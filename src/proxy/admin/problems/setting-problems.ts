@@ -1,4 +1,3 @@
-import { openListeners, type ListenerAccess } from '../../base/open-listeners.ts';
 import type { ConfigFileStatus } from '../../../schema/reports/pod-report.ts';
 import type { TableStatus } from '../../../schema/routing/number-settings.ts';
 import type { NumberTables } from '../../routing/numbers/number-tables.ts';
@@ -19,11 +18,6 @@ export function tableProblems(statuses: readonly TableStatus[]): Finding[] {
       ? []
       : [{ kind: 'TableRefused', subject, what: `table refused: ${problem}` }];
   });
-}
-
-/** The listeners with accounts at which strangers can call. */
-export function listenerProblems(listeners: readonly ListenerAccess[]): Finding[] {
-  return openListeners(listeners).map(({ name, what }) => ({ kind: 'OpenToStrangers', subject: name, what }));
 }
 
 /** The decks that are empty or expired, as of the last survey. Begins the next survey if it is due. */

@@ -11,11 +11,11 @@ export class CallSources {
 
   /**
    * Whether a request outside any call is accepted from this source. A listener without a list of sources accepts only
-   * those of targets.
+   * those of the targets on its side.
    */
   admits({ address, listener }: Flow): boolean {
     const unnamed = this.#named.unnamedAt(listener);
-    if (unnamed === undefined) return this.#named.has({ address, listener });
+    if (unnamed === undefined) return this.#named.admitsByDefault(listener, address);
     return unnamed.isOpen || unnamed.families.has(address) || this.#named.lists(listener, address);
   }
 

@@ -1,4 +1,4 @@
-import { HeaderFilter, type SipMessage } from '../../../sip/index.ts';
+import { HeaderFilter, withoutVerstat, type SipMessage } from '../../../sip/index.ts';
 import type { LiveConfig } from '../../base/live-config.ts';
 
 /** Removes what endpoints outside the trust domain must not assert (RFC 3325 §5), before anything else reads it. */
@@ -15,6 +15,6 @@ export class TrustBoundary {
 
   /** The message as the pod may use it. */
   admit(message: SipMessage, listener: string): SipMessage {
-    return this.#untrusted.has(listener) ? this.#filter.apply(message) : message;
+    return this.#untrusted.has(listener) ? withoutVerstat(this.#filter.apply(message)) : message;
   }
 }

@@ -3,7 +3,7 @@ import { isStateColumn } from './account-state.ts';
 
 /** The names of each column, without separators. Of several that a file has, the earlier one counts. */
 const NAMES = {
-  name: ['username', 'user', 'account', 'login'],
+  name: ['username', 'user', 'account', 'login', 'extension'],
   password: ['password', 'passwd', 'secret'],
   ha1: ['ha1'],
   ha1b: ['ha1b'],

@@ -14,11 +14,13 @@ import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { AccountTable, AccountTables } from '../../base/accounts/accounts.ts';
 import { reportFailure, type Runtime } from '../../base/runtime.ts';
 import { NO_ACCOUNTS, readAccounts, type ReadAccounts } from './account-table.ts';
+import { sharedNamesProblem } from './shared-names.ts';
 
 /** A table, and why its newest content is not in force. */
 interface Followed {
   readonly file: FollowedFile;
   readonly name: string;
+  readonly path: string;
   table: AccountTable | undefined;
   /** The files that have accounts in `table`. */
   filled: readonly string[];
@@ -99,9 +101,16 @@ export class AccountFiles {
       if (this.#usersOf(followed).length > 0) continue;
       followed.file.stop();
       this.#followed.delete(key);
+      this.#retryRefused(followed);
     }
     const added = [...this.#followed.values()].filter((followed) => !known.has(followed));
     await Promise.all(added.map(({ file }) => file.start()));
+  }
+
+  /** Has the refused tables read again, since the one that has changed or gone may have had names of theirs. */
+  #retryRefused(changed: Followed): void {
+    for (const each of this.#followed.values())
+      if (each !== changed && each.problem !== undefined) each.file.forget();
   }
 
   #usersOf(followed: Followed): ListenerAccounts[] {
@@ -113,14 +122,12 @@ export class AccountFiles {
       this.#read(followed, settings, isWanted).catch(
         reportFailure.bind(undefined, this.#runtime, 'UNCAUGHT'),
       );
-    const file = new FollowedFile(
-      stateOf.bind(undefined, resolve(this.#directory, settings.file)),
-      read,
-      sharedClock,
-    );
+    const path = resolve(this.#directory, settings.file);
+    const file = new FollowedFile(stateOf.bind(undefined, path), read, sharedClock);
     const followed: Followed = {
       file,
       name: settings.file,
+      path,
       table: undefined,
       filled: [],
       problem: undefined,
@@ -144,12 +151,16 @@ export class AccountFiles {
     if (!(await isWanted())) return;
     // Of several files, one may be empty from the start. A file that becomes empty is taken for an export that has failed.
     const emptied = files.find((file) => file.isEmpty && followed.filled.includes(file.name));
-    const [error, warning] = [problems.text ?? (emptied && `${emptied.name} ${NO_ACCOUNTS}`), warnings.text];
+    const error =
+      problems.text ??
+      (emptied && `${emptied.name} ${NO_ACCOUNTS}`) ??
+      sharedNamesProblem({ ...followed, table }, this.#followed.values());
     if (error === undefined) {
       followed.table = table;
       followed.filled = files.filter((file) => !file.isEmpty).map(({ name }) => name);
       for (const user of this.#usersOf(followed)) user.inherited = undefined;
-      log.info('accounts read', { file: settings.file, accounts: table.size, warning });
+      log.info('accounts read', { file: settings.file, accounts: table.size, warning: warnings.text });
+      this.#retryRefused(followed);
     } else if (error !== followed.problem) {
       log.error('invalid table of accounts', { code: 'ACCOUNT_TABLE', file: settings.file, error });
     }

@@ -18,38 +18,39 @@ const PLAIN = /^\+?\d{1,15}\*?$/;
 const USABLE = /^\+?\d+(?:\*|X*)$/;
 const ENTRY = 'an entry in the column number';
 
-type Warn = (message: string) => void;
+/** Takes the faults of a cell. One that may stand for other numbers than it seems to refuses the table. */
+export type CellFaults = Readonly<Record<'refuse' | 'warn', (message: string) => void>>;
 
 /** The numbers, blocks and prefixes in a cell. It is a list, and each entry is read like the cell of a number table. */
-export function numbersIn(padded: string, warn: Warn): string[] {
+export function numbersIn(padded: string, faults: CellFaults): string[] {
   const cell = plainCell(padded);
-  if (NOT_A_LIST.test(cell) || THOUSANDS.test(cell)) return readEntry(cell, warn);
+  if (NOT_A_LIST.test(cell) || THOUSANDS.test(cell)) return readEntry(cell, faults);
   if (THOUSANDS_OR_LIST.test(cell))
-    warn('the column number is read as a list of extensions: if it is one number, write it without commas');
-  return itemsOfList(padded).flatMap((item) => readItem(item, warn));
+    faults.refuse(
+      'the column number may be one number or a list: write it without commas, or with semicolons between the numbers',
+    );
+  return itemsOfList(padded).flatMap((item) => readItem(item, faults));
 }
 
 /** Reads one item of the list, which is either a range, or numbers that only spaces separate. */
-function readItem(item: string, warn: Warn): string[] {
+function readItem(item: string, faults: CellFaults): string[] {
   if (PLAIN.test(item)) return [item];
   const read = readPatterns([item], false);
-  if ('patterns' in read && read.rangeStart !== undefined) return readEntry(item, warn);
+  if ('patterns' in read && read.rangeStart !== undefined) return readEntry(item, faults);
   return entriesOfList(item).flatMap((numbers) => {
     const problem =
       'problem' in read ? read.problem : 'may be several numbers: write semicolons between them';
-    if (numbers.length === 0) warn(`${ENTRY} is left out, because it ${problem}`);
-    return numbers.flatMap((number) => readEntry(number, warn));
+    if (numbers.length === 0) faults.warn(`${ENTRY} is left out, because it ${problem}`);
+    return numbers.flatMap((number) => readEntry(number, faults));
   });
 }
 
-function readEntry(entry: string, warn: Warn): string[] {
+function readEntry(entry: string, faults: CellFaults): string[] {
   const read = readPatterns([entry], false);
   if ('patterns' in read && read.patterns.every((pattern) => USABLE.test(pattern))) return read.patterns;
   const problem = 'problem' in read ? read.problem : 'is neither a number nor a prefix that ends in *';
-  // Release 0.6 took such an entry for one number, so it is kept with a warning, and its calls go on.
   const number = plainNumber(entry);
-  const isKept = /^\+?\d+\*?$/.test(number) && number.length <= MAX_NUMBER_LENGTH;
-  if (isKept) warn(`${ENTRY} is read as one number, but ${problem}`);
-  else warn(`${ENTRY} is left out, because it ${problem}`);
-  return isKept ? [number] : [];
+  if (/^\+?\d+\*?$/.test(number) && number.length <= MAX_NUMBER_LENGTH) faults.refuse(`${ENTRY} ${problem}`);
+  else faults.warn(`${ENTRY} is left out, because it ${problem}`);
+  return [];
 }

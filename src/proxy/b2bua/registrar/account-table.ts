@@ -23,6 +23,9 @@ const FORMATTED = /^\d+[.,]0+$|^\d{1,3}(?:[,' ]\d{3})+$|^\d{1,3}\.\d{3}$/;
 /** The message about an empty file, which follows the file's name. */
 export const NO_ACCOUNTS = 'has no accounts';
 
+/** The passwords that the manual and the examples show. */
+const PUBLIC_PASSWORDS: readonly string[] = ['a-long-random-password', 'another-long-password'];
+
 /** How MySQL and PostgreSQL export an empty cell. */
 const NULL = /^(?:NULL|\\N)$/;
 
@@ -131,8 +134,13 @@ class AccountRows {
 
   #withNumbers(account: Account, cell: string, place: Place, survey: AccountFileSurvey): Account {
     if (cell === '') return account;
-    const numbers = numbersIn(cell, (message) => {
-      this.#warnings.add(place, message);
+    const numbers = numbersIn(cell, {
+      refuse: (message) => {
+        this.problems.add(place, message);
+      },
+      warn: (message) => {
+        this.#warnings.add(place, message);
+      },
     });
     survey.withNumbers++;
     survey.example ??= { line: place.line, numbers };
@@ -143,7 +151,7 @@ class AccountRows {
     return account;
   }
 
-  /** Disables an account if a state column says so, or is unclear, since an account in doubt must make no call. */
+  /** Disables an account if a state column says so or is unclear, or if its password is public: an account in doubt must make no call. */
   #withState(account: Account, cells: readonly string[], place: Place): Account {
     for (const [at, name] of this.#states) {
       const state = stateIn(textAt(cells, at), name);
@@ -152,8 +160,14 @@ class AccountRows {
           place,
           `the column ${quoted(name)} says neither yes nor no, so the account is disabled`,
         );
-      if (state !== 'enabled')
-        return { ...account, password: '', ha1: '', ha1b: '', sha256: '', isDisabled: true };
+      if (state !== 'enabled') return disabled(account);
+    }
+    if (PUBLIC_PASSWORDS.includes(account.password)) {
+      this.#warnings.add(
+        place,
+        'the password is a public one from the examples, so the account is disabled: make your own with "openssl rand -hex 16"',
+      );
+      return disabled(account);
     }
     if (FORMATTED.test(account.name))
       this.#warnings.add(
@@ -214,6 +228,10 @@ class AccountRows {
       warnings: this.#warnings,
     };
   }
+}
+
+function disabled(account: Account): Account {
+  return { ...account, password: '', ha1: '', ha1b: '', sha256: '', isDisabled: true };
 }
 
 function textAt(cells: readonly string[], position: number): string {

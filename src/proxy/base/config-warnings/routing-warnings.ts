@@ -1,14 +1,13 @@
 import { printable } from '../../../common/printable.ts';
 import { unknownPlaceholders } from '../../../dialog/placeholders.ts';
-import { openListeners, type ListenerAccess } from '../open-listeners.ts';
-import type { RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import type { ListenerConfig, RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { blockedRewrites } from './blocked-rewrites.ts';
 import { contactWarnings, registerWarnings, type ListenerContact } from './contact-warnings.ts';
 import { sourceWarnings } from './source-warnings.ts';
 
 /** What a config file and a SipCluster have in common. */
 interface Routing {
-  readonly listeners: readonly (ListenerAccess & ListenerContact)[];
+  readonly listeners: readonly (Pick<ListenerConfig, 'sources'> & ListenerContact)[];
   readonly routes: readonly RouteConfig[];
   readonly targets: readonly Pick<TargetConfig, 'name' | 'register' | 'rewrite' | 'sources'>[];
 }
@@ -16,9 +15,6 @@ interface Routing {
 /** One line for each valid setting that probably treats calls otherwise than its author expects. */
 export function routingWarnings({ listeners, routes, targets }: Routing): string[] {
   return [
-    ...openListeners(listeners).map(
-      ({ what }) => `${what}: remove that entry, since accounts can log in from anywhere without it`,
-    ),
     ...listeners.flatMap(contactWarnings),
     ...targets.flatMap((target) => registerWarnings(target, listeners)),
     ...sourceWarnings({ listeners, routes, targets }),

@@ -1,11 +1,15 @@
 import { isIP } from 'node:net';
 import { networkBits } from '../../../common/network-bits.ts';
-import { facingListeners, type RouteConfig, type TargetConfig } from '../../../schema/config/proxy-config.ts';
-import type { ListenerAccess } from '../open-listeners.ts';
+import {
+  facingListeners,
+  type ListenerConfig,
+  type RouteConfig,
+  type TargetConfig,
+} from '../../../schema/config/proxy-config.ts';
 
 interface Routing {
   readonly routes: readonly RouteConfig[];
-  readonly listeners: readonly ListenerAccess[];
+  readonly listeners: readonly Pick<ListenerConfig, 'name' | 'sources'>[];
   readonly targets: readonly Pick<TargetConfig, 'name' | 'sources'>[];
 }
 

@@ -41,6 +41,8 @@ type Option = keyof typeof VARIABLES;
 
 /** Unsupported options that are ignored, because they protect nothing, whatever their names suggest. */
 const HARMLESS = new Set(['gssdelegation', 'gsslib', 'krbsrvname', 'sslcompression', 'sslkeylogfile']);
+/** Options whose default is less secure, so that an empty value, as from an unset variable of a script, must not mean it. */
+const GUARDS = new Set(['channel_binding', 'require_auth', 'sslmode', 'sslrootcert']);
 /**
  * Matches the names of unsupported options that may ask for security, and so are refused: a misspelt option, an option
  * of another client, or a service with more options.
@@ -65,7 +67,10 @@ export class UriOptions {
         `${path} must have only a URI such as postgresql://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded`,
       );
     const defaults = Object.entries(VARIABLES).map(([name, variable]) => [name, environment[variable]]);
-    for (const [name = '', value = ''] of [...defaults, ...given]) {
+    for (const [name = '', value] of [...defaults, ...given]) {
+      if (value === undefined) continue;
+      if (value === '' && GUARDS.has(name))
+        throw this.error(`${name} is empty: give it a value or remove it`);
       if (!Object.hasOwn(VARIABLES, name) && mayAskForSecurity(name, value))
         throw this.error(`${/^\w{1,40}$/.test(name) ? `the option ${name}` : 'an option'} is not supported`);
       if (value !== '') this.#values.set(name, value);

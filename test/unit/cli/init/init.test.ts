@@ -186,12 +186,11 @@ test('a pod in --url gets the token of a config only if it is in its roster, and
   ]);
 });
 
-test('a check warns about the key of the examples, and a dataDir that cannot be written', async () => {
+test('a check warns about a dataDir that cannot be written', async () => {
   await init();
   const example = readProxyConfig('examples/static/edge-0.yaml', {}).value;
   expect(setupWarnings({ ...configOf('edge-0'), dataDir: join(dir, 'new/folder') })).toEqual([]);
   expect(setupWarnings({ ...example, dataDir: join(fileOf('edge-0'), 'data') })).toEqual([
-    expect.stringContaining('key of the examples'),
     expect.stringContaining('ENOTDIR'),
   ]);
 });

@@ -63,7 +63,7 @@ describe('rehome plan', () => {
       ...CLUSTER,
       spec: {
         ...CLUSTER.spec,
-        routes: [{ from: 'public', to: 'carrier', via: 'public' }],
+        routes: [{ from: 'public', match: { source: ['0.0.0.0/0'] }, to: 'carrier', via: 'public' }],
         targets: [
           {
             name: 'carrier',

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildResponse } from '../../../../src/sip/index.ts';
+import { OPEN_ROUTES } from '../../proxy/fakes.ts';
 import { CALLER, requestText } from '../../proxy/test-pod.ts';
 import { CALLEE } from '../../proxy/two-phones.ts';
 import { sdp, TracedPhones } from './traced-pods.ts';
@@ -19,6 +20,7 @@ const REGISTERS = { routes: [{ from: 'public', to: 'pbx', via: 'trunk', match: {
 
 function challenged(): TracedPhones {
   const phones = new TracedPhones({
+    routes: OPEN_ROUTES,
     targets: [{ name: 'pbx', addresses: ['10.0.0.9'], credentials: { directory } }],
   });
   phones.calleeAnswers(phones.invite(), 407, CHALLENGE);

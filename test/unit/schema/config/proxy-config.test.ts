@@ -73,10 +73,6 @@ describe('the defaults of a config file', () => {
     expect(config.shards[11]).toBe('edge-11');
   });
 
-  test('replace an empty setting', () => {
-    expect(configOf(sampleDocument({ failover: null })).failover.suspectAfterMs).toBe(1_000);
-  });
-
   test('are part of an immutable config', () => {
     expect(Object.isFrozen(config.rehoming.perPeer)).toBe(true);
     expect(Object.isFrozen(config.listeners[0]?.transports)).toBe(true);

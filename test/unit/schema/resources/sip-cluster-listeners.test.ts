@@ -20,15 +20,6 @@ describe('listeners', () => {
     ]);
   });
 
-  test.each([
-    ['Annotation', ['spec.listeners[1].name CONFIG_DUPLICATE']],
-    ['PodIP', []],
-  ])('with from: %s are compared as the names of their variables', (from, places) => {
-    const advertise = { from, ...(from === 'Annotation' && { annotation: 'example.org/a' }) };
-    const pair = listeners({ name: 'a.b', advertise }, { name: 'A-B', port: 5070, advertise });
-    expect(problemsIn(pair)).toEqual(places);
-  });
-
   test('cannot list a transport twice', () => {
     expect(problemsIn(listeners({ name: 'a', transports: ['UDP', 'UDP'] }))).toEqual([
       'spec.listeners[0].transports[1] CONFIG_DUPLICATE',

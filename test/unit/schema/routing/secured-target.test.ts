@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Parsed, Problem } from '../../../../src/schema/base/problem.ts';
+import type { Parsed } from '../../../../src/schema/base/problem.ts';
 import {
   formatTarget,
   parseProxyConfig,
@@ -22,8 +22,8 @@ function settings(
   return { listeners: [{ name: 'public', ...listener }], targets: [{ name: 'carrier', ...target }], routes };
 }
 
-function problemsOf(parsed: Parsed<{ mistakes?: readonly Problem[] }>): string[] {
-  const problems = parsed.ok ? (parsed.value.mistakes ?? []) : parsed.problems;
+function problemsOf(parsed: Parsed<unknown>): string[] {
+  const problems = parsed.ok ? [] : parsed.problems;
   return problems.map(({ path, message }) => `${path.replace('spec.', '')}: ${message}`);
 }
 
@@ -41,13 +41,13 @@ describe.each<[string, (target: object, listener?: object, routes?: object[]) =>
     [['carrier.example;transport=tcp'], 'addresses[0] is reached in plain text over TCP'],
     [['192.0.2.1;transport=tls', '192.0.2.2'], 'addresses[1] is reached in plain text over UDP'],
     [['192.0.2.1;transport=ws'], 'over WS: write it with ;transport=wss'],
-  ])('a target with tls at %j is reported', (addresses, cause) => {
+  ])('a target with tls at %j is refused', (addresses, cause) => {
     const problems = problemsOf(parse({ addresses, tls }, { transports: ['UDP', 'TCP', 'WS'] }));
     expect(problems).toEqual([expect.stringContaining(cause)]);
     expect(problems[0]).toMatch(/^targets\[0\]\.tls: /);
   });
 
-  test('a target with tls is reported if only its REGISTER would be plain text, but not if it only calls in', () => {
+  test('a target with tls is refused if only its REGISTER would be plain text, but not if it only calls in', () => {
     const register = { address: 'account@carrier.example', via: 'public' };
     expect(problemsOf(parse({ addresses: ['192.0.2.1'], tls, register }, {}, []))).toHaveLength(1);
     expect(problemsOf(parse({ addresses: ['192.0.2.1'], tls }, {}, []))).toEqual([]);
@@ -84,11 +84,4 @@ test('a Service with tls is refused, because its endpoints are reached in plain 
   expect(problemsOf(parseSipClusterSpec(spec))).toEqual([
     expect.stringContaining('a Service is reached in plain text'),
   ]);
-});
-
-test('a spec in force stays valid with a target in plain text, but a change must not add one', () => {
-  const plain = sampleSpec(settings({ addresses: ['192.0.2.1'], tls }));
-  const secure = sampleSpec(settings({ addresses: ['192.0.2.1;transport=tls'], tls }));
-  expect(problemsOf(parseSipClusterSpec(plain, plain))).toEqual([]);
-  expect(problemsOf(parseSipClusterSpec(plain, secure))).toHaveLength(1);
 });

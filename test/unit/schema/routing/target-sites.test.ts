@@ -38,12 +38,13 @@ describe('the sites of a target', () => {
     },
   );
 
-  test('the same address in two sites gets a warning if it is said to be routed between them', () => {
+  test('the same address in two sites is refused if it is said to be routed between them', () => {
     const target = { addresses: ['10.0.0.9;site=fra', '10.0.0.9;site=par'] };
-    const warning = expect.stringContaining('has 10.0.0.9 in several sites');
-    const routed = { ...IN_FRA, sites: { reachable: ['10.0.0.0/8'] } };
-    expect(warningsAbout(configWith(target, routed))).toContainEqual(warning);
-    expect(warningsAbout(configWith(target, IN_FRA))).not.toContainEqual(warning);
+    const routed = (network) => ({ ...IN_FRA, sites: { reachable: [network] } });
+    expect(() => configWith(target, routed('10.0.0.0/8'))).toThrow('has 10.0.0.9 in a second site');
+    expect(warningsAbout(configWith(target, routed('10.1.0.0/16')))).not.toContainEqual(
+      expect.stringContaining('10.0.0.9'),
+    );
   });
 
   test('only a private address that has no site and is not routed gets a warning', () => {

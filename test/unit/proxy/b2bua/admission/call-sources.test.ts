@@ -14,7 +14,7 @@ function judge(sources: readonly string[] | undefined, address: string): [boolea
       has: () => false,
       replace: () => undefined,
     },
-    { isFacedBy: () => false },
+    { callersAt: () => undefined, isFacedBy: () => false },
   );
   const all = new CallSources(named);
   const flow = { listener: 'public', transport: 'UDP', address, port: 5060 } as const;

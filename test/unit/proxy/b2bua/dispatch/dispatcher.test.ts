@@ -257,14 +257,18 @@ test('a request beyond those that may wait behind an answer is dropped', async (
 
 describe('a listener without sources', () => {
   const stranger = CALLER;
-  const target = { ...CALLER, address: '10.0.0.9' };
+  const target = { ...CALLER, address: '198.51.100.9' };
 
   beforeEach(() => {
     const listeners = [
       { name: 'public', bind: '203.0.113.1' },
       { name: 'trunk', bind: '10.0.0.1' },
     ];
-    pod = new TestPod(proxyConfig({ listeners }));
+    const targets = [
+      { name: 'pbx', addresses: ['10.0.0.9'] },
+      { name: 'carrier', addresses: [target.address] },
+    ];
+    pod = new TestPod(proxyConfig({ listeners, targets }));
   });
 
   test.each(['INVITE', 'MESSAGE', 'REGISTER', 'SUBSCRIBE', 'BYE'])(
@@ -277,7 +281,9 @@ describe('a listener without sources', () => {
     },
   );
 
-  test('accepts calls of a target', () => {
+  test('accepts calls of a target on its side, and none of the target that its route leads to', () => {
+    pod.receive(requestText('INVITE', OWN_URI, { branch: 'back' }), { ...target, address: '10.0.0.9' });
+    expect(pod.lines).toEqual(['SIP/2.0 403 Forbidden']);
     pod.receive(requestText('INVITE', OWN_URI), target);
     expect(pod.lines).toContain('INVITE sip:c@10.0.0.9:5060 SIP/2.0');
   });

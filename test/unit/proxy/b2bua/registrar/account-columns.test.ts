@@ -72,11 +72,12 @@ test.each(['100 101', '4,93012E+11', '4930123456,00', '4930123499 to 4930123400'
 );
 
 test.each([
-  ['+49 30 123450-78', ['493012345078'], 'is read as one number, but may be a range'],
-  ['493,012,345,678', ['493', '012', '345', '678'], 'is read as a list of extensions'],
-])('the doubtful cell %j is read as in 0.6, with a warning', async (cell, numbers, warning) => {
-  const warnings = [expect.stringContaining(warning)];
-  expect(await withCell('number', cell)).toMatchObject({ office: { numbers }, warnings });
+  ['+49 30 123450-78', 'may be a range or one number'],
+  ['493,012,345,678', 'may be one number or a list'],
+])('the doubtful cell %j refuses the table', async (cell, problem) => {
+  const bytes = Buffer.from(`username,password,number\noffice,secret,"${cell}"`);
+  const { problems } = await readAccounts([{ name: 'a.csv', bytes }], 'rehome');
+  expect(problems.lines).toEqual([expect.stringContaining(problem)]);
 });
 
 test.each(['1001.0', '1,001', '1 001', '1.001'])('the username %j gets a warning', async (name) => {

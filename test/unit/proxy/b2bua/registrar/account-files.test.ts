@@ -55,6 +55,18 @@ describe('the table of a listener', () => {
     }
   });
 
+  test('is refused while the table of another listener has one of its names', async () => {
+    writeFileSync(join(directory, 'new.csv'), 'username,password\nOffice,other\n');
+    await files.start(naming('old.csv'));
+    await files.follow(naming('old.csv', 'new.csv', './old.csv'));
+    expect(files.tables('l1')).toBeUndefined();
+    expect(files.refused).toMatchObject([
+      { file: 'new.csv', why: expect.stringContaining('both have Office') },
+    ]);
+    writeFileSync(join(directory, 'old.csv'), 'username,password\nagent,secret\n');
+    await until('the second reading', () => files.tables('l1') !== undefined);
+  });
+
   test.each(['bad.csv', 'absent.csv'])(
     'is missing after a start with %s, until there is a good one',
     async (file) => {

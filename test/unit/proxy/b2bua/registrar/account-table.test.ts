@@ -65,3 +65,13 @@ test('a directory stands for its files that are not hidden', async () => {
   rmSync(directory, { recursive: true });
   expect([empty.problems.text, ...table.keys()]).toEqual(['. has no files', 'a', 'b']);
 });
+
+test('the column extension has the login, unless there is a column for that', async () => {
+  expect([...(await read('extension,secret\n201,s3cret')).table.keys()]).toEqual(['201']);
+  expect([...(await read('extension,username,secret\n201,bob,s3cret')).table.keys()]).toEqual(['bob']);
+});
+
+test('an account with a password of the manual cannot log in, and the others can', async () => {
+  const { table } = await read('username,password\noffice,a-long-random-password\nshop,s3cret');
+  expect([...table.values()]).toMatchObject([{ password: '', isDisabled: true }, { password: 's3cret' }]);
+});

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { SipMessage } from '../../../../../src/sip/index.ts';
-import { proxyConfig } from '../../fakes.ts';
+import { OPEN_ROUTES, proxyConfig } from '../../fakes.ts';
 import { CALLER } from '../../test-pod.ts';
 import { CALLEE, TwoPhones } from '../../two-phones.ts';
 import fc from '../../../../fast-check.ts';
@@ -17,7 +17,10 @@ const steps = fc.array(fc.tuple(fc.constantFrom(0, 1), action), { minLength: 5, 
 class Conversation {
   readonly phones = new TwoPhones(
     // The pod numbers the requests to such a target by itself.
-    proxyConfig({ targets: [{ name: 'pbx', addresses: [CALLEE.address], credentials: { directory: '/' } }] }),
+    proxyConfig({
+      routes: OPEN_ROUTES,
+      targets: [{ name: 'pbx', addresses: [CALLEE.address], credentials: { directory: '/' } }],
+    }),
   );
   readonly #start = this.phones.talk();
   readonly #cseqs: [caller: number, callee: number] = [1, 100];

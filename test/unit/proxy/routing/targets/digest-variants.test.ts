@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../../../../src/sip/index.ts';
-import { EPOCH, proxyConfig } from '../../fakes.ts';
+import { OPEN_ROUTES, EPOCH, proxyConfig } from '../../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../../test-pod.ts';
 
 const FUNCTIONS = { MD5: 'md5', 'SHA-256': 'sha256', 'SHA-512-256': 'sha512-256' };
@@ -29,7 +29,10 @@ afterAll(() => {
 
 function newPod(): void {
   pod = new TestPod(
-    proxyConfig({ targets: [{ name: 'pbx', addresses: [BOB], credentials: { directory } }] }),
+    proxyConfig({
+      routes: OPEN_ROUTES,
+      targets: [{ name: 'pbx', addresses: [BOB], credentials: { directory } }],
+    }),
   );
 }
 

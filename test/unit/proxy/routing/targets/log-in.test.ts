@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { buildResponse, H, type SipMessage } from '../../../../../src/sip/index.ts';
-import { EPOCH, proxyConfig } from '../../fakes.ts';
+import { OPEN_ROUTES, EPOCH, proxyConfig } from '../../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../../test-pod.ts';
 
 const TRUNK = '10.0.0.9';
@@ -29,7 +29,7 @@ afterAll(() => {
 
 beforeEach(() => {
   const targets = [{ name: 'pbx', addresses: [TRUNK, NEXT_TRUNK, BOB], credentials: { directory } }];
-  pod = new TestPod(proxyConfig({ targets }));
+  pod = new TestPod(proxyConfig({ routes: OPEN_ROUTES, targets }));
 });
 
 /** A trunk challenges a request. */
@@ -274,7 +274,7 @@ test('a redirected call logs in with the credentials of its new target', () => {
     { name: 'pbx', addresses: [TRUNK], redirects: { to: ['gateway'] } },
     { name: 'gateway', addresses: [NEXT_TRUNK], credentials: { directory } },
   ];
-  pod = new TestPod(proxyConfig({ targets }));
+  pod = new TestPod(proxyConfig({ routes: OPEN_ROUTES, targets }));
   pod.receive(INVITE);
   const [first] = invites();
   if (!first) throw new Error('no INVITE');

@@ -6,7 +6,7 @@ import type { DialogRecord, LegIndex } from '../../../../../src/dialog/record.ts
 import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
 import type { Flow } from '../../../../../src/proxy/transport/flow.ts';
 import { buildResponse, H } from '../../../../../src/sip/index.ts';
-import { proxyConfig } from '../../fakes.ts';
+import { FROM_ANYONE, proxyConfig } from '../../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../../test-pod.ts';
 
 const CARRIER = '192.0.2.50';
@@ -28,7 +28,9 @@ function account(name: string, more: object = {}): object {
 /** Calls from `public` go to the last of the targets. */
 function newPod(targets: object[]): TestPod {
   const to = (targets.at(-1) as { name: string }).name;
-  return new TestPod(proxyConfig({ targets, routes: [{ from: 'public', to, via: 'trunk' }] }));
+  return new TestPod(
+    proxyConfig({ targets, routes: [{ from: 'public', match: FROM_ANYONE, to, via: 'trunk' }] }),
+  );
 }
 
 /** The record of the pod's only call, as the next owner gets it. */

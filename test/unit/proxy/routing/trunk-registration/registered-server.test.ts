@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ROOT } from '../../../../../scripts/repository.ts';
 import { encodePodMessage } from '../../../../../src/proxy/cluster/pod-message.ts';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../../../../src/sip/index.ts';
-import { proxyConfig, SHARD, takenOver } from '../../fakes.ts';
+import { FROM_ANYONE, proxyConfig, SHARD, takenOver } from '../../fakes.ts';
 import { CALLER, callersRequest, requestText, TestPod } from '../../test-pod.ts';
 
 const [FIRST, SECOND] = ['198.51.100.1', '198.51.100.2'];
@@ -27,7 +27,7 @@ function newPod(
 ): TestPod {
   const methods = ['INVITE', 'MESSAGE', 'OPTIONS', 'SUBSCRIBE', 'REGISTER'];
   const config = proxyConfig({
-    routes: [{ from: 'public', match: { methods }, to: 'carrier', via: 'trunk' }],
+    routes: [{ from: 'public', match: { ...FROM_ANYONE, methods }, to: 'carrier', via: 'trunk' }],
     targets: [
       {
         name: 'carrier',

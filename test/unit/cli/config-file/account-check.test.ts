@@ -1,47 +1,33 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { ROOT } from '../../../../scripts/repository.ts';
-import { runPlan } from '../../../../src/cli/plan/command.ts';
 import { checkAccountFiles } from '../../../../src/cli/config-file/named-files-check.ts';
-import { runCommand } from '../../../../src/cli/run-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rehome-accounts-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function warningsOf(...files) {
+function check(...files) {
   const listeners = files.map((file, index) => ({ name: `in${index}`, accounts: { file } }));
-  return (await checkAccountFiles({ listeners }, join(folder, 'config.yaml'), Infinity)).warnings;
+  return checkAccountFiles({ listeners }, join(folder, 'config.yaml'), Infinity);
 }
 
-test('--check warns about the passwords of the example', async () => {
-  expect(await warningsOf(join(ROOT, 'examples/recipes/accounts.csv'))).toEqual([
-    expect.stringContaining('anybody can log in as office, agent'),
-  ]);
+test('--check says that the accounts of the example are disabled', async () => {
+  const { readings, warnings } = await check(join(ROOT, 'examples/recipes/accounts.csv'));
+  expect(readings).toContain('2 accounts for listener in0, of which 2 disabled');
+  expect(warnings[0]).toContain('the password is a public one');
 });
 
-test('--check warns about a name in two tables, but not about one table on two listeners', async () => {
+test('--check refuses a name in two tables, but not one table on two listeners', async () => {
   writeFileSync(join(folder, 'one.csv'), 'username,password\nBüro,first\nshop,second\n');
   writeFileSync(join(folder, 'other.csv'), 'username,password\nbüro,third\n');
-  expect(await warningsOf('one.csv', './one.csv', 'other.csv')).toEqual([
-    expect.stringMatching(/^listeners in0 and in2 .* both have Büro\./),
+  expect((await check('one.csv', './one.csv', 'other.csv')).problems).toMatchObject([
+    {
+      path: 'listeners[2].accounts.file',
+      message: expect.stringMatching(/^other.csv and one.csv both have büro\./),
+    },
   ]);
-});
-
-test.each([
-  ['examples/static/edge-0.yaml', 'file: accounts.csv'],
-  ['examples/local.yaml', 'secretName: accounts'],
-])('plan accepts %s with accounts, and says that strangers can call', async (example, table) => {
-  const file = join(folder, 'open.yaml');
-  writeFileSync(
-    file,
-    readFileSync(join(ROOT, example), 'utf8').replace('sources: [any],', `$& accounts: { ${table} },`),
-  );
-  let errors = '';
-  const output = { stdout: { write: () => true }, stderr: { write: (text) => (errors += text) } };
-  expect(await runCommand('plan', (line) => runPlan(line, output, 0), ['-f', file], output)).toBe(0);
-  expect(errors).toContain('strangers can call');
 });
 
 test('--check shows how a table was read, and what its numbers restrict', async () => {
