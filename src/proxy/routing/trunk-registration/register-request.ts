@@ -9,12 +9,10 @@ import { buildRequest, H, type HeaderLine } from '../../../sip/index.ts';
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
 
 /** What a REGISTER changes at the registrar. */
-interface BindingChange {
-  /** URI of this pod. */
+export interface BindingChange {
   readonly contact: string;
+  /** 0 removes the binding. */
   readonly expiresSeconds: number;
-  /** URIs of pods that no longer take the calls. */
-  readonly removed: readonly string[];
 }
 
 /** The content of a REGISTER. Without a `change`, it only asks for the bindings (RFC 3261 §10.2.3). */
@@ -22,7 +20,7 @@ export interface RegisterRequest {
   readonly callId: string;
   readonly fromTag: string;
   readonly cseq: number;
-  readonly change?: BindingChange;
+  readonly change?: BindingChange | undefined;
 }
 
 /** The URI at which this pod takes the calls for an address of record. */
@@ -59,10 +57,9 @@ export function writeRegister(
   return rewriteOwnRequest(text, rewrite ? [rewrite] : []);
 }
 
-function headersOf({ contact, expiresSeconds, removed }: BindingChange): HeaderLine[] {
+function headersOf({ contact, expiresSeconds }: BindingChange): HeaderLine[] {
   return [
     [H.Contact, `<${contact}>;expires=${String(expiresSeconds)}`],
-    ...removed.map((uri): HeaderLine => [H.Contact, `<${uri}>;expires=0`]),
     [H.Expires, String(expiresSeconds)],
   ];
 }

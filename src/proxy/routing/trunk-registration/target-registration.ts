@@ -28,8 +28,9 @@ import type { Listeners } from '../../transport/listeners.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 import type { Credentials } from '../targets/credentials.ts';
 import { LogIn } from '../targets/log-in.ts';
+import { BindingRequests } from './binding-requests.ts';
 import { contactOfPod, writeRegister, type RegisteringTarget } from './register-request.ts';
-import { registeredContacts } from './registered-contacts.ts';
+import { registeredContacts, type RegisteredContacts } from './registered-contacts.ts';
 import { beginningWith, domainOf, isSameServer } from '../targets/server-order.ts';
 import type { Targets } from '../targets/targets.ts';
 
@@ -74,8 +75,11 @@ const KEEP_ALIVE_MS = 25_000;
 /** Bounds for what a registrar chooses, in seconds. */
 const SHORTEST_S = 10;
 const LONGEST_S = 86_400;
-/** Maximum number of Contacts of other pods that one REGISTER removes. */
-const MAX_REMOVED = 16;
+/**
+ * After a refused question for the bindings, the next one waits until there have been so many failures. The attempts are
+ * minutes apart by then, so a wrong password does not get the pod banned sooner.
+ */
+const FAILURES_BEFORE_NEXT_QUESTION = 6;
 
 /** The first delay after a failure, and bounds for the present one. */
 interface RetryDelay {
@@ -87,8 +91,8 @@ interface RetryDelay {
 /** A REGISTER and its repetitions for a challenge or a longer duration. */
 interface Attempt {
   logIn: LogIn;
-  /** Contacts of other pods that it removes. */
-  removed: readonly string[];
+  /** It follows the removal of the cluster's old Contacts, so it removes no others if it fails. */
+  followsRemoval: boolean;
   /** The registrar has asked for a longer duration. */
   isLonger: boolean;
 }
@@ -124,8 +128,11 @@ export class TargetRegistration {
   #keepAlive: TimerEntry | undefined;
   #client: ClientHandle | undefined;
   #isStopped = false;
+  /** This pod's Contact, if the registrar has listed it in its last acceptance. */
+  #listedContact: string | undefined;
   /** False once the registrar has dropped this pod's Contact along with another one. */
   #removesOthers = true;
+  #isQuestionRefused = false;
 
   constructor(
     runtime: Runtime,
@@ -153,7 +160,7 @@ export class TargetRegistration {
   }
 
   readonly start = (): void => {
-    if (this.#user.mayAct()) this.#begin([]);
+    if (this.#user.mayAct()) this.#begin(false);
     else this.#wait(LEASE_RETRY_MS, this.start);
   };
 
@@ -164,6 +171,16 @@ export class TargetRegistration {
   /** Registers at once if calls are to go to another server now. */
   followServers(): void {
     if (this.#client === undefined && this.#why === '' && this.#hasOtherChoice()) this.start();
+  }
+
+  /** Registers again at once if the response to another REGISTER shows that this pod's binding is gone. */
+  renewUnlessListed(success: SipMessage): boolean {
+    const contact = this.#listedContact;
+    if (contact === undefined || this.#client || this.#why !== '') return false;
+    const { own } = this.#contactsIn(success, contact);
+    const isGone = own === undefined || expiresIn(own, success) === 0;
+    if (isGone) this.start();
+    return isGone;
   }
 
   /** Leaves the registration to another pod, which removes this pod's Contact. A REGISTER that is on its way may still be accepted. */
@@ -180,10 +197,10 @@ export class TargetRegistration {
    * Starts an attempt. It has no credentials at first, since a registrar would take those of an earlier request for a
    * replay.
    */
-  #begin(removed: readonly string[], isLonger = false): void {
+  #begin(followsRemoval: boolean, isLonger = false): void {
     const { credentials, registered } = this.#parts;
     credentials.resume(registered.of(this.#account)?.nonces ?? []);
-    this.#send({ logIn: new LogIn(credentials), removed, isLonger });
+    this.#send({ logIn: new LogIn(credentials), followsRemoval, isLonger });
   }
 
   #send(attempt: Attempt): void {
@@ -250,9 +267,9 @@ export class TargetRegistration {
     return [...all.filter((server) => !avoided.includes(server)), ...avoided];
   }
 
-  #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
+  #write(hop: Hop, { logIn }: Attempt): Pick<Sent, 'contact' | 'text'> {
     const contact = this.#user.mark(contactOfPod(this.#target.register, hop));
-    const change = { contact, expiresSeconds: this.#expiresSeconds, removed };
+    const change = { contact, expiresSeconds: this.#expiresSeconds };
     const request = { ...this.#ids, cseq: ++this.#cseq, change };
     return {
       contact,
@@ -269,8 +286,42 @@ export class TargetRegistration {
     const { attempt } = sent;
     const step = attempt.logIn.next(response, sent);
     if (step === 'repeat') this.#send(attempt);
-    else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.removed, true);
-    else this.#rejected(response, step === 'refused');
+    else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.followsRemoval, true);
+    else if (step === 'refused' || status === 423) this.#rejected(response, step === 'refused');
+    else this.#askForBindings(sent, this.#rejected.bind(this, response, false));
+  }
+
+  /** A registrar that allows one binding refuses this pod while it has the Contact of the former one, with any status. */
+  #askForBindings(sent: Sent, otherwise: () => void): void {
+    const isDue = !this.#isQuestionRefused || this.#failures >= FAILURES_BEFORE_NEXT_QUESTION;
+    if (this.isRegistered || sent.attempt.followsRemoval || !isDue) {
+      otherwise();
+      return;
+    }
+    this.#requestsAlong(sent.flow).list((response) => {
+      const { status = 408 } = response ?? {};
+      this.#isQuestionRefused = status >= 300 && !UNAVAILABLE.has(status);
+      if (response && status < 300) this.#makeRoom(response, sent, otherwise);
+      else otherwise();
+    });
+  }
+
+  /** Removes the cluster's old Contacts that a 2xx lists, and registers again. Calls `otherwise` if none is removed. */
+  #makeRoom(listing: SipMessage, { attempt, contact, flow }: Sent, otherwise: () => void): void {
+    const stale = attempt.followsRemoval ? [] : this.#contactsIn(listing, contact).stale;
+    this.#requestsAlong(flow).remove(this.#user.mayAct() ? stale : [], (success) => {
+      if (success) this.#begin(true);
+      else otherwise();
+    });
+  }
+
+  #requestsAlong(flow: Flow): BindingRequests {
+    const isWanted = (): boolean => !this.#isStopped;
+    return new BindingRequests(this.#runtime, this.#parts, { target: this.#target, flow, isWanted });
+  }
+
+  #contactsIn(success: SipMessage, contact: string): RegisteredContacts {
+    return registeredContacts(success, contact, this.#parts, this.#user.isInUse);
   }
 
   #rejected(response: SipMessage, isForCredentials: boolean): void {
@@ -295,14 +346,15 @@ export class TargetRegistration {
     return true;
   }
 
-  #accepted(response: SipMessage, { attempt, contact, flow }: Sent): void {
-    const { own, stale } = registeredContacts(response, contact, this.#parts, this.#user.isInUse);
+  #accepted(response: SipMessage, sent: Sent): void {
+    const { attempt, contact, flow } = sent;
+    const { own, stale } = this.#contactsIn(response, contact);
     const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
     const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
     // Some registrars never list Contacts.
-    const isImplied = !response.has(H.Contact) && attempt.removed.length === 0;
+    const isImplied = !response.has(H.Contact);
     if ((own === undefined && !isImplied) || seconds === 0) {
-      this.#unlisted(attempt, grantedMs);
+      this.#makeRoom(response, sent, this.#unlisted.bind(this, grantedMs));
       return;
     }
     const { log, monotonicMs, random } = this.#runtime;
@@ -310,6 +362,8 @@ export class TargetRegistration {
       log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
     this.#untilMs = monotonicMs() + grantedMs;
     this.#failures = 0;
+    this.#isQuestionRefused = false;
+    this.#listedContact = isImplied ? undefined : contact;
     this.flow = flow;
     this.#share(response, flow, attempt, grantedMs);
     // A listener that `#share` has just told of the registration may have stopped it.
@@ -317,8 +371,17 @@ export class TargetRegistration {
     this.#settle('');
     this.#keepOpen(flow);
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
-    if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0)
-      this.#begin(stale.slice(0, MAX_REMOVED));
+    if (this.#removesOthers && stale.length > 0) this.#removeStale(stale, flow);
+  }
+
+  /** Removes the cluster's old Contacts. Whatever the registrar answers, this pod's registration stays in use. */
+  #removeStale(stale: readonly string[], flow: Flow): void {
+    const { credentials, registered } = this.#parts;
+    const requests = this.#requestsAlong(flow);
+    requests.remove(stale, (success) => {
+      registered.noteNonces(this.#account, credentials.noncesIn(requests.logIn.headers));
+      if (success && this.renewUnlessListed(success)) this.#removesOthers = false;
+    });
   }
 
   /**
@@ -362,19 +425,14 @@ export class TargetRegistration {
    * Handles a 2xx without this pod's Contact as a failure: a 2xx lists all bindings (RFC 3261 §10.3), so the pod has
    * none.
    */
-  #unlisted({ removed }: Attempt, grantedMs: number): void {
+  #unlisted(grantedMs: number): void {
     this.#untilMs = -Infinity;
     this.#parts.registered.end(this.#account);
-    if (removed.length > 0) {
-      this.#removesOthers = false;
-      this.#fail('it lists no Contact of this pod after the removal of others');
-    } else {
-      // If the registrar only fails to list the binding, that must not expire between the attempts.
-      this.#fail('it lists no Contact of this pod', {
-        firstMs: FIRST_DELAY_MS.refused,
-        atMostMs: grantedMs / 2,
-      });
-    }
+    // If the registrar only fails to list the binding, that must not expire between the attempts.
+    this.#fail('it lists no Contact of this pod', {
+      firstMs: FIRST_DELAY_MS.refused,
+      atMostMs: grantedMs / 2,
+    });
   }
 
   /** Renews the registration in time, or when its connection has ended: some carriers send their calls only there. */

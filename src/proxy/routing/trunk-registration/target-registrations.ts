@@ -212,7 +212,8 @@ export class TargetRegistrations {
       this.update();
       this.#parts.touchReport();
     };
-    active.handover = new RegistrationHandover(this.#runtime, this.#parts, { target, flow, changed });
+    const listed = registration.renewUnlessListed.bind(registration);
+    active.handover = new RegistrationHandover(this.#runtime, this.#parts, { target, flow, changed, listed });
     this.#parts.touchReport();
   }
 

@@ -4,7 +4,7 @@ import type { Access } from '../middleboxes.ts';
 import type { SessionHabits } from '../servers/strict-session.ts';
 import { imitateFreeSwitch } from './freeswitch.ts';
 import type { Peer } from './peer.ts';
-import { admitRegistered, REGISTERS, registerSlowly } from './registrars.ts';
+import { admitRegistered, allowOneBinding, REGISTERS, registerSlowly } from './registrars.ts';
 
 /** A peer that limits OPTIONS ignores an address that has sent more than so many within this time. */
 const OPTIONS_LIMIT = { count: 20, withinMs: 30_000 };
@@ -43,7 +43,7 @@ export interface Behaviour {
 export interface PeerHabit {
   /** A random peer has at most one habit of each group. */
   readonly group: 'network' | 'moves' | 'requests' | 'media';
-  /** Random runs draw it so many times as often as other habits. */
+  /** Random runs draw it so many times as often as other habits. With 0, only traces have it. */
   readonly weight?: number;
   /** The peer takes calls from only some pods. */
   readonly isSelective?: boolean;
@@ -81,6 +81,7 @@ export const PEER_HABITS = {
   forbidsUnregistered: onlyRegistered({ status: 403 }),
   failsUnregistered: onlyRegistered({ status: 500 }),
   trustsRegisteredConnection: { ...onlyRegistered({ status: 403, needsConnection: true }), needsTcp: true },
+  allowsOneBinding: { ...onlyRegistered({ status: 403 }), weight: 0, begin: allowOneBinding },
   ignoresOptions: {
     group: 'network',
     target: { probe: undefined },

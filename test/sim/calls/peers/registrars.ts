@@ -25,6 +25,11 @@ class Bindings {
     return [...this.#bySite.values()].find((binding) => binding.pod === pod);
   }
 
+  wouldReplace(request: SipText): boolean {
+    const added = request.all('Contact').filter((contact) => !contact.endsWith(';expires=0'));
+    return added.some((contact) => [...this.#bySite.values()].some(({ uri }) => uri !== uriIn(contact)));
+  }
+
   register(request: SipText, pod: string): Reaction {
     for (const contact of request.all('Contact')) {
       const uri = uriIn(contact);
@@ -59,6 +64,20 @@ export function admitRegistered(
     screen: (request, pod) => {
       if (request.method === 'REGISTER') return bindings.register(request, pod);
       return isTrusted(pod) || serves(pod) ? undefined : { status };
+    },
+  };
+}
+
+/** A carrier that serves only the registered pod, and refuses a second binding until the first one is removed. */
+export function allowOneBinding(peer: Peer): Behaviour {
+  const bindings = new Bindings(peer);
+  const serves = (pod: string): boolean => bindings.of(pod) !== undefined;
+  return {
+    serves,
+    hasBindingOf: serves,
+    screen: (request, pod) => {
+      if (request.method !== 'REGISTER') return serves(pod) ? undefined : { status: 403 };
+      return bindings.wouldReplace(request) ? { status: 503 } : bindings.register(request, pod);
     },
   };
 }

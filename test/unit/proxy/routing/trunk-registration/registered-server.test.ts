@@ -83,6 +83,8 @@ beforeEach(() => {
   owner = newPod();
   owner.pod.targetRegistrations.start();
   answerRegister(FIRST, 503);
+  // The pod asks for the bindings before it gives that server up.
+  answerRegister(FIRST, 503);
   owner.clock.advance(1_000);
   answerRegister(SECOND, 200, SERVICE_ROUTE);
 });
@@ -121,7 +123,7 @@ describe('the server at which a pod has registered', () => {
 
   test('gets the renewal, whose 200 replaces the route', () => {
     renew(200);
-    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(1);
+    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(2);
     expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([
       [SECOND, []],
       [SECOND, []],
@@ -212,7 +214,7 @@ describe('calls and the registration share one choice of server', () => {
 
   test('when it drains', () => {
     owner.pod.servers.setCordoned([`${SECOND}:5060`]);
-    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(2);
+    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(3);
     answerRegister(FIRST, 200);
     expect(wayOf(hear(newPod()))).toEqual([FIRST, []]);
   });
@@ -223,7 +225,7 @@ describe('calls and the registration share one choice of server', () => {
     owner.clock.advance(1_000);
     answerRegister(SECOND, 200);
     owner.clock.advance(25_000);
-    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(2);
+    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(3);
   });
 });
 

@@ -61,6 +61,13 @@ function accept(contacts = [`${OWN_CONTACT};expires=60`]): void {
   );
 }
 
+/** Refuses a REGISTER, and the question for the bindings that follows. */
+function refuse(status: number, headers: HeaderLine[] = []): void {
+  answer(status, headers);
+  answer(status, headers);
+}
+
+const contactsSent = (): string[][] => registers().map((register) => register.list(H.Contact));
 const report = (): unknown => pod.pod.targetRegistrations.reports;
 const gauge = (): Promise<number> => pod.metric('rehome_target_registered{target="carrier"}');
 
@@ -91,20 +98,20 @@ describe('the owner of the shard', () => {
   });
 
   test('tries the next address after a failure, with growing pauses', async () => {
-    answer(503);
+    refuse(503);
     expect(await gauge()).toBe(0);
     pod.clock.advance(1_000);
     expect(registers(SECOND)).toHaveLength(1);
     pod.clock.advance(4_000);
     expect(report()).toMatchObject([{ registered: false, why: `it does not answer at ${SECOND}:5060` }]);
     pod.clock.advance(900);
-    expect(registers()).toHaveLength(1);
-    pod.clock.advance(1_100);
     expect(registers()).toHaveLength(2);
+    pod.clock.advance(1_100);
+    expect(registers()).toHaveLength(3);
   });
 
   test('waits longer after a refusal, and at least as long as Retry-After says', () => {
-    answer(403, [[H.RetryAfter, '120']]);
+    refuse(403, [[H.RetryAfter, '120']]);
     pod.clock.advance(2 * MINUTE_MS - 1);
     expect(registers(SECOND)).toHaveLength(0);
     pod.clock.advance(1_000);
@@ -143,7 +150,8 @@ describe('the owner of the shard', () => {
   test('removes the Contacts of other pods, and only those', () => {
     pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
     accept([`${FORMER_POD};expires=500`, '<sip:account@192.0.2.99>;expires=9', `${OWN_CONTACT};expires=60`]);
-    expect(last().list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`, `${FORMER_POD};expires=0`]);
+    expect(last().list(H.Contact)).toEqual([`${FORMER_POD};expires=0`]);
+    expect([last().get(H.Expires), last().callId === registers()[0].callId]).toEqual(['0', false]);
     accept([`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=60`]);
     expect(registers()).toHaveLength(2);
   });
@@ -170,7 +178,7 @@ describe('the owner of the shard', () => {
   test('removes its own Contact of another transport if the current one is listed beside it', () => {
     const former = '<sip:account@203.0.113.1:5060;transport=tcp>';
     accept([`${former};expires=500`, `${OWN_CONTACT};expires=60`]);
-    expect(last().list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`, `${former};expires=0`]);
+    expect(last().list(H.Contact)).toEqual([`${former};expires=0`]);
   });
 
   test.each([[[]], [[`${OWN_CONTACT};expires=0`]]])(
@@ -180,12 +188,10 @@ describe('the owner of the shard', () => {
       pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
       accept(both);
       accept(left);
-      expect(await gauge()).toBe(0);
-      expect(report()).toMatchObject([{ registered: false, why: expect.stringContaining('no Contact') }]);
-      pod.clock.advance(1_000);
-      answer(200, [[H.Contact, both.join(', ')]], SECOND);
-      expect(await gauge()).toBe(1);
-      expect([registers().length, registers(SECOND).length]).toEqual([2, 1]);
+      expect(report()).toMatchObject([{ registered: true, why: '' }]);
+      expect(last().list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`]);
+      accept(both);
+      expect([await gauge(), registers().length]).toEqual([1, 3]);
     },
   );
 
@@ -199,6 +205,64 @@ describe('the owner of the shard', () => {
       expect(registers(SECOND)).toHaveLength(1);
     },
   );
+
+  test.each([400, 403, 503, 0])('stays registered if a removal gets %i', (status) => {
+    pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+    accept([`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=600`]);
+    if (status > 0) answer(status);
+    pod.clock.advance(MINUTE_MS);
+    expect(report()).toMatchObject([{ registered: true, why: '' }]);
+    expect(pod.pod.gateways.registered.podFor('carrier')).toBe(pod.pod.mesh.pod);
+    expect([registers().length, registers(SECOND).length]).toEqual([2, 0]);
+  });
+
+  describe('at a registrar that allows one binding', () => {
+    const [OWN, REMOVAL] = [[`${OWN_CONTACT};expires=600`], [`${FORMER_POD};expires=0`]];
+    beforeEach(() => {
+      pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+    });
+
+    test.each([403, 503])(
+      'removes the Contact of the former pod after a %i, and registers at once',
+      (status) => {
+        answer(status);
+        accept([`${FORMER_POD};expires=500`]);
+        accept([]);
+        accept();
+        expect(contactsSent()).toEqual([OWN, [], REMOVAL, OWN]);
+        expect(report()).toMatchObject([{ registered: true, why: '' }]);
+      },
+    );
+
+    test('does the same after a 200 that lists only that Contact', () => {
+      accept([`${FORMER_POD};expires=500`]);
+      accept([]);
+      expect(contactsSent()).toEqual([OWN, REMOVAL, OWN]);
+    });
+
+    test('leaves a Contact of another device, and reports the refusal', () => {
+      answer(403);
+      accept(['<sip:account@192.0.2.99>;expires=500']);
+      expect(contactsSent()).toEqual([OWN, []]);
+      expect(report()).toMatchObject([{ registered: false, why: 'it answers 403 Forbidden' }]);
+    });
+
+    test('backs off if it is refused after the removal, too', () => {
+      answer(403);
+      accept([`${FORMER_POD};expires=500`]);
+      accept([`${FORMER_POD};expires=500`]);
+      answer(403);
+      expect(contactsSent()).toEqual([OWN, [], REMOVAL, OWN]);
+      expect(report()).toMatchObject([{ registered: false, why: 'it answers 403 Forbidden' }]);
+    });
+
+    test('does not repeat a refused question with the next attempt', () => {
+      refuse(403);
+      pod.clock.advance(15_100);
+      answer(403, [], SECOND);
+      expect(registers(SECOND)).toHaveLength(1);
+    });
+  });
 
   test('is registered by a registrar that lists no Contacts at all', async () => {
     answer(200, [[H.Expires, '600']]);
