@@ -24,6 +24,7 @@ import { withChangedLeg } from './invented-dialog.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
 import {
   OwedByes,
+  refusesBye,
   type ByeOptions,
   type ByeOutcome,
   type EndedDialog,
@@ -161,17 +162,24 @@ export class OwnRequests {
     const cseq = takeCSeq(dialog.legs[leg], dialog.epoch);
     const extraHeaders = [...(logIns.at(-1) ?? [])];
     if (reason !== '') extraHeaders.unshift([H.Reason, reason]);
+    const { registered } = this.#parts.gateways;
+    const { target } = dialog.legs[leg];
+    let gateway: string | undefined;
     const user: OwnRequestUser = {
       response: ({ status }, _flow, credentials) => {
         if (status < 200) return;
-        if (credentials === undefined || logIns.length >= MAX_CHALLENGES) done(undefined, status);
-        else this.#sendBye([...logIns, credentials], dialog, isPrivate, done);
+        if (credentials !== undefined && logIns.length < MAX_CHALLENGES)
+          this.#sendBye([...logIns, credentials], dialog, isPrivate, done);
+        else if (refusesBye(status) && registered.mayHaveShutOut(target, gateway))
+          done('unregistered', status);
+        else done(undefined, status);
       },
       failed: (_flow, failure) => {
-        done(failure);
+        done(registered.mayHaveShutOut(target, gateway) ? 'unregistered' : failure);
       },
     };
     const send = (hop: Hop, flow: Flow): void => {
+      gateway = registered.podFor(target);
       const text = buildLegRequest(dialog, leg, { method: 'BYE', hop, cseq, extraHeaders });
       this.#openAt(flow, dialog, { method: 'BYE', text, branch: hop.branch, isPrivate }, user);
     };

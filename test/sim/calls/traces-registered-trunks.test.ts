@@ -14,7 +14,7 @@ import { PeerWorld } from './peers/peer-world.ts';
 import { REGISTERS } from './peers/registrars.ts';
 import { addressOf, PBX, podAt } from './sip-network.ts';
 
-const STRICT = ['answersRegisteredPod', 'forbidsUnregistered', 'failsUnregistered'];
+const STRICT = ['answersRegisteredPod', 'forbidsUnregistered', 'failsUnregistered', 'allowsOneBinding'];
 const CARRIERS = [
   ...STRICT.flatMap((habit) => [false, true].map((usesTcp) => [habit, usesTcp])),
   ['trustsRegisteredConnection', true],
@@ -49,17 +49,22 @@ async function callAll(run, pods = run.calls.pods) {
   return calls;
 }
 
-/** From now on, the carrier gives each REGISTER the status that `statusFor` returns: 0 for silence, or undefined for the usual one. */
-function screenRegisters(run, statusFor) {
+/** From now on, the carrier gives each request of a method the status that `statusFor` returns: 0 for silence, or undefined for the usual one. */
+function screenRequests(run, method, statusFor) {
   const { sip } = run.calls;
   sip.watchers.add((entry) => {
     const { isSent, message, pod } = entry;
-    const status = !isSent && message.method === 'REGISTER' ? statusFor(podAt(pod)) : undefined;
+    const status =
+      entry.endpoint === trunkOf(run) && !isSent && message.method === method
+        ? statusFor(podAt(pod), message)
+        : undefined;
     if (status === undefined) return;
     sip.lost.push(entry);
     if (status > 0) sip.surroundings(trunkOf(run)).send(writeResponse(message, status, { toTag: 'r' }), pod);
   });
 }
+
+const screenRegisters = (run, statusFor) => screenRequests(run, 'REGISTER', statusFor);
 
 describe.each(CARRIERS)('a carrier with the habit %s; TCP: %s;', (habit, usesTcp) => {
   it('Trace 172: gets the first call of each pod from the registered pod, and nothing is reported', async () => {
@@ -176,6 +181,61 @@ describe('Trace 173: when the registered pod dies,', () => {
       ]);
     },
   );
+});
+
+describe.each([false, true])('Trace 181: a carrier refuses a BYE; TCP: %s', (usesTcp) => {
+  const byesTo = (run) =>
+    new Set(sentTo(run.calls, trunkOf(run), 'BYE').map(({ message }) => message.branch));
+
+  it.each(['forbidsUnregistered', 'failsUnregistered', 'answersRegisteredPod'])(
+    'with the habit %s while no pod is registered, and gets it again after the next REGISTER',
+    async (habit) => {
+      const run = await withCarrier([habit], { usesTcp });
+      const [dead] = holders(run);
+      const calls = others(run, dead).map((pod) => run.callTo(run.peers[0], pod));
+      await run.run(1_000);
+      const untilMs = run.calls.world.nowMs + 45_000;
+      screenRegisters(run, () => (run.calls.world.nowMs < untilMs ? 503 : undefined));
+      run.calls.world.node(dead).crash();
+      await run.run(1_000);
+      for (const { caller } of calls) caller.hangUp();
+      await run.run(43_000);
+      expect([run.peers[0].liveDialogs.length, byesTo(run).size, run.calls.cdrs.length]).toEqual([2, 2, 2]);
+      await run.run(70_000);
+      expect([run.peers[0].liveDialogs.length, byesTo(run).size, run.calls.cdrs.length]).toEqual([0, 4, 2]);
+    },
+  );
+
+  it('while a pod is registered, and never gets it again', async () => {
+    const run = await withCarrier(['registersSlowly'], { usesTcp });
+    const [holder] = holders(run);
+    const call = run.callTo(run.peers[0], others(run, holder)[0]);
+    await run.run(1_000);
+    screenRequests(run, 'BYE', () => 403);
+    const statuses = [];
+    call.caller.send('BYE', [], (status) => statuses.push(status));
+    await run.run(1_000);
+    run.calls.world.node(holder).crash();
+    await run.run(70_000);
+    expect([statuses, byesTo(run).size]).toEqual([[403], 1]);
+  });
+});
+
+it('Trace 182: a cordoned pod registers again if the next pod has removed its Contact, and is still refused', async () => {
+  const run = await withCarrier(['allowsOneBinding']);
+  const [only] = holders(run);
+  screenRegisters(run, (pod, message) =>
+    pod !== only && Number(message.get('Expires')) > 0 ? 403 : undefined,
+  );
+  await cordon(run, only);
+  await run.run(8_500);
+  const calls = others(run, only).map((pod) => run.callTo(run.peers[0], pod));
+  await run.run(300);
+  expect([waitOf(run, only), holders(run), calls.filter(({ caller }) => !caller)]).toEqual([
+    'OnlyPath',
+    [only],
+    [],
+  ]);
 });
 
 describe('Trace 175: the registered pod is cordoned,', () => {

@@ -24,6 +24,7 @@ import { noteResult } from '../../calls/call-signs.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import { OutgoingInvite, TIMER_C_MS } from '../../calls/outgoing-invite.ts';
 import type { OwedAnswers } from '../../calls/owed-answers.ts';
+import { refusesBye, type ByeFailure } from '../../calls/owed-byes.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
@@ -149,6 +150,8 @@ export class InDialogExchange implements WaitingRequest {
   /** The request has waited until its receiver connected again. */
   #wasHeld = false;
   #isInterrupted = false;
+  /** The pod that was registered at the receiver's target when a BYE left. */
+  #gateway: string | undefined;
 
   constructor(runtime: Runtime, parts: InDialogExchangeParts, start: ExchangeStart) {
     this.#runtime = runtime;
@@ -219,7 +222,10 @@ export class InDialogExchange implements WaitingRequest {
   #open(sent: Written, flow: Flow): void {
     const { call, server } = this.#start;
     const { method } = server.request;
-    if (method === 'BYE') beginHangUp(this.#parts, this.#start);
+    if (method === 'BYE') {
+      beginHangUp(this.#parts, this.#start);
+      this.#gateway = this.#parts.gateways.registered.podFor(this.#onwardTarget);
+    }
     const connection = connectionOf(call.record.legs[otherLeg(this.#start.from)]);
     if (replacementAt(call.record, otherLeg(this.#start.from))) {
       (call.waitingRequests ??= new Set()).add(this);
@@ -362,11 +368,24 @@ export class InDialogExchange implements WaitingRequest {
     if (server.tx.state === 'accepted' && this.#parts.owedAnswers.takeRepeat(call, from, server, response))
       return;
     if (response.status >= 200) call.waitingRequests?.delete(this);
-    if (response.status === 500 && this.#mendOrder()) return;
+    const isShutOut = refusesBye(response.status) && this.#isByeShutOut();
+    if (response.status === 500 && !isShutOut && this.#mendOrder()) return;
     const step = this.#logIn.next(response, sent);
-    if (step !== 'relay') this.#answerChallenge(step);
+    if (isShutOut && step !== 'repeat') this.#failed('unregistered');
+    else if (step !== 'relay') this.#answerChallenge(step);
     else if (makesOffer(response) && response.status < 300 && !this.#mayOffer()) this.#acceptLate(response);
     else this.#settle(response, sent.flow);
+  }
+
+  get #onwardTarget(): string {
+    return this.#start.call.record.legs[otherLeg(this.#start.from)].target;
+  }
+
+  /** Whether the request ends its call, and may have failed only because its sender was not registered at the target. */
+  #isByeShutOut(): boolean {
+    const { call, server } = this.#start;
+    if (server.request.method !== 'BYE' || !endsCall(call.record, server.request)) return false;
+    return this.#parts.gateways.registered.mayHaveShutOut(this.#onwardTarget, this.#gateway);
   }
 
   #settle(response: SipMessage, onward: Flow): void {
@@ -529,13 +548,13 @@ export class InDialogExchange implements WaitingRequest {
       : text;
   }
 
-  #failed(cause: 'timeout' | 'transport'): void {
+  #failed(cause: ByeFailure): void {
     const { call, from, server } = this.#start;
     const { method } = server.request;
     this.#giveUp();
     if (method !== 'BYE' && !server.isCancelled) noteResult(call, otherLeg(from), server.request, 408);
     if (method === 'BYE') {
-      finishUndelivered(this.#parts, this.#start, cause);
+      finishUndelivered(this.#parts, this.#start, this.#isByeShutOut() ? 'unregistered' : cause);
     } else if (cause === 'timeout' && method !== 'INVITE') {
       // RFC 4320 §4.2: no 408 to a non-INVITE request; its sender has given up by now.
       this.#parts.transactions.abandon(server);
@@ -683,12 +702,12 @@ function beginHangUp(
 
 /**
  * Ends a call whose BYE could not be delivered. The endpoint that hangs up gets its 200 anyway. The pod keeps trying to
- * reach the other endpoint, which may connect again, or be beyond a partition that heals.
+ * reach the other endpoint, which may connect again, wait for a REGISTER, or be beyond a partition that heals.
  */
 function finishUndelivered(
   { closer, siteReach, requests, responder }: InDialogExchangeParts,
   { call, from, server }: Bye,
-  cause: 'timeout' | 'transport',
+  cause: ByeFailure,
 ): void {
   const { record } = call;
   responder.respond(server, 200);
@@ -701,5 +720,5 @@ function finishUndelivered(
     return;
   }
   requests.hangUp(call, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
-  closer.close(call, 'unreachable');
+  closer.close(call, cause === 'unregistered' ? 'bye' : 'unreachable');
 }
