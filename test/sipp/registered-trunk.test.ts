@@ -25,7 +25,7 @@ const WITHIN_MS = 60_000;
 const runs = kamailioThere() ? describe : describe.skip;
 
 runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 'released']] : [])])(
-  'a Kamailio that takes requests only over the registered flow, over %s, from pods that begin as %s,',
+  'a Kamailio that allows one binding, and takes requests only over the registered flow, over %s, from pods that begin as %s,',
   (transport, version) => {
     let releases: Releases | undefined;
     let kamailio: Kamailio;
@@ -41,7 +41,7 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
       edge = at(network, 3, 5060);
       pstn = await Phone.open(at(network, 1, 5060));
       pbx = await Phone.open(at(network, 2, 5060));
-      kamailio = new Kamailio(edge, strictRegistrarConfig(edge, pstn.local));
+      kamailio = new Kamailio(edge, strictRegistrarConfig(edge, pstn.local, version === 'released'));
       if (version === 'released') releases = new Releases();
       cluster = await StaticCluster.start({
         program: releases?.install('released'),
@@ -174,6 +174,32 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
         former.start();
         await cluster.ready();
         await callThrough([former]);
+      },
+      TIMEOUT_MS,
+    );
+
+    test(
+      'connects a callee once who picks up while the registered pod is frozen',
+      async () => {
+        const former = await holder();
+        const owner = running().find((pod) => pod !== former);
+        const before = pstn.calls.length;
+        pstn.rule = ({ method, toTag }) =>
+          method === 'INVITE' && toTag === ''
+            ? { status: 200, provisional: [{ status: 180 }], delayMs: 2_000 }
+            : undefined;
+        const inside = pbx.place(owner.place.internal, 'rings');
+        await until(() => pstn.calls.length > before, WITHIN_MS, 'the INVITE');
+        former.signal('SIGSTOP');
+        const outside = pstn.calls[before];
+        expect(await inside.established).toBe(200);
+        pstn.rule = undefined;
+        await former.kill();
+        calls.push({ inside, outside });
+        await expectCallsAt(await holder(former));
+        expect(pstn.calls.length).toBe(before + 1);
+        former.start();
+        await cluster.ready();
       },
       TIMEOUT_MS,
     );

@@ -18,8 +18,9 @@ const MODULES = [
 /**
  * The config of a Kamailio that is the edge of a carrier, in front of the phone at `network`. It has one binding, and answers 403 to every
  * request from another address, port or connection than that of the last REGISTER. Over TCP, it sends only over that connection.
+ * Unless it `replaces` its binding, it refuses another Contact until the former one is removed.
  */
-export function strictRegistrarConfig(at: SocketAddress, network: SocketAddress): string {
+export function strictRegistrarConfig(at: SocketAddress, network: SocketAddress, replaces: boolean): string {
   return `#!KAMAILIO
 debug=1
 log_stderror=yes
@@ -30,17 +31,17 @@ listen=udp:${hostPort(at)}
 listen=tcp:${hostPort(at)}
 ${MODULES.map((name) => `loadmodule "${name}.so"`).join('\n')}
 modparam("usrloc", "db_mode", 0)
+modparam("registrar", "max_contacts", ${replaces ? 0 : 1})
 modparam("htable", "htable", "account=>size=2")
 
 request_route {
   $var(flow) = "sip:" + $si + ":" + $sp + ";transport=" + $pr;
   if (is_method("REGISTER")) {
     if (!pv_www_authenticate("$td", "${PASSWORD}", "0")) { www_challenge("$td", "0"); exit; }
-    if (is_present_hf("Contact")) {
+    if (save("location", "${replaces ? '0x04' : '0x00'}") && is_present_hf("Contact") && $hdr(Expires) != "0") {
       $sht(account=>flow) = $var(flow);
       $sht(account=>transport) = $pr;
     }
-    save("location", "0x04");
     exit;
   }
   if ($si != "${network.address}" && $var(flow) != $sht(account=>flow)) {
