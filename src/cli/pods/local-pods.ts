@@ -33,10 +33,17 @@ export function withTokenOf(file: string, pods: readonly DirectPod[]): DirectPod
   const http = read.ok ? read.value.http : readHttpSection(file, process.env);
   if (!http) return [...pods];
   const own = ownPod(http, null);
-  const hosts = [own.url.host, ...(read.ok ? Object.values(httpAddresses(read.value)) : [])];
+  const hosts = [own.url.host, ...(read.ok ? rosterHosts(read.value) : [])];
   return pods.map((pod) =>
     pod.token === null && hosts.includes(pod.url.host) ? podAt(pod.name, own.token) : pod,
   );
+}
+
+/** Where the members serve HTTP, as host:port. The pod itself is included, since it may be bound to all addresses. */
+function rosterHosts(config: ProxyConfig): string[] {
+  const own = config.roster.members.filter(({ pod }) => pod === config.pod);
+  const hosts = own.map(({ mesh }) => formatHostPort(mesh.address, config.http.bind.port));
+  return [...hosts, ...Object.values(httpAddresses(config))].map((host) => host.toLowerCase());
 }
 
 function ownPod({ adminToken, bind, token }: ProxyConfig['http'], given: string | null): DirectPod {

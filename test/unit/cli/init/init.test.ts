@@ -173,6 +173,8 @@ test('commands find all pods and the token in a config, with its variables and k
 
 test('a pod in --url gets the token of a config only if it is in its roster, and has no other', async () => {
   await init();
+  const text = readFileSync(fileOf('edge-1'), 'utf8');
+  writeFileSync(fileOf('edge-1'), text.replace('10.0.0.12:9090', '0.0.0.0:9090'));
   const { adminToken } = configOf('edge-1').http;
   const pods = ['10.0.0.12', '10.0.0.11:9090', '10.0.0.99', '10.0.0.11:80', '10.0.0.13?token=given'].map(
     (url) => podAt(url, null),
