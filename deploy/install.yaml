@@ -239,7 +239,6 @@ spec:
                           whenUnsatisfiable:
                             description: "Whether a pod that would exceed maxSkew is scheduled. Values: DoNotSchedule, ScheduleAnyway. Default: ScheduleAnyway."
                             default: ScheduleAnyway
-                            nullable: true
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:

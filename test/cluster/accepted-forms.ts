@@ -107,6 +107,11 @@ export const ONLY_PARSER: readonly { what: string; change: Record<string, unknow
     change: { failover: { suspectAfter: '99ms' } },
     why: 'no rule can read a value that may be a number',
   },
+  {
+    what: 'an empty condition',
+    change: { routes: [{ ...ROUTE, match: { source: null } }], listeners: [PUBLIC, INTERNAL] },
+    why: 'no rule can see an empty value',
+  },
   { what: 'an empty section', change: { calls: { keepAlive: null } }, why: 'no rule can see an empty value' },
   {
     what: 'a malformed network',

@@ -1,3 +1,4 @@
+import { without } from '../../common/without.ts';
 import { inAnyCase, wordsOf } from '../base/any-case.ts';
 import { DURATION, formatDuration } from '../base/duration.ts';
 import type { JsonSchema } from '../base/json-schema.ts';
@@ -28,13 +29,26 @@ export function structural(json: JsonSchema): StructuralSchema {
     ...(plain['x-kubernetes-int-or-string'] !== true && { type: type ?? 'string' }),
     ...(additionalProperties === true && { 'x-kubernetes-preserve-unknown-fields': true }),
     ...(items !== undefined && {
-      items: plain.maxItems === MAX_TABLE_ENTRIES ? withoutRules(items) : structural(items),
+      items:
+        plain.maxItems === MAX_TABLE_ENTRIES
+          ? withoutRules(items)
+          : structural(withSetKeys(items, plain['x-kubernetes-list-map-keys'])),
     }),
     ...(properties !== undefined && { properties: mapValues(properties, structural) }),
     ...(typeof additionalProperties === 'object' && {
       additionalProperties: structural(additionalProperties),
     }),
   };
+}
+
+/** The schema for an entry of a list with these keys, which Kubernetes does not allow to be null. */
+function withSetKeys(entry: JsonSchema, keys: readonly string[] | undefined): JsonSchema {
+  if (keys === undefined || entry.properties === undefined) return entry;
+  const fields = Object.entries(entry.properties).map(([key, field]): [string, JsonSchema] => [
+    key,
+    keys.includes(key) ? without(field, 'nullable') : field,
+  ]);
+  return { ...entry, properties: Object.fromEntries(fields) };
 }
 
 /**
