@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -34,6 +34,15 @@ export class Releases {
     rmSync(link, { force: true });
     symlinkSync(this.program(version), link);
     return link;
+  }
+
+  /** Replaces the files of the released program by those of the current one, as `npm install --global` does. */
+  overwriteReleased(): void {
+    rmSync(join(this.#released, 'dist'), { recursive: true });
+    rmSync(join(this.#released, 'src'), { recursive: true });
+    for (const path of ['src', 'workbench', 'package.json'])
+      cpSync(join(ROOT, path), join(this.#released, path), { recursive: true });
+    execFileSync(process.execPath, [join(ROOT, 'test/bundle-in-place.mjs'), this.#released]);
   }
 
   /** The version that a process runs. */

@@ -33,10 +33,28 @@ const lastThreads = new WeakMap<MemoryGauge, { endedAtMs: number; memoryBytes: n
 /** What the thread is to read, and the memory that it has for that. */
 export interface Reread extends ConfigRoom {
   readonly file: string;
+  /**
+   * Whether the files that the config names are checked too. A pod of 0.8 leaves this out, so it counts as true there; release 0.10 can
+   * require it.
+   */
+  readonly checksFiles?: boolean;
+}
+
+/**
+ * The problems that `rehome proxy --check` finds, from within a running proxy. The thread is loaded from disk, so after an upgrade of the
+ * package these are the problems that the new program finds.
+ */
+export async function problemsOfStart(file: string): Promise<readonly string[]> {
+  const config = await rereadConfig(file, PROCESS_MEMORY, true);
+  return config.ok ? [] : config.problems;
 }
 
 /** Reads and checks the config file of a running proxy in a thread of its own, so that no call waits for that. Never rejects. */
-export async function rereadConfig(file: string, memory: MemoryGauge = PROCESS_MEMORY): Promise<ReadConfig> {
+export async function rereadConfig(
+  file: string,
+  memory: MemoryGauge = PROCESS_MEMORY,
+  checksFiles = false,
+): Promise<ReadConfig> {
   try {
     const found = await stat(file);
     if (!found.isFile()) return refused(`${file} is not a regular file, so it is read only at the start`);
@@ -44,13 +62,13 @@ export async function rereadConfig(file: string, memory: MemoryGauge = PROCESS_M
       return refused(
         `${file} has more than ${String(MAX_RELOAD_BYTES / MIB)} MiB, so it is read only at the start`,
       );
-    return await readInThread(file, memory);
+    return await readInThread(file, memory, checksFiles);
   } catch (error) {
     return refused(`${file} cannot be read: ${failureText(error)}`);
   }
 }
 
-async function readInThread(file: string, memory: MemoryGauge): Promise<ReadConfig> {
+async function readInThread(file: string, memory: MemoryGauge, checksFiles: boolean): Promise<ReadConfig> {
   const last = lastThreads.get(memory);
   const reusableBytes = last && memory.nowMs() < last.endedAtMs + REUSE_MS ? last.memoryBytes : 0;
   const memoryBytes = Math.max(spareBytes(memory) - THREAD_BYTES, reusableBytes);
@@ -58,6 +76,7 @@ async function readInThread(file: string, memory: MemoryGauge): Promise<ReadConf
   const worker = new Worker(new URL('./config-file.worker.ts', import.meta.url), {
     workerData: {
       file,
+      checksFiles,
       memoryBytes,
       heapBytes: Math.min(spareHeapBytes(), memoryBytes / 2),
     } satisfies Reread,

@@ -6,7 +6,6 @@ import type { Problem } from '../../schema/base/problem.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { checkAccountFiles, checkNamedFiles } from './named-files-check.ts';
 import { readTables } from '../plan/offline-tables.ts';
-import { rereadConfig } from './reread-config.ts';
 import { meshBindProblems, portProblems } from './socket-check.ts';
 
 /** Checks the sockets and all files that the config in `file` names. `spare` returns the memory that is left for reading a table. */
@@ -30,11 +29,9 @@ export async function checkFiles(
   };
 }
 
-/** The problems that `rehome proxy --check` finds, from within a running proxy: without holding up its calls or exhausting its memory. */
-export async function problemsOfStart(file: string): Promise<readonly string[]> {
-  const config = await rereadConfig(file);
-  if (!config.ok) return config.problems;
-  const { problems } = await checkFiles(config.value, file, () => spareBytes(PROCESS_MEMORY));
+/** The problems of `checkFiles`, found without exhausting the memory of a running proxy. */
+export async function checkFilesInProxy(config: ProxyConfig, file: string): Promise<Problem[]> {
+  const { problems } = await checkFiles(config, file, () => spareBytes(PROCESS_MEMORY));
   // A new process has the memory that this one lacks.
-  return problems.flatMap(({ message, path }) => (message.includes(NO_MEMORY) ? [] : `${path}: ${message}`));
+  return problems.filter(({ message }) => !message.includes(NO_MEMORY));
 }

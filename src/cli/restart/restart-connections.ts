@@ -7,7 +7,7 @@ export async function announceConnections(
   pods: readonly PodSource[],
   { stdout }: ConsoleContext,
 ): Promise<void> {
-  const calls = sumOf((await askStatus(pods)).reports, ({ callsOnConnections = 0 }) => callsOnConnections);
+  const calls = sumOf((await askStatus(pods)).reports, ({ callsOnConnections }) => callsOnConnections);
   if (calls === 0) return;
   stdout.write(
     `${calls === 1 ? '1 call depends' : `${calls} calls depend`} on a connection that the restart will close. ` +

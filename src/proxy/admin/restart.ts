@@ -14,6 +14,8 @@ import type { MoveBrake } from '../failover/brake/move-brake.ts';
 const PATIENCE_MS = 3_000;
 const POLL_MS = 250;
 
+const MANAGED: OrderRefusal = { status: 409, problem: 'an operator controls this pod; leave out --url' };
+
 export interface RestartParts {
   readonly brake: MoveBrake;
   readonly config: ProxyConfig;
@@ -46,8 +48,7 @@ export class Restart {
    * leave.
    */
   async request(client: string, isForced = false): Promise<OrderReceipt | OrderRefusal> {
-    if (hasOperator(this.#parts.config))
-      return { status: 409, problem: 'an operator controls this pod; leave out --url' };
+    if (hasOperator(this.#parts.config)) return MANAGED;
     const obstacle = (await this.#whyStaying(isForced)) ?? (await this.#problemOfConfig());
     if (obstacle !== undefined) return { status: 409, problem: obstacle };
     const wait = isForced ? undefined : await this.#parts.brake.rehearse();
@@ -60,6 +61,13 @@ export class Restart {
     this.isRequested = true;
     this.#begin();
     return { changed: true };
+  }
+
+  /** Answers whether a new process could start with the present files, and changes nothing. */
+  async check(): Promise<OrderReceipt | OrderRefusal> {
+    if (hasOperator(this.#parts.config)) return MANAGED;
+    const problem = await this.#problemOfConfig();
+    return problem === undefined ? { changed: false } : { status: 409, problem };
   }
 
   async #whyStaying(isForced: boolean): Promise<string | undefined> {

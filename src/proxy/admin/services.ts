@@ -73,6 +73,7 @@ export function buildAdmin(
     outcomes: (id) => ({ pod: config.pod, outcomes: given.outcomes.ofCall(id) }),
     reach: (id) => reach.of(id),
     restart: (client, isForced) => restart.request(client, isForced),
+    checkRestart: () => restart.check(),
     candidates: (filter) => reportCandidates(given, filter, runtime.wallMs()),
     hangUps: hasOperator(config) ? undefined : given.hangUps,
     endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),

@@ -15,6 +15,9 @@ export const HANG_UP_PAGE = '/hangup';
 /** The page that makes a pod without an operator drain and start again. */
 export const RESTART_PAGE = '/restart';
 
+/** The page that makes such a pod only check its files, with the program that a restart would run. */
+export const RESTART_CHECK_PAGE = '/restart/check';
+
 /** How long a pod may take to check its files before it answers a request for a restart. */
 export const RESTART_CHECK_MS = 180_000;
 /** The most calls in one request to hang up. */

@@ -1,5 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { awaitDeparture } from '../../../../src/cli/cordon/move-harm.ts';
+import { PageError } from '../../../../src/cli/pods/ask-pods.ts';
 import { restartProcesses } from '../../../../src/cli/restart/restart-processes.ts';
 import { restartSipCluster } from '../../../../src/cli/restart/restart-sip-cluster.ts';
 
@@ -29,12 +30,15 @@ function newContext() {
 }
 
 /** `statusOf` gets the name of a pod, and the time since its restart; NaN before it. */
-async function restartWith(statusOf, { context = newContext(), isForced = false, witness } = {}) {
+async function restartWith(
+  statusOf,
+  { context = newContext(), isForced = false, witness, check = () => '' } = {},
+) {
   const restarts = new Map();
   const pods = ['a', 'b', 'c'].map((pod) => ({
     name: pod,
     isWitness: pod === witness,
-    put: () => Promise.resolve(restarts.set(pod, Date.now())),
+    put: async (path) => (path === '/restart' ? restarts.set(pod, Date.now()) : check(pod)),
     read: () => {
       const usual = {
         pod,
@@ -43,8 +47,16 @@ async function restartWith(statusOf, { context = newContext(), isForced = false,
         ready: true,
         reason: '',
         shards: [],
+        targets: [],
+        peers: [],
+        problems: [],
+        brake: '',
+        callsOnConnections: 0,
       };
-      return Promise.resolve(JSON.stringify({ ...usual, ...statusOf(pod, Date.now() - restarts.get(pod)) }));
+      const status = { ...usual, ...statusOf(pod, Date.now() - restarts.get(pod)) };
+      return Promise.resolve(
+        JSON.stringify({ settled: status.ready, unsettledReason: status.reason, ...status }),
+      );
     },
   }));
   const error = await restartProcesses(pods, context, isForced).catch(({ message }) => message);
@@ -56,6 +68,24 @@ test('no proxy restarts while the last one has an unusable file', async () => {
     '',
     expect.stringMatching(/^c could not start .*accounts.csv is bad/),
   ]);
+});
+
+test.each([false, true])(
+  'no proxy restarts if the last one could not start (forced: %s)',
+  async (isForced) => {
+    const check = (pod) => pod === 'c' && Promise.reject(new PageError(409, 'a table is refused'));
+    expect(await restartWith(() => ({}), { check, isForced })).toEqual([
+      '',
+      'c: a table is refused\nno pod is restarted',
+    ]);
+  },
+);
+
+test('a proxy that cannot check its files beforehand is named, and restarts', async () => {
+  const context = { ...newContext(), stdout: { write: jest.fn() } };
+  const check = (pod) => pod === 'c' && Promise.reject(new PageError(404, 'unknown page'));
+  expect(await restartWith(() => ({}), { check, context })).toEqual(['a,b,c', undefined]);
+  expect(context.stdout.write).toHaveBeenCalledWith(expect.stringMatching(/^c runs 0.8/));
 });
 
 test.each([
