@@ -170,7 +170,15 @@ test('a cordon that has to wait fails with its reason and its remedy', async () 
     what: 'a may not leave yet (OnlyPath)',
     action: 'Allow b.',
   };
-  const status = { pod: 'a', brake: '', reason: '', dialogs: { confirmed: 0 }, legs: { away: 0 } };
+  const status = {
+    pod: 'a',
+    brake: '',
+    reason: '',
+    peers: [],
+    problems: [],
+    dialogs: { confirmed: 0 },
+    legs: { away: 0 },
+  };
   const podWith = (fields) => [
     { name: 'a', read: () => Promise.resolve(JSON.stringify({ ...status, ...fields })) },
   ];
@@ -180,7 +188,7 @@ test('a cordon that has to wait fails with its reason and its remedy', async () 
     awaitDeparture('a', podWith({}), newContext(), () => Promise.resolve([waiting])),
   ).rejects.toThrow(text);
   await expect(
-    awaitDeparture('a', podWith({ reason: 'cordoned: x' }), newContext()),
+    awaitDeparture('a', podWith({ readiness: 'Cordoned' }), newContext()),
   ).resolves.toBeUndefined();
 });
 
