@@ -51,6 +51,8 @@ export interface LegStart {
   account?: string;
   /** The account whose password the endpoint has proven. */
   login?: string | undefined;
+  /** The address of record for which a caller has sent a REGISTER over its flow. */
+  registeredAs?: string | undefined;
 }
 
 /** One address at which the callee is tried. */
@@ -161,6 +163,7 @@ function reachAt(leg: EditableLeg, start: LegStart): void {
   leg.balancedTo = '';
   leg.account = start.account ?? '';
   leg.login = start.login ?? '';
+  leg.registeredAs = start.registeredAs ?? '';
   leg.isDirect = start.isDirect === true;
   leg.firstPeer = undefined;
 }

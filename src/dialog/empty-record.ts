@@ -110,6 +110,7 @@ export function emptyLeg(): EditableLeg {
     sharedSource: '',
     account: '',
     login: '',
+    registeredAs: '',
     secret: '',
     lastInvite: undefined,
     aliveMs: 0,

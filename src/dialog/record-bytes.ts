@@ -73,6 +73,7 @@ function legBytes(leg: Leg): number {
     leg.privacy.length +
     leg.aliases.length +
     leg.firstContact.length +
+    leg.registeredAs.length +
     listBytes(leg.routeSet)
   );
 }

@@ -92,6 +92,8 @@ export interface Leg extends RecordPart {
   readonly account: string;
   /** The account whose password the endpoint has proven, in its request or its REGISTER; '' for none. */
   readonly login: string;
+  /** The address of record for which a caller has sent a REGISTER over the flow of its INVITE; '' for none. */
+  readonly registeredAs: string;
   /** Whether the endpoint itself has sent from `peer`: no proxy added a Via to its last request. */
   readonly isDirect: boolean;
   /** The random suffix of the token that stands for this endpoint. Only the other endpoint gets that token. */

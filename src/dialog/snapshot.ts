@@ -177,6 +177,7 @@ const legFields: Fields<Stored<Leg>> = {
   balancedTo: [70, sharedText],
   account: [32, text],
   login: [59, text],
+  registeredAs: [140, text],
   secret: [33, text],
   skippedCSeqs: [34, uint],
   stableContact: [35, text],

@@ -90,6 +90,11 @@ export class InviteAttempt {
     );
   }
 
+  /** Whether the callee is still to get the INVITE, or else its CANCEL. */
+  get isWanted(): boolean {
+    return !this.isAbandoned || this.invite.isProceeding;
+  }
+
   send(user: AttemptUser): void {
     const failed = (cause: 'timeout' | 'transport' | 'unusable'): void => {
       this.finish();

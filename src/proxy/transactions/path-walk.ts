@@ -6,7 +6,7 @@
  *   was only slow sees a retransmission. Silence therefore never fails a request before its transaction times out.
  * - A guessed path may lead to a stranger, so its provisional responses count for nothing, and a denial fails only that path.
  * - An unclear response on a guess is kept. It counts once the peer's other open flows and the paths in use have brought nothing better.
- * - The request fails when no path is in use and none is left.
+ * - The request fails when no path is in use, none is left, and the list awaits none.
  */
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -209,6 +209,11 @@ export class PathWalk {
     });
   }
 
+  #searchLater(): void {
+    const { retryMs = SILENCE_LIMIT_MS } = this.#list;
+    this.#silence = new SilenceTimer(this.#runtime, retryMs, this.#search.bind(this, 'error'));
+  }
+
   #search(failure: PathFailure): void {
     if (this.#isSearching) return;
     this.#isSearching = true;
@@ -226,13 +231,14 @@ export class PathWalk {
       if (this.#unclear && (!first || failure === 'silence'))
         this.#accept(this.#unclear.response, this.#unclear.path);
       // Search again after the next silence, since the peer may yet open another flow.
-      else if (first) this.#watch(first);
+      else if (first) this.#watch(first, this.#list.retryMs);
+      else if (this.#list.isAwaited?.()) this.#searchLater();
       else this.#request.fail();
       return;
     }
     this.#tried.push(path);
     this.#inUse.push(path);
-    this.#watch(path);
+    this.#watch(path, this.#list.retryMs);
     if (first) this.#request.sendCopy(path);
     else this.#request.restart(path);
   }

@@ -39,6 +39,8 @@ export interface Flow {
   serverName?: string;
   /** The account whose password the request on this flow has proven. */
   login?: string;
+  /** The address of record for which the sender of a request has sent a REGISTER over this flow. */
+  registeredAs?: string;
   /** A fingerprint of the password that a REGISTER has proven, so that its binding ends when the password changes. */
   passwordStamp?: string;
 }
@@ -62,7 +64,7 @@ export function responseFlow({ method, via }: SipMessage, flow: Flow, reach: Rea
 }
 
 /** Whether the host of a Via is not the source of its request. A name may stand for the source, unless DNS cannot know it. */
-function isOtherHost(host: string, source: string): boolean {
+export function isOtherHost(host: string, source: string): boolean {
   return isIP(host) === 0 ? UNKNOWN_TO_DNS.test(host) : plainAddress(host) !== plainAddress(source);
 }
 
@@ -108,6 +110,7 @@ export function flowTo(leg: LegStart): Flow {
   if (connectedTo !== '') flow.via = connectedTo;
   if (site !== '') flow.site = site;
   if (leg.login) flow.login = leg.login;
+  if (leg.registeredAs) flow.registeredAs = leg.registeredAs;
   if (target !== '') flow.target = target;
   if (leg.sharedSource) flow.sharedSource = leg.sharedSource;
   if (serverName !== '') flow.serverName = serverName;
@@ -116,8 +119,15 @@ export function flowTo(leg: LegStart): Flow {
 
 /** The side of a call whose endpoint has sent a message over this flow of pod `self`. */
 export function legAt(flow: Flow, self: string): LegStart & { connectedTo: string } {
-  const { address, listener, login, port, transport, via = self } = flow;
-  return { listener, login, transport, peer: { address, port }, connectedTo: transport === 'UDP' ? '' : via };
+  const { address, listener, login, port, registeredAs, transport, via = self } = flow;
+  return {
+    listener,
+    login,
+    registeredAs,
+    transport,
+    peer: { address, port },
+    connectedTo: transport === 'UDP' ? '' : via,
+  };
 }
 
 /** The source of a request that this pod has got over a flow, as the leg of its sender stores it. */

@@ -42,6 +42,10 @@ export interface Path extends Flow {
 export interface PathList {
   /** How long the first path may stay silent, in ms, if that is shorter than usual. */
   readonly patienceMs?: number | undefined;
+  /** After how long the list is asked again if it has no further path, in ms, if that is sooner than usual. */
+  readonly retryMs?: number | undefined;
+  /** Whether a request whose paths have all failed waits for another one. */
+  isAwaited?(): boolean;
   /** Gives `use` the best path that a request has not tried, at once unless a name has to be resolved. */
   next(tried: readonly Path[], failure: PathFailure, use: (path: Path | undefined) => void): void;
   /** A request could not be sent along a path. */

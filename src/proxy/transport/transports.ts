@@ -13,7 +13,7 @@ import type { MissingCertificate } from './certificate-files.ts';
 import { ConnectionRoom, type RoomParts } from './connection-room.ts';
 import { holdsFloating } from './floating-presence.ts';
 import { FloatingSocket } from './floating-socket.ts';
-import type { Flow } from './flow.ts';
+import { isOtherHost, type Flow } from './flow.ts';
 import type { BoundListener } from './handshakes.ts';
 import { MessageBatches } from './message-batches.ts';
 import type { Receive, Sockets, TransportEvents } from './sockets.ts';
@@ -258,6 +258,8 @@ function newConnectionFor(text: string, flow: Flow & FarEnd): (Flow & FarEnd) | 
   const transport = message.via.transport.toUpperCase();
   // A WebSocket client accepts no connections (RFC 7118 §5).
   if (isWebSocket(flow.transport) || transport === 'WSS') return undefined;
+  // A phone behind NAT gets the response when it has registered again. Its NAT may forward the port to another device.
+  if (flow.registeredAs !== undefined && isOtherHost(message.via.host, flow.address)) return undefined;
   const port = message.via.port ?? defaultPort(transport);
   return { ...flow, port, transport: transport === 'TLS' ? transport : flow.transport };
 }

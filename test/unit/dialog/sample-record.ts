@@ -50,6 +50,7 @@ const caller: Leg = {
   rehomeResult: { state: 'settled', status: 0, sinceMs: 1_700_000_000_000, attempts: 0 },
   firstPeer: undefined,
   firstContact: '',
+  registeredAs: '',
   isOfferDue: false,
   versionDuringHold: '',
   aliases: '',

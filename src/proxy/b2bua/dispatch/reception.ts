@@ -5,6 +5,7 @@ import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { SharedConnections } from '../../cluster/flows/shared-connections.ts';
 import type { TrunkFlows } from '../../cluster/flows/trunk-flows.ts';
+import type { RegisteringFlows } from '../../routing/location/registering-flows.ts';
 import { responseFlow, type Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
@@ -20,6 +21,7 @@ export interface ReceptionParts {
   readonly listeners: Listeners;
   readonly logins: Logins;
   readonly notes: LocationNotes;
+  readonly registeringFlows: RegisteringFlows;
   readonly runtime: Runtime;
   readonly sharedConnections: SharedConnections;
   readonly stun: StunKeepAlives;
@@ -67,13 +69,13 @@ export class Reception {
 
   /** Prepares a request from a socket: checks its credentials, and returns it with the flow for its responses. */
   accept(request: SipMessage, flow: Flow): PendingRequest {
-    const { listeners, logins, trunkFlows } = this.#parts;
+    const { listeners, logins, registeringFlows, trunkFlows } = this.#parts;
     const replyFlow = responseFlow(request, flow, listeners.reachOf(flow.listener));
     const accepted = logins.isOfferedAt(flow.listener)
       ? logins.read(request, replyFlow)
       : { request, flow: replyFlow };
     trunkFlows.note(request, accepted.flow);
-    return accepted;
+    return { request: accepted.request, flow: registeringFlows.mark(request, accepted.flow) };
   }
 
   /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */

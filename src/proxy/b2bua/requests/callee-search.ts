@@ -30,6 +30,8 @@ import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { Credentials } from '../../routing/targets/credentials.ts';
 import { LogIn, type LogInStep } from '../../routing/targets/log-in.ts';
 import type { Balancing } from '../../routing/next-hop/next-hop.ts';
+import { pathToPhone, type PhonePathsParts } from '../../routing/next-hop/phone-paths.ts';
+import { isForFlow } from '../../routing/location/outbound.ts';
 import { firstLimit, shiftedLimits, type TimeLimits } from '../../routing/routes/time-limits.ts';
 import type { CallResults } from '../../routing/health/call-results.ts';
 import { SILENCE_LIMIT_MS } from '../../transactions/path-walk.ts';
@@ -38,7 +40,6 @@ import type { Transactions } from '../../transactions/transactions.ts';
 import { isLarge } from '../../transactions/large-requests.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
-import type { SipConnections } from '../../transport/sockets.ts';
 import {
   UNREGISTERED_ACCOUNT,
   CANCELLED,
@@ -86,17 +87,15 @@ export interface SearchStart {
   readonly invite: SipMessage;
 }
 
-export interface CalleeSearchParts extends LostGatewayParts {
+export interface CalleeSearchParts extends LostGatewayParts, PhonePathsParts {
   readonly callResults: CallResults;
   readonly calls: Calls;
-  readonly connections: SipConnections;
   readonly credentials: Credentials;
   readonly diagnoses: Diagnoses;
   readonly gateways: Gateways;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
-  readonly runtime: Runtime;
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
   readonly turns: BalanceTurns;
@@ -277,11 +276,18 @@ export class CalleeSearch {
     });
   }
 
-  #open(address: CalleeStart, logIn: LogIn, limits: TimeLimits | undefined, sent: ClientRequest): void {
+  #open(address: CalleeStart, logIn: LogIn, limits: TimeLimits | undefined, written: ClientRequest): void {
     const { call, exclusive, forks, targets, user } = this.#start;
     const { registered } = this.#parts.gateways;
     const gateway = registered.podFor(address.target);
-    const attempt = new InviteAttempt(this.#parts, { address, dialog: call, forks, logIn, sent });
+    const sent = address.account ? this.#toPhone(written, () => attempt.isWanted) : written;
+    const attempt: InviteAttempt = new InviteAttempt(this.#parts, {
+      address,
+      dialog: call,
+      forks,
+      logIn,
+      sent,
+    });
     this.#current = attempt;
     this.#nextLimits = undefined;
     this.#invitesSent++;
@@ -324,6 +330,14 @@ export class CalleeSearch {
       else this.#followRegistration(attempt, gateway, this.#failed.bind(this, attempt, cause));
     });
     if (isHungUp(call) && !attempt.isAbandoned) user.giveUp(CANCELLED);
+  }
+
+  #toPhone(invite: ClientRequest, isWanted: () => boolean): ClientRequest {
+    const { call, targets } = this.#start;
+    // A registrar that asks for one flow of a phone may have another one to try.
+    const mayWait = !targets.hasNext && !isForFlow(this.#invite);
+    const callee = call.record.legs[1];
+    return { ...invite, flow: pathToPhone(this.#parts, { callee, flow: invite.flow, isWanted, mayWait }) };
   }
 
   /**

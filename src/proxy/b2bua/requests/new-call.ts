@@ -99,6 +99,8 @@ export function newRecord(
 
 function noteSender(leg: LegStart, sender: TargetConfig | undefined): void {
   leg.target = sender?.name ?? '';
+  // The calls of a target follow no phone, since the source of a REGISTER may be forged.
+  if (sender && leg.transport === 'UDP') leg.registeredAs = undefined;
   if (sender?.sources) leg.sharedSource = leg.peer.address;
 }
 

@@ -94,10 +94,11 @@ export function instanceAt({ account, contactParams, login }: Leg): string | und
 }
 
 /** The addresses of record under which the endpoint of a leg may be registered: at the pods, and at a registrar. */
-export function aorsOf({ account, login, remote }: Leg): string[] {
+export function aorsOf({ account, login, registeredAs, remote }: Leg): string[] {
   if (account !== '') return [account];
-  const atRegistrar = userAtHost(uriOf(remote)).toLowerCase();
-  return login === '' ? [atRegistrar] : [login.toLowerCase(), atRegistrar];
+  const inFrom = userAtHost(uriOf(remote)).toLowerCase();
+  const aors = login === '' ? [inFrom] : [login.toLowerCase(), inFrom];
+  return registeredAs === '' || aors.includes(registeredAs) ? aors : [...aors, registeredAs];
 }
 
 function placeAt(

@@ -14,6 +14,8 @@ const TTL_MS = 600_000;
 const MAX_KNOWN = 20_000;
 /** How often a phone may have changed its connection since its leg was last looked at. */
 const MAX_CHANGES = 10;
+/** Maximum number of addresses of record that are remembered for one connection. */
+const MAX_LINES = 16;
 
 /** A phone has changed its connection. `via` of both flows names the pod with the connection. */
 export interface Reconnection {
@@ -39,7 +41,7 @@ export class Reconnections {
   readonly #parts: ReconnectionsParts;
   readonly #gateways: Gateways;
   /** The reconnections by the key of the old connection; the oldest come first. */
-  readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
+  readonly #known = new Map<string, { aors: string[]; from: Flow; to: Flow; untilMs: number }>();
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
 
@@ -63,8 +65,12 @@ export class Reconnections {
       if (device !== undefined)
         this.#parts.peerFlows.learn('device', deviceName(to.listener, aor, device), to);
     const nowMs = this.#parts.monotonicMs();
+    // The lines of one phone share its connection, and register again one after the other.
+    const known = this.#known.get(keyOf(from));
+    const others = known && keyOf(known.to) === keyOf(to) ? known.aors.filter((each) => each !== aor) : [];
+    const aors = [aor, ...others].slice(0, MAX_LINES);
     for (const flow of [from, to]) this.#forget(keyOf(flow));
-    this.#known.set(keyOf(from), { aor, from, to, untilMs: nowMs + TTL_MS });
+    this.#known.set(keyOf(from), { aors, from, to, untilMs: nowMs + TTL_MS });
     this.#byAddress.add(from.address, 1);
     for (const [oldest, { untilMs }] of this.#known) {
       if (untilMs > nowMs && this.#known.size <= MAX_KNOWN) return;
@@ -102,7 +108,8 @@ export class Reconnections {
     const next = this.#known.get(key);
     if (next === undefined || isLessSecure(next.to, leg)) return undefined;
     // Behind a NAT, another phone may have got the port of the old connection.
-    if (!aorsOf(leg).includes(next.aor) || next.to.listener !== leg.listener) return undefined;
+    if (!aorsOf(leg).some((aor) => next.aors.includes(aor)) || next.to.listener !== leg.listener)
+      return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
     const isLost = leg.transport === 'UDP' && !this.#parts.mesh.isUp(next.to.via);
     return isThere || isLost ? undefined : next.to;

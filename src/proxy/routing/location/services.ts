@@ -12,6 +12,7 @@ import { PasswordStamps } from './password-stamps.ts';
 import { openNat } from './phone-pings.ts';
 import { Phones } from './phones.ts';
 import { Refreshes } from './refreshes.ts';
+import { RegisteringFlows } from './registering-flows.ts';
 import { RegistrationRoom } from './registration-room.ts';
 import { Registrations } from './registrations.ts';
 
@@ -25,6 +26,7 @@ export interface LocationServices {
   readonly passwordStamps: PasswordStamps;
   readonly phones: Phones;
   readonly refreshes: Refreshes;
+  readonly registeringFlows: RegisteringFlows;
   readonly registrationRoom: RegistrationRoom;
   readonly registrations: Registrations;
 }
@@ -55,6 +57,7 @@ export function buildLocation(given: Given): LocationServices {
     flowSearch,
     phones,
     refreshes: new Refreshes(parts),
+    registeringFlows: new RegisteringFlows(given),
     registrationRoom: new RegistrationRoom(parts),
   };
 }

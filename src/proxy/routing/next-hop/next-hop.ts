@@ -265,7 +265,10 @@ export class NextHops {
     this.#addresses.named(leg, mayBeDevice ? this.#avoidNeighbours.bind(this, leg, list) : list);
   }
 
-  /** Leaves out another port at the source of an endpoint if that port may be forwarded to another account. */
+  /**
+   * Leaves out another port at the source of an endpoint if that port may be forwarded to another device. A registered phone is never
+   * tried at a port that it has not named for that address, since it registers again.
+   */
   #avoidNeighbours(leg: Leg, use: (paths: readonly Path[]) => void, found: readonly Path[]): void {
     const { address, port: sourcePort } = leg.peer;
     const path = found.find((each) => each.address === address && each.port !== sourcePort);
@@ -274,11 +277,13 @@ export class NextHops {
       use(found);
       return;
     }
-    const question = { address, aors: aorsOf(leg), port: path.guess ? 0 : path.port, sourcePort };
-    this.#parts.natNeighbours.ask(question, isDevice, (isShared) => {
+    const answered = (isShared: boolean): void => {
       const source: Path[] = leg.transport === 'UDP' ? [{ ...flowTo(leg), kind: 'source' }] : [];
       use(isShared ? [...found.filter((each) => each !== path), ...source] : found);
-    });
+    };
+    const question = { address, aors: aorsOf(leg), port: path.guess ? 0 : path.port, sourcePort };
+    if (path.guess && (leg.account !== '' || leg.registeredAs !== '')) answered(true);
+    else this.#parts.natNeighbours.ask(question, isDevice, answered);
   }
 
   #factsOf(receiver: Receiver, found: readonly Path[]): PathFacts {

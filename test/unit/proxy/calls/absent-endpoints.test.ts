@@ -284,6 +284,6 @@ describe('a request to a phone that has lost its connection', () => {
       pod.clock.advance(20_000);
     }
     const byes = pod.sent.filter(({ text }) => text.startsWith('BYE '));
-    expect(byes.map(({ flow }) => flow.port)).toEqual([FIRST.port, FIRST.port + 1, FIRST.port + 2, 5062]);
+    expect(byes.map(({ flow }) => flow.port)).toEqual([FIRST.port, FIRST.port + 1, FIRST.port + 2]);
   });
 });
