@@ -45,12 +45,17 @@ export interface RequestContext extends ForwardingDetails {
   connectedTo?: string | undefined;
   /** The pod whose socket has received the request. */
   receiver?: string | undefined;
+  /** The request has come from another address to another listener, and has not moved its leg there. */
+  isAside?: boolean | undefined;
   /** Set when the request proves that its endpoint sends to this pod. */
   home?: Home;
 }
 
 /** Where a request has come from. */
-export type RequestSource = Pick<RequestContext, 'connectedTo' | 'peer' | 'receiver' | 'transport'>;
+export type RequestSource = Pick<
+  RequestContext,
+  'connectedTo' | 'isAside' | 'peer' | 'receiver' | 'transport'
+>;
 
 const NOTHING: Applied = { changed: false, completesOfferAnswer: false, ends: false };
 
@@ -65,7 +70,7 @@ export function applyRequest(
   if (method === 'CANCEL') return NOTHING;
   const leg = record.legs[from];
   if (leg.target !== '' && record.state !== 'early') noteFirstContact(leg, request, context);
-  noteFlow(leg, request, context);
+  if (context.isAside !== true) noteFlow(leg, request, context);
   if (method === 'ACK') return applyAck(record, from, request);
   noteRemoteCSeq(record.legs[from], request.cseq);
   if (method === 'INVITE' || method === 'UPDATE') {
@@ -334,6 +339,7 @@ function noteFlow(
 function changeSource(leg: EditableLeg, peer: PeerAddress): void {
   // A load balancer with source NAT gives each new flow another port.
   if (leg.peer.address !== peer.address) leg.balancedTo = '';
+  leg.answerSource = undefined;
   leg.firstPeer ??= leg.peer;
   leg.peer = { ...peer };
 }

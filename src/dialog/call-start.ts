@@ -166,4 +166,5 @@ function reachAt(leg: EditableLeg, start: LegStart): void {
   leg.registeredAs = start.registeredAs ?? '';
   leg.isDirect = start.isDirect === true;
   leg.firstPeer = undefined;
+  leg.firstListener = '';
 }

@@ -96,6 +96,8 @@ export function emptyLeg(): EditableLeg {
     isDirect: false,
     firstPeer: undefined,
     firstContact: '',
+    firstListener: '',
+    answerSource: undefined,
     sdpOriginal: '',
     isOfferDue: false,
     versionDuringHold: '',

@@ -152,6 +152,10 @@ export interface Leg extends RecordPart {
   readonly firstPeer: PeerAddress | undefined;
   /** What `remoteTarget` of a target's endpoint was before a request came with another source or Contact; '' until then. */
   readonly firstContact: string;
+  /** What `listener` was at the start of the call, if it has changed since; '' otherwise. */
+  readonly firstListener: string;
+  /** The address from which the endpoint has retransmitted a 2xx, if its Route or Contact leads elsewhere. */
+  readonly answerSource: PeerAddress | undefined;
 }
 
 /** Header values by which the pod logged in at the receiver of a relayed request (RFC 3261 §22). */

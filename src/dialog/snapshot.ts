@@ -178,6 +178,8 @@ const legFields: Fields<Stored<Leg>> = {
   account: [32, text],
   login: [59, text],
   registeredAs: [140, text],
+  firstListener: [141, text],
+  answerSource: [142, optional(peer)],
   secret: [33, text],
   skippedCSeqs: [34, uint],
   stableContact: [35, text],

@@ -29,6 +29,8 @@ export interface OwnOffers extends Operation {
   reached(from: LegIndex, request: SipMessage): void;
   /** The endpoint of this leg has accepted a relayed INVITE, which has this pod's Contact. */
   answered(leg: LegIndex): void;
+  /** The endpoint of this leg has a new flow. */
+  moved(leg: LegIndex): void;
 }
 
 /** The run of an operation, as its slot knows it. */

@@ -8,6 +8,7 @@ import type { RoutingServices } from '../routing/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import { AbsentEndpoints } from './absent-endpoints.ts';
+import { storeAnswerSources } from './answer-sources.ts';
 import { CallCloser } from './call-closer.ts';
 import { CallTable, type Calls } from './call-table.ts';
 import { CopyWaits } from './copy-waits.ts';
@@ -105,6 +106,7 @@ export function buildCalls(given: Given): CallsServices {
     writer,
   };
   handlePodMessages(services);
+  storeAnswerSources(services);
   return services;
 }
 

@@ -8,12 +8,14 @@ import { ConfirmedSources } from './confirmed-sources.ts';
 import { LargeRequests } from './large-requests.ts';
 import { LoneRequests } from './lone-requests.ts';
 import { PausedServers } from './paused-servers.ts';
+import { RepeatedAnswers } from './repeated-answers.ts';
 import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
 
 /** Sends messages, and retransmits them until they are answered (RFC 3261 §17). */
 export interface TransactionsServices {
   readonly paused: PausedServers;
+  readonly repeatedAnswers: RepeatedAnswers;
   /** Sends a message that has no transaction: a stateless response, or the ACK of a 2xx. */
   readonly send: Send;
   readonly transactions: Transactions;
@@ -27,6 +29,7 @@ export function buildTransactions(given: Given): TransactionsServices {
   const { send } = lone;
   const paused = new PausedServers(runtime, targetHosts);
   const largeRequests = new LargeRequests(given, send);
+  const repeatedAnswers = new RepeatedAnswers(send, runtime.monotonicMs);
   const transactions = new Transactions(runtime, {
     confirmed: new ConfirmedSources(named, runtime.monotonicMs),
     isStalled: (pod) => stalled.has(pod),
@@ -36,6 +39,7 @@ export function buildTransactions(given: Given): TransactionsServices {
       if (unavailable) paused.note(flow, unavailable);
     },
     pod: given.mesh.pod,
+    repeatedAnswers,
     send,
     timers: timersOf(config),
     withoutPod: (flow) => given.gateways.withoutPod(flow),
@@ -52,9 +56,12 @@ export function buildTransactions(given: Given): TransactionsServices {
   });
   return {
     paused,
+    repeatedAnswers,
     send: (flow, text, failed) => {
-      if (text.startsWith('ACK ') && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
+      const isAck = text.startsWith('ACK ');
+      if (isAck && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
       else send(flow, text, failed);
+      if (isAck) repeatedAnswers.copyAck(flow, text);
     },
     transactions,
   };

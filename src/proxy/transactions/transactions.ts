@@ -33,6 +33,7 @@ import type { ClientHandle, ClientRequest, ClientUser, ServerEntry, ServerHandle
 import type { LargeRequests } from './large-requests.ts';
 import { LegQueues, type LegQueuesParts } from './leg-queues.ts';
 import { PathWalk, SILENCE_LIMIT_MS, type WalkedRequest } from './path-walk.ts';
+import type { RepeatedAnswers } from './repeated-answers.ts';
 import { acceptsInvite, report } from './responses.ts';
 import { isRepeated, isWithoutResponse, newRunning, type Running } from './running.ts';
 import { SilentRequests } from './silent-requests.ts';
@@ -49,6 +50,7 @@ export interface TransactionParts extends LegQueuesParts {
   readonly largeRequests: LargeRequests;
   /** Called with the destination of each request that got no answer, or this 503. A request with a list of paths tells that list instead. */
   readonly noteFailure: (flow: Flow, unavailable?: SipMessage) => void;
+  readonly repeatedAnswers: RepeatedAnswers;
   readonly send: Send;
   readonly timers: TimerConfig;
 }
@@ -259,10 +261,15 @@ export class Transactions {
     if (!running) {
       const finished = this.#finishedClients.get(key);
       if (finished?.walk) finished.walk.receive(response, from, this.#parts.pod);
-      else if (acceptsInvite(response)) report(response, finished?.user);
+      else if (finished && acceptsInvite(response)) {
+        this.#parts.repeatedAnswers.note(response, from);
+        report(response, finished.user);
+      }
       return finished !== undefined;
     }
     this.silent.responded(running, response, from);
+    if (!running.walk && running.handle.tx.state === 'accepted' && acceptsInvite(response))
+      this.#parts.repeatedAnswers.note(response, from);
     if (running.walk) running.walk.receive(response, from, this.#parts.pod);
     else this.#accept(running, response);
     if (from && response.status < 200 && response.method === 'INVITE') this.#noteReceiver(running, from);

@@ -137,7 +137,7 @@ export function sourceOf(
   mesh: { readonly pod: string; isUp(pod: string): boolean },
 ): RequestSource {
   const { connectedTo, listener, peer, transport } = legAt(flow, mesh.pod);
-  if (listener !== leg.listener) return { connectedTo: '', peer };
+  if (listener !== leg.listener) return { connectedTo: '', isAside: peer.address !== leg.peer.address, peer };
   const receiver = flow.via ?? mesh.pod;
   const staysBound = mesh.isUp(leg.connectedTo) && isOverSameFlow(flow, leg, receiver);
   return { connectedTo: staysBound ? leg.connectedTo : connectedTo, peer, receiver, transport };

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../common/defined.ts';
 import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
@@ -152,6 +153,23 @@ export class Listeners {
   /** The interface of the media relays that the endpoints of a listener get; undefined for the default one. */
   mediaInterfaceOf(listener: string): string | undefined {
     return this.#byName.get(listener)?.endpoints.mediaInterface;
+  }
+
+  /** Whether two listeners trust their endpoints alike, and ask them for the same certificates. */
+  haveSameTrust(one: string, other: string): boolean {
+    return this.#agree(one, other, ({ tls, trusted }) => [trusted, tls?.clients]);
+  }
+
+  /** Whether a media relay treats the endpoints of two listeners alike. */
+  haveSameMedia(one: string, other: string): boolean {
+    return this.#agree(one, other, ({ endpoints }) => [endpoints.media, endpoints.mediaInterface]);
+  }
+
+  #agree(one: string, other: string, settingsOf: (listener: Listener) => unknown): boolean {
+    const [first, second] = [this.#byName.get(one), this.#byName.get(other)];
+    return (
+      first !== undefined && second !== undefined && isDeepStrictEqual(settingsOf(first), settingsOf(second))
+    );
   }
 
   /** Whether the endpoints of a listener get the external address of the pod's node. */

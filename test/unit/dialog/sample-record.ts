@@ -51,6 +51,8 @@ const caller: Leg = {
   firstPeer: undefined,
   firstContact: '',
   registeredAs: '',
+  firstListener: '',
+  answerSource: undefined,
   isOfferDue: false,
   versionDuringHold: '',
   aliases: '',

@@ -213,9 +213,9 @@ export class InDialogExchange implements WaitingRequest {
     const forwarded = forwardRequest(record, from, request, hop);
     if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
     if (needsSubstitute(this.#start)) notePassed(record, from, server.request);
-    gateways.noteRequest(sender, server.flow);
-    const { connectedTo, peer, receiver, transport } = sourceOf(server.flow, sender, mesh);
-    const context = { ...forwarded, vias: request.vias, connectedTo, peer, receiver, transport };
+    const { connectedTo, isAside, peer, receiver, transport } = sourceOf(server.flow, sender, mesh);
+    if (!isAside) gateways.noteRequest(sender, server.flow);
+    const context = { ...forwarded, vias: request.vias, connectedTo, isAside, peer, receiver, transport };
     return { applied: applyRequest(record, from, request, context), forwarded };
   }
 

@@ -26,6 +26,7 @@ import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { InDialogExchange } from './in-dialog-exchange.ts';
 import { type ExchangeStart, type OtherDelivery } from './in-dialog-exchange.ts';
+import type { ListenerMoves } from './listener-moves.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import type { ConsentTaker, ReceivedRequest, ReferTaker } from './request-takers.ts';
 import type { Responder } from './responder.ts';
@@ -42,6 +43,7 @@ export interface InDialogParts {
   readonly formerLegs: FormerLegs;
   readonly gateways: Gateways;
   readonly knownTargets: KnownTargets;
+  readonly listenerMoves: ListenerMoves;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
@@ -113,12 +115,14 @@ export class InDialogRequests {
     const { call, from, server } = received;
     const { consents, responder } = this.#parts;
     const { request } = server;
+    // The leg moves even if the request meets an offer of the pod, since that offer has to reach the endpoint first.
+    const refusal =
+      statusOfRefusal(this.#parts.writer, call, from, request) ??
+      (this.#parts.listenerMoves.follow(call, from, server) ? call.slot.refusal(from, request) : 403);
     if (request.method === 'INVITE') {
       this.#runtime.wheel.set(TRYING_MS, sayTrying.bind(undefined, responder, server));
       this.#parts.reconnected.watch(call, from, server);
     }
-    const refusal =
-      statusOfRefusal(this.#parts.writer, call, from, request) ?? call.slot.refusal(from, request);
     if (refusal !== undefined) {
       responder.respond(server, refusal);
       return;
@@ -176,9 +180,9 @@ export class InDialogRequests {
         const branch = MAGIC_COOKIE + requestHash(given);
         const { applied, text } = writer.edit(call, (record) => {
           const forwarded = forwardRequest(record, from, ack, withBranch(hop, branch));
-          this.#parts.gateways.noteRequest(record.legs[from], flow);
-          const { connectedTo, peer, receiver, transport } = sourceOf(flow, record.legs[from], mesh);
-          const context = { ...forwarded, vias: [], connectedTo, peer, receiver, transport };
+          const { connectedTo, isAside, peer, receiver, transport } = sourceOf(flow, record.legs[from], mesh);
+          if (!isAside) this.#parts.gateways.noteRequest(record.legs[from], flow);
+          const context = { ...forwarded, vias: [], connectedTo, isAside, peer, receiver, transport };
           return { applied: applyRequest(record, from, ack, context), text: forwarded.text };
         });
         call.slot.offers?.reached(from, ack);

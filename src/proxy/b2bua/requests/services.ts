@@ -12,6 +12,7 @@ import { InDialogRequests } from './in-dialog.ts';
 import { InDialogExchange } from './in-dialog-exchange.ts';
 import { InitialInvite } from './initial-invite.ts';
 import { InitialSubscribe } from './initial-subscribe.ts';
+import { ListenerMoves } from './listener-moves.ts';
 import { newRecord, type NewRecord } from './new-call.ts';
 import { NewRequests } from './new-requests.ts';
 import { ReconnectedCallers } from './reconnected-callers.ts';
@@ -74,6 +75,7 @@ export function buildRequests(given: Given & DiallingServices & RequestTakers): 
   return {
     inDialog: new InDialogRequests(runtime, {
       ...parts,
+      listenerMoves: new ListenerMoves(given),
       newExchange: (start) => new InDialogExchange(runtime, given, start),
     }),
     newRequests: new NewRequests(runtime, {

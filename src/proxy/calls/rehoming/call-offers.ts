@@ -149,9 +149,10 @@ export class CallOffers implements OwnOffers {
    */
   moved(leg: LegIndex): void {
     const progress = this.#job.legs[leg];
+    const isAtOtherListener = this.#updateHop(leg);
     // The requests that wait for an absent endpoint have to leave first.
     if (this.#parts.absent.has(this.#call, leg)) return;
-    if (progress.boundMs === Infinity || this.#call.record.legs[leg].transport !== 'UDP')
+    if (isAtOtherListener || progress.boundMs === Infinity || this.#call.record.legs[leg].transport !== 'UDP')
       this.notify({ type: 'silence', leg, cseq: progress.cseq, othersReached: false });
     if (progress.silences > 0) this.notify({ type: 'awaited', leg, isBack: true });
   }
@@ -167,12 +168,17 @@ export class CallOffers implements OwnOffers {
     last.settled?.(this.#call, 'stopped');
     this.#observers = [first, observer];
     // A new endpoint may be at another listener.
-    const { hops } = this.#job.owner;
-    for (const leg of BOTH_LEGS) {
-      const { listener, transport } = this.#call.record.legs[leg];
-      hops[leg] = this.#parts.listeners.hop(listener, transport) ?? hops[leg];
-    }
+    for (const leg of BOTH_LEGS) this.#updateHop(leg);
     this.notify({ type: 'relay', reoffers: legs });
+  }
+
+  /** Gives the job the address of a leg's present listener, and returns whether that is another one. */
+  #updateHop(leg: LegIndex): boolean {
+    const { hops } = this.#job.owner;
+    const { listener, transport } = this.#call.record.legs[leg];
+    const former = hops[leg];
+    hops[leg] = this.#parts.listeners.hop(listener, transport) ?? former;
+    return hops[leg].sentBy !== former.sentBy;
   }
 
   step(): void {

@@ -13,6 +13,7 @@ import { parseUri, uriParam, uriTransport } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { RepeatedAnswers } from '../../transactions/repeated-answers.ts';
 import type { EndpointNames } from '../../transport/dns/endpoint-names.ts';
 import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
 import { flowTo } from '../../transport/flow.ts';
@@ -36,6 +37,7 @@ export interface LegAddressesParts {
   readonly listeners: Listeners;
   readonly named: NamedSources;
   readonly names: EndpointNames;
+  readonly repeatedAnswers: RepeatedAnswers;
   readonly targetHosts: TargetHosts;
 }
 
@@ -70,6 +72,18 @@ export class LegAddresses {
         ? this.#path(leg, transport, server, isAddress ? nameAt(leg, host) : host)
         : sourcePath(leg, named),
     ]);
+  }
+
+  /**
+   * Adds to the named paths the address from which the endpoint has retransmitted a 2xx. That path is a guess: the ACK may only have
+   * been lost, and the address may be that of a load balancer.
+   */
+  withAnswerSource(leg: Leg, named: readonly Path[]): readonly Path[] {
+    const peer = this.#parts.repeatedAnswers.sourceOf(leg);
+    if (!peer || named.some(({ kind }) => kind === 'source')) return named;
+    const { listener, sharedSource, target } = leg;
+    const flow = flowTo({ listener, transport: 'UDP', peer, target, sharedSource });
+    return [...named, { ...flow, kind: 'source', guess: 'open' }];
   }
 
   /** The server of a leg as its target lists it, if the target has the leg's transport. */

@@ -33,8 +33,8 @@ import { notePath } from './path-notes.ts';
 import { PathProofs } from './path-proofs.ts';
 import type { RouteAnswer } from '../routes/route-answer.ts';
 
-/** After this time, a datagram is also sent to the same host through another pod, in ms. That is no more than a retransmission. */
-const OTHER_POD_AFTER_MS = 1_000;
+/** After this time, a datagram also goes to the same host through another pod, or to the source of a retransmitted 2xx, in ms. */
+const SHORT_PATIENCE_MS = 1_000;
 
 /** The next address of a call and why it is that one, or why there is none. */
 export type BalancedHop =
@@ -129,7 +129,11 @@ export class NextHops {
       const [only] = paths;
       // A target with `register` always needs a list: if the registered pod dies, the request goes through the next one.
       const hasNoOther = paths.length === 1 && isPlain(leg) && !registered.accounts.has(leg.target);
-      use(only && hasNoOther && !only.guess ? only : this.#firstOf(receiver, paths));
+      use(
+        only && hasNoOther && !only.guess && !mayGetAnswerSource(leg, only)
+          ? only
+          : this.#firstOf(receiver, paths),
+      );
     });
   }
 
@@ -251,7 +255,8 @@ export class NextHops {
       registered.afterMove(leg.target, this.#list.bind(this, receiver, use));
       return;
     }
-    const list = (found: readonly Path[]): void => {
+    const list = (named: readonly Path[]): void => {
+      const found = this.#addresses.withAnswerSource(leg, named);
       const [only] = found;
       const isListed =
         only && (!leg.server || (only.address === leg.server.address && only.port === leg.server.port));
@@ -385,9 +390,16 @@ function isPlain({ balancedTo, connectedTo, listenerContact, stableContact, tran
   return transport === 'UDP' && !(balancedTo || connectedTo || listenerContact || stableContact);
 }
 
+/** Whether a leg may get a second path during a request, because its endpoint has answered from another address than it has named. */
+function mayGetAnswerSource({ isDirect, peer }: Leg, { address, port, serverName }: Path): boolean {
+  return !isDirect && serverName === undefined && (address !== peer.address || port !== peer.port);
+}
+
 function patienceBefore(first: Path, second: Path | undefined): number | undefined {
-  const isRepeat = second && first.transport === 'UDP' && isBound(second) && second.address === first.address;
-  return isRepeat ? OTHER_POD_AFTER_MS : undefined;
+  if (!second || first.transport !== 'UDP') return undefined;
+  const isRepeat = isBound(second) && second.address === first.address;
+  const isAnswerSource = second.kind === 'source' && second.transport === 'UDP' && second.guess !== undefined;
+  return isRepeat || isAnswerSource ? SHORT_PATIENCE_MS : undefined;
 }
 
 /**
