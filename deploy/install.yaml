@@ -3995,10 +3995,9 @@ spec:
                       nullable: true
                       type: integer
                     messageBytes:
-                      description: "Maximum size of a request outside a dialog; longer ones are rejected with 513. Inside a dialog it is 64 KiB. From 1000 to 65536. Default: 16384."
+                      description: "Maximum size of a request outside a dialog; longer ones are rejected with 513. Inside a dialog it is 64 KiB. Default: 32768. In a SipCluster, 16384 also stands for the default, because the API server has filled in that number for earlier releases. From 1000 to 65536."
                       minimum: 1000
                       maximum: 65536
-                      default: 16384
                       nullable: true
                       type: integer
                     callsPerSource:

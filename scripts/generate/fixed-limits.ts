@@ -25,6 +25,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The message is refused.',
     },
     {
+      what: 'a request outside a dialog, such as the first INVITE, unless `limits.messageBytes` is set',
+      constant: ['proxy/b2bua/dispatch/locate-request.ts', 'DEFAULT_MESSAGE_BYTES'],
+      unit: 'bytes',
+      beyond: 'The request gets 513.',
+    },
+    {
       what: 'multipart bodies around a session description',
       constant: ['sip/description-body.ts', 'MAX_NESTING'],
       beyond: 'The description is not found, and passes unchanged.',

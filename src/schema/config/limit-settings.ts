@@ -70,8 +70,8 @@ export const limits = {
     },
     messageBytes: {
       schema: integer(1_000, 65_536),
-      doc: 'Maximum size of a request outside a dialog; longer ones are rejected with 513. Inside a dialog it is 64 KiB.',
-      default: 16_384,
+      doc: 'Maximum size of a request outside a dialog; longer ones are rejected with 513. Inside a dialog it is 64 KiB. Default: 32768. In a SipCluster, 16384 also stands for the default, because the API server has filled in that number for earlier releases.',
+      optional: true,
     },
     callsPerSource: {
       schema: integer(1, 10_000_000),

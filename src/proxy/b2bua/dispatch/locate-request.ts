@@ -83,6 +83,8 @@ type Routed = Permitted | RouteAnswered | undefined;
 
 /** Longest Request-URI outside dialogs. Each route may have to search it. */
 export const MAX_URI_BYTES = 2_048;
+/** The default of `limits.messageBytes`. A browser's offer with two video streams has about 21 kB. */
+const DEFAULT_MESSAGE_BYTES = 32_768;
 /** No subscription begins when this share of the room for calls is taken. */
 const SUBSCRIPTIONS_SHARE = 0.9;
 
@@ -187,9 +189,13 @@ export class RequestLocator {
     return held.awaitsTable(request.callId) ? UNTIL_TABLE : this.#unknownHere(request, flow);
   }
 
+  get #messageBytes(): number {
+    return this.#parts.config.limits.messageBytes ?? DEFAULT_MESSAGE_BYTES;
+  }
+
   #rulesFor({ method, toTag }: SipMessage): RequestRules {
     if (toTag !== '') return { extensions: EXTENSIONS };
-    const maxBytes = this.#parts.config.limits.messageBytes;
+    const maxBytes = this.#messageBytes;
     return { extensions: EXTENSIONS, maxBytes, maxUriBytes: MAX_URI_BYTES, isRelayed: method !== 'OPTIONS' };
   }
 
@@ -279,7 +285,7 @@ export class RequestLocator {
    * memory by long SDPs after it was accepted.
    */
   #handledHere(call: Call, { text }: SipMessage): RequestLocation {
-    const fits = text.length <= this.#parts.config.limits.messageBytes || this.#parts.room.hasMemory();
+    const fits = text.length <= this.#messageBytes || this.#parts.room.hasMemory();
     return fits ? { kind: 'call', call } : beyond('dialog_limit');
   }
 

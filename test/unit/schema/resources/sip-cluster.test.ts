@@ -81,7 +81,6 @@ test('a spec needs only listeners; all other fields have a default', () => {
       maxDialogs: 200_000,
       heldMessages: 10_000,
       transactions: 200_000,
-      messageBytes: 16_384,
       connections: 20_000,
       connectionsPerSource: 1_000,
       callsPerSource: 1_000,

@@ -73,10 +73,22 @@ describe('a request outside any dialog', () => {
     const long = (toTag: string): string =>
       requestText('INVITE', OWN_URI, { toTag }).replace(
         'Contact:',
-        `Subject: ${'x'.repeat(8000)}\r\n`.repeat(3) + 'Contact:',
+        `Subject: ${'x'.repeat(8000)}\r\n`.repeat(5) + 'Contact:',
       );
     expect(statusOf(locate(long('')))).toBe(513);
     expect(locate(long('2')).kind).toBe('offer');
+  });
+
+  test('is accepted by default with the 21 kB of an offer with two video streams, unless the limit is lower', () => {
+    const offer = 'a=rtcp-fb:96 nack pli\r\n'.repeat(920);
+    const invite = requestText('INVITE', OWN_URI).replace(
+      'Content-Length: 0\r\n\r\n',
+      `Content-Type: application/sdp\r\nContent-Length: ${offer.length}\r\n\r\n${offer}`,
+    );
+    expect(locate(invite).kind).toBe('newCall');
+    pod = new TestPod(proxyConfig({ limits: { messageBytes: 16_384 } }));
+    locator = newLocator();
+    expect(statusOf(locate(invite))).toBe(513);
   });
 
   test('follows its route if it is an INVITE or a MESSAGE', () => {
@@ -349,11 +361,11 @@ describe('a request of an open transaction', () => {
 });
 
 describe('a pod whose calls use all the memory that they may have', () => {
-  const body = 'x'.repeat(20_000);
+  const body = 'x'.repeat(40_000);
   const long = (call: Call): string =>
     callersRequest(call, 'INVITE', 200).replace(
       'Content-Length: 0\r\n\r\n',
-      `Content-Length: 20000\r\n\r\n${body}`,
+      `Content-Length: 40000\r\n\r\n${body}`,
     );
 
   test('accepts no new calls, and no long messages that would make its calls grow', () => {
