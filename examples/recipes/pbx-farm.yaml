@@ -1,7 +1,5 @@
 # What docs/configure/pbxs-and-voice-agents.md#several-pbxs-behind-one-trunk adds to the config files of "rehome init".
 # docs/start/install-linux.md#using-a-recipe says how to add it.
-listeners:
-  - { name: inside, endpoints: { reach: Source } } # for a PBX that puts its public address into Contact
 targets:
   - name: servers # has the addresses of --servers
     balance: LeastCalls

@@ -1,10 +1,12 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
+import { openUdp } from '../../workbench/phones/phone-socket.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { until } from '../../workbench/until.ts';
 import { Fleet, hangUp } from './fleet.ts';
 import { testNetwork } from './network.ts';
+import { untilReplicated } from './replication.ts';
 import { targetOfRecipe } from '../recipe-files.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -50,6 +52,39 @@ test(
       await fleet.allRehomed([call]);
       await hangUp(call, 'caller');
     }
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a PBX whose Contact is out of reach gets its ACK, and follows its call to another pod',
+  async () => {
+    const network = await testNetwork();
+    const [own, shown] = [at(network, 3, 5060), at(network, 4, 5060)];
+    const openSocket = async (place, events) => {
+      const socket = await openUdp(place, events);
+      const send = socket.send.bind(socket);
+      const withPublicContact = (text) =>
+        text.replace(/^Contact: .*/m, (line) => line.replace(own.address, shown.address));
+      return Object.assign(socket, { send: (text, ...rest) => send(withPublicContact(text), ...rest) });
+    };
+    const pbx = await Phone.open({ ...own, openSocket, keepMessages: true });
+    const fleet = await Fleet.start({ network, targets: [hostPort(own)] });
+    closing.push(
+      () => pbx.close(),
+      () => fleet.stop(),
+    );
+    const pod = fleet.pod(0);
+    const caller = fleet.ring(pod);
+    expect(await caller.established).toBe(200);
+    const [callee] = pbx.calls;
+    const acks = () => callee.ledger.entries.filter(({ text }) => text.startsWith('ACK ')).length;
+    await until(() => acks() > 0, WITHIN_MS, 'the ACK');
+    await untilReplicated(fleet.pods);
+    await pod.kill();
+    const call = { caller, callee, pod };
+    await fleet.allRehomed([call]);
+    await hangUp(call, 'caller');
   },
   TIMEOUT_MS,
 );

@@ -7,7 +7,7 @@ spec:
   hostNetwork: true
   listeners:
     - { name: outside, port: 5060, advertise: { from: NodeExternalIP } }
-    - { name: inside, port: 5070, contact: Service, endpoints: { reach: Source } }
+    - { name: inside, port: 5070, contact: Service }
   routes:
     - { from: outside, to: servers, via: inside }
     - { from: inside, to: trunk, via: outside }
@@ -16,5 +16,5 @@ spec:
       service: { name: pbxs, port: sip }
       balance: LeastCalls
       probe: { intervalSeconds: 5, timeoutSeconds: 2, failureThreshold: 2 }
-      whenServerLost: HangUp   # ends the calls of a PBX that has died
+      whenServerLost: HangUp # ends the calls of a PBX that has died
     - { name: trunk, addresses: ['198.51.100.5:5060'], requestHost: Own }

@@ -203,6 +203,17 @@ describe('a lost connection', () => {
     expect(peer.sockets).toHaveLength(1);
   });
 
+  it('is not replaced for a response to a registered phone whose Via shows a NAT', async () => {
+    const pod = await startPod();
+    const peer = await startPeer();
+    const flow = { ...flowTo(1), registeredAs: 'alice' };
+    const direct = response(`${flow.address}:${String(peer.port)}`);
+    for (const text of [response(`192.168.1.5:${String(peer.port)}`), direct])
+      pod.transports.send(flow, text);
+    await until(() => peer.received.endsWith(direct), 'the response to the phone without NAT');
+    expect(peer.received).toBe(direct);
+  });
+
   it('is replaced by a TLS connection for a response whose Via says TLS', async () => {
     const pod = await startPod();
     const peer = await startPeer();
