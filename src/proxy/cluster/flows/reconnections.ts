@@ -67,7 +67,8 @@ export class Reconnections {
     const nowMs = this.#parts.monotonicMs();
     // The lines of one phone share its connection, and register again one after the other.
     const known = this.#known.get(keyOf(from));
-    const others = known && keyOf(known.to) === keyOf(to) ? known.aors.filter((each) => each !== aor) : [];
+    const isSameMove = known !== undefined && keyOf(known.to) === keyOf(to) && known.to.via === to.via;
+    const others = isSameMove ? known.aors.filter((each) => each !== aor) : [];
     const aors = [aor, ...others].slice(0, MAX_LINES);
     for (const flow of [from, to]) this.#forget(keyOf(flow));
     this.#known.set(keyOf(from), { aors, from, to, untilMs: nowMs + TTL_MS });

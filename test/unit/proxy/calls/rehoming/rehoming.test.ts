@@ -144,7 +144,7 @@ test('sockets and timers are served while many requests are sent', () => {
   expect(Math.max(...sent.map((count, index) => count - (sent[index - 1] ?? 0)))).toBe(8);
 });
 
-test('a 2xx that is repeated after the re-home gets the same ACK again', () => {
+test('a 2xx that is repeated after the re-home gets the same ACK again, also at its source', () => {
   begin(EPOCH);
   const sent = invites();
   for (const invite of sent) pod.answer(invite, 200);
@@ -152,8 +152,8 @@ test('a 2xx that is repeated after the re-home gets the same ACK again', () => {
   pod.clock.advance(20_000);
   pod.sent.length = 0;
   for (const invite of sent) pod.answer(invite, 200);
-  expect(pod.sent).toEqual(acks);
-  expect(pod.sentTo(BOB, 'ACK')).toHaveLength(1);
+  expect(pod.sent.filter(({ flow }) => flow.address !== CALLER.address)).toEqual(acks);
+  expect(pod.sentTo(CALLER.address, 'ACK').map(({ text }) => text)).toEqual(acks.map(({ text }) => text));
 });
 
 test('a 481 does not end a call whose BYE is held until the takeover of the shard is over', () => {

@@ -56,6 +56,7 @@ function newHops(live = false, reach: Reach = 'Auto', has = () => true): NextHop
     natNeighbours: { ask: (_question, _isDevice, use) => use(false) },
     peerFlows: { of: () => [] },
     reconnections,
+    repeatedAnswers: { sourceOf: () => undefined },
     runtime: fakeRuntime(new ManualClock()),
     targetHosts: { hostsAt: (address) => [address] },
   });

@@ -47,6 +47,7 @@ function nextHop({
     limitReports: { refuseNextHop: () => refusals++ },
     listeners: { has: () => true, reachOf: () => reach },
     mesh: { pod: 'a' },
+    repeatedAnswers: { sourceOf: () => undefined },
     named,
     names: {
       find: (host, _lookup, use) => {
