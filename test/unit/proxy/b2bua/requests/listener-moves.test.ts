@@ -7,7 +7,7 @@ import { TwoPhones } from '../../two-phones.ts';
 import { TABLE, tableOf } from '../registrar/account-pod.ts';
 
 const MOVED = { listener: 'six', transport: 'UDP', address: '2001:db8::3', port: 5062 };
-const ACCOUNTS = { accounts: { file: 'accounts.csv' } };
+const ACCOUNTS = { accounts: { file: 'accounts.csv' }, sources: ['2001:db8:1::/48'] };
 
 /** A pod with a second listener for phones, for IPv6. */
 function newPod(six = {}, tables = {}) {
@@ -114,7 +114,7 @@ describe('a re-INVITE at another listener', () => {
 
   test.each([
     ['has other media settings, but the call has no relay', { endpoints: { media: 'SRTP' } }, plain],
-    ['has the account of the caller', { ...ACCOUNTS, sources: ['2001:db8:1::/48'] }, withLogin],
+    ['has the account of the caller', ACCOUNTS, withLogin],
   ])('moves the leg if that listener %s', async (_case, six, prepare) => {
     expect(await reinvite(six, prepare)).toEqual([[], 'six', MOVED.address]);
   });

@@ -3,7 +3,7 @@ import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import type { RehomeObserver } from '../../../../../src/proxy/calls/rehoming/rehome-observer.ts';
 import { buildResponse, type SipMessage } from '../../../../../src/sip/index.ts';
 import { EPOCH, POD, SHARD, takenOver } from '../../fakes.ts';
-import { ALICE, BOB, callersRequest, TestPod } from '../../test-pod.ts';
+import { ALICE, BOB, CALLER, callersRequest, TestPod } from '../../test-pod.ts';
 
 /** Longer than a 491 keeps a leg waiting (RFC 3261 §14.1). */
 const GLARE_MS = 5_000;
@@ -152,8 +152,12 @@ test('a 2xx that is repeated after the re-home gets the same ACK again, also at 
   pod.clock.advance(20_000);
   pod.sent.length = 0;
   for (const invite of sent) pod.answer(invite, 200);
-  expect(pod.sent.filter(({ flow }) => flow.address !== CALLER.address)).toEqual(acks);
-  expect(pod.sentTo(CALLER.address, 'ACK').map(({ text }) => text)).toEqual(acks.map(({ text }) => text));
+  expect(pod.sent.map(({ flow, text }) => [flow.address, text])).toEqual(
+    acks.flatMap(({ flow, text }) => [
+      [flow.address, text],
+      [CALLER.address, text],
+    ]),
+  );
 });
 
 test('a 481 does not end a call whose BYE is held until the takeover of the shard is over', () => {

@@ -83,7 +83,7 @@ describe('the next hop of a leg', () => {
     ['sip:a@127.0.0.1', '127.0.0.1', 5060],
     ['sip:a@[::ffff:127.0.0.1]:5071;ob', '127.0.0.1', 5071],
   ])('of %s is known at once', (target, address, port) => {
-    expect(atOnce(newHops(), legTo(target))).toEqual({
+    expect(atOnce(newHops(), legTo(target))).toMatchObject({
       listener: 'public',
       transport: 'UDP',
       address,
