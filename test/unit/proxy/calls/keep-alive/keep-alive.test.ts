@@ -16,6 +16,8 @@ let call: Call;
 let phones: Map<string, number>;
 /** Addresses whose phones answer re-INVITEs. */
 let living: Set<string>;
+/** The requests that have their response. */
+let answered: Set<string>;
 
 beforeEach(() => {
   pod = new TestPod(proxyConfig({ calls: { keepAlive: { every: '10s', misses: 2 } } }));
@@ -24,12 +26,12 @@ beforeEach(() => {
     Object.assign(leg, { session: undefined, home: { pod: POD, epoch: EPOCH } });
   phones = new Map([ALICE, BOB].map((address) => [address, 200]));
   living = new Set([CALLER.address, ...phones.keys()]);
+  answered = new Set();
   pod.pod.timers.start();
 });
 
 /** Lets time pass while the phones answer each request within a second. */
 function pass(ms: number): void {
-  const answered = new Set<string>();
   const answer = (address: string, method: string, status: number): void => {
     for (const request of pod.sentTo(address, method).filter(({ text }) => !answered.has(text))) {
       answered.add(request.text);
