@@ -12,6 +12,7 @@ import {
   type LegIndex,
 } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { END_CAUSES } from '../base/call-metrics.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
@@ -29,9 +30,9 @@ import type { CallEnd } from '../cdr/cdr.ts';
 import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
-import { RecordEnds } from './record-ends.ts';
+import { RecordEnds, type RecordEndsParts } from './record-ends.ts';
 import { acknowledgedUntilMs, mayBeSecondAnswer, noteMissingAck, UNWANTED_MS } from './second-answer.ts';
-import { ServiceGaps, type ServiceGapsParts } from './service-gaps.ts';
+import type { ServiceGaps } from './service-gaps.ts';
 import type { TransferredCalls } from './transferred-calls.ts';
 
 /** How often a call that needs the lease to end checks whether the lease is back, in ms. That may take hours. */
@@ -80,9 +81,11 @@ export interface Arrival {
  */
 type BillListener = (record: EditableRecord, end: CallEnd, awaitMedia: (measured: Measured) => void) => void;
 
-export interface CallCloserParts extends ServiceGapsParts {
+export interface CallCloserParts extends RecordEndsParts {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
+  readonly config: ProxyConfig;
+  readonly gaps: ServiceGaps;
   readonly lateByes: LateByes;
   readonly media: MediaSessions;
   readonly pacer: Pacer;
@@ -98,7 +101,6 @@ export class CallCloser {
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
   readonly #ends: RecordEnds;
-  readonly #gaps: ServiceGaps;
   readonly #closeListeners: ((record: EditableRecord) => void)[] = [];
   readonly #billListeners: BillListener[] = [];
   /**
@@ -111,7 +113,6 @@ export class CallCloser {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#ends = new RecordEnds(parts);
-    this.#gaps = new ServiceGaps(parts);
   }
 
   /** Calls `listener` for each answered call that ends here. */
@@ -143,7 +144,7 @@ export class CallCloser {
     if (record.hangUp?.by === otherLeg(by)) call.signs = { ...call.signs, haveByesCrossed: true };
     noteHangUp(record, by, request, Math.max(record.answeredMs, readMs));
     noteMissingAck(call);
-    this.#gaps.noteBye(record.legs[by], flow);
+    this.#parts.gaps.noteBye(record.legs[by], flow);
     if (earliestMs < readMs)
       this.#earliestByeMs.set(call, Math.min(earliestMs, this.#earliestByeMs.get(call) ?? Infinity));
   }
@@ -291,7 +292,7 @@ export class CallCloser {
     const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
     const heardMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
     const signs = signsAtEnd(call);
-    const isSecond = mayBeSecondAnswer(call, endMs, this.#gaps);
+    const isSecond = mayBeSecondAnswer(call, endMs, this.#parts.gaps);
     const lacksAck = signs.lacksAck === true && endMs - record.answeredMs > CERTAIN_MS;
     const aliveMs = Math.min(
       heardMs,

@@ -11,6 +11,8 @@ const CROSSING_MS = 1_000;
 
 /** The statuses that are not noted as a request's result: they ask for another try, or are about the whole call. */
 const UNDECIDED: ReadonlySet<number> = new Set([401, 407, 422, 481, 487, 491]);
+/** The requests that a caller does not send in a dialog that it ends at once. An UPDATE may still be one of the early dialog. */
+const IN_WANTED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'INFO', 'REFER', 'NOTIFY']);
 /**
  * Matches media other than audio. An endpoint may refuse fax or video without harm, since the call goes on as it was.
  */
@@ -28,6 +30,7 @@ export function noteRepeatedAnswer(call: Call, invite: SipMessage, nowMs: number
  */
 export function noteResult(call: Call, to: LegIndex, request: SipMessage, status: number): void {
   const { method } = request;
+  if (to === 1 && call.record.answeredMs > 0 && IN_WANTED_DIALOG.has(method)) call.isWanted = true;
   if (UNDECIDED.has(status) || !(method === 'BYE' ? status >= 400 : isOfUser(request))) return;
   const others = call.signs?.requests?.filter((each) => each.to !== to || each.method !== method) ?? [];
   const signs: CallSigns = { ...call.signs, requests: [...others, { to, method, status }] };

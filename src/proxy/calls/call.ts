@@ -102,6 +102,8 @@ export class Call implements MediaCall {
   repeats: Repeats | undefined;
   /** How long after the answer the caller's first ACK reached this pod; Infinity if the call ends without that ACK. */
   ackDelayMs = 0;
+  /** Whether the caller has sent a request that only a dialog which it wants gets, such as a hold or a digit. */
+  isWanted = false;
   /** What the call's diagnosis needs to know besides the record; undefined in a call without incident. */
   signs: CallSigns | undefined;
   /** Whether its INVITE first went to a pod that has died. The caller may have retransmitted it to a third pod meanwhile. */

@@ -54,6 +54,8 @@ export class ServiceGaps {
   readonly #parts: ServiceGapsParts;
   readonly #startedMs: number;
   readonly #deathsMs = new BoundedMap<string, number>({ count: MAX_DEATHS });
+  /** When each pod last fell silent, by the wall clock, also if it is back. */
+  readonly #lastSilentMs = new BoundedMap<string, number>({ count: MAX_DEATHS });
   /** The last silence of each pod that is back. */
   readonly #returned = new Map<string, Gap>();
   #lastDeath: Gap | undefined;
@@ -100,6 +102,11 @@ export class ServiceGaps {
     return mesh.silentPods().some((pod) => !this.#wasLongGone(pod, invitedMs));
   }
 
+  /** When a pod last fell silent without notice, by the wall clock; undefined if this pod has not seen that. */
+  lastSilenceOf(pod: string): number | undefined {
+    return this.#lastSilentMs.get(pod);
+  }
+
   /** Whether the cluster has another proxy, running or not. */
   hasOtherPod(): boolean {
     return this.#parts.mesh.report().members.some(({ role }) => role === 'proxy');
@@ -120,10 +127,11 @@ export class ServiceGaps {
   }
 
   #died(pod: string): void {
-    const { config, leaving, monotonicMs } = this.#parts;
+    const { config, leaving, monotonicMs, runtime } = this.#parts;
     if (leaving.has(pod)) return;
     const fromMs = monotonicMs() - config.failover.suspectAfterMs;
     this.#deathsMs.set(pod, fromMs);
+    this.#lastSilentMs.set(pod, Math.floor(runtime.wallMs() - config.failover.suspectAfterMs));
     this.#lastDeath = { fromMs, untilMs: monotonicMs() + DEAD_ENDPOINT_MS + NEXT_COPY_MS };
   }
 

@@ -28,6 +28,7 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
+import { ServiceGaps } from './service-gaps.ts';
 import { TransferredCalls } from './transferred-calls.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
@@ -39,6 +40,7 @@ export interface CallsServices {
   readonly copies: CopyWaits;
   readonly dialogChecks: DialogChecks;
   readonly formerCalls: FormerCalls;
+  readonly gaps: ServiceGaps;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
@@ -76,6 +78,7 @@ export function buildCalls(given: Given): CallsServices {
     claims: new RequestClaims(runtime, given),
     copies: new CopyWaits(runtime.wheel),
     formerCalls: new FormerCalls(),
+    gaps: new ServiceGaps(given),
     lateByes: new LateByes(runtime, given),
     pacer: new Pacer(runtime, given),
     serverCalls,

@@ -110,3 +110,19 @@ describe('a caller that never acknowledges the answer', () => {
     expect(Math.round(billedMs(run.cdrs[0]) / 1_000)).toBe(20);
   });
 });
+
+test.each([
+  ['has sent a digit', false],
+  ['has sent nothing else', true],
+])('while another pod is silent, a short call whose caller %s is a guess: %s', async (_what, endGuessed) => {
+  const run = await start();
+  run.world.node('C').crash(true);
+  await run.run(10_000);
+  const call = run.call('A');
+  await run.run(1_000);
+  if (!endGuessed) call.caller.send('INFO');
+  await run.run(1_000);
+  call.caller.hangUp();
+  await run.run(2_000);
+  expect(run.cdrs).toMatchObject([{ endGuessed }]);
+});

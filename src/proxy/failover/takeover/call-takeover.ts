@@ -20,6 +20,7 @@ import { FORMER_OWNER_MS, type FormerCalls } from '../../calls/former-calls.ts';
 import type { LateByes } from '../../calls/late-byes.ts';
 import type { Operations } from '../../calls/operations.ts';
 import type { OwedResponses } from '../../calls/owed-responses.ts';
+import type { ServiceGaps } from '../../calls/service-gaps.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { RecordCopy } from '../../cluster/pod-message.ts';
@@ -43,6 +44,7 @@ export interface CallTakeoverParts {
   readonly closer: CallCloser;
   readonly formerCalls: FormerCalls;
   readonly formerLegs: FormerLegs;
+  readonly gaps: ServiceGaps;
   readonly lateByes: LateByes;
   readonly mediaMoves: MediaMoves;
   readonly mesh: MeshView;
@@ -291,7 +293,22 @@ export class CallTakeover {
     if (unattendedSinceMs === undefined || (progress.hasBegun && record.formerShards.length > 0)) return;
     const isAway = ({ home }: Leg): boolean =>
       isStale || home.pod !== this.#parts.mesh.pod || home.epoch < homeSince;
-    for (const leg of record.legs.filter(isAway)) noteUnattended(leg, unattendedSinceMs);
+    for (const leg of record.legs.filter(isAway))
+      noteUnattended(leg, Math.min(unattendedSinceMs, this.#earlierFailureMs(record, leg, owned)));
+  }
+
+  /**
+   * When the pod to which an endpoint sends has failed, if the last owner has failed too before it got to this call;
+   * otherwise Infinity. That owner has replicated nothing about the call, so its record does not show the first failure.
+   */
+  #earlierFailureMs(
+    { createdMs, epoch }: DialogRecord,
+    { home }: Leg,
+    { homeSince, previous }: OwnedShard,
+  ): number {
+    if (epoch >= homeSince - 1 || home.pod === previous) return Infinity;
+    const silentMs = this.#parts.gaps.lastSilenceOf(home.pod) ?? 0;
+    return silentMs > createdMs ? silentMs : Infinity;
   }
 
   /** Acts for the awaited calls that match; returns their shards, whose held requests can go on. */
