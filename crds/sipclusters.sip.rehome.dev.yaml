@@ -3749,8 +3749,12 @@ spec:
                       minimum: 2
                       maximum: 3600
                       x-kubernetes-preserve-unknown-fields: true
+                    checkLongCalls:
+                      description: "Whether the endpoints of a call are asked about every five minutes if they still know it. Only a 481 ends the call, and silence never does. `keepAlive` takes the place of these checks. Default: true."
+                      nullable: true
+                      type: boolean
                     keepAlive:
-                      description: Checks with OPTIONS whether the endpoints of each call are still there. Without it, only session timers and `maxDuration` end a call whose endpoints have vanished.
+                      description: Checks with OPTIONS whether the endpoints of each call are still there. Unlike the checks of `checkLongCalls`, it also ends a call whose endpoint stays silent.
                       nullable: true
                       type: object
                       properties:

@@ -328,7 +328,12 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     failover: { suspectAfter: '1.5s', delay: '0s', trustReset: false, warmUp: false, unreadyAfter: '5s' },
     rollout: { maxSurge: 0, progressDeadline: '5m' },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
-    calls: { maxDuration: '4h', mediaTimeout: '1m', keepAlive: { every: '30s', misses: 2 } },
+    calls: {
+      maxDuration: '4h',
+      mediaTimeout: '1m',
+      checkLongCalls: false,
+      keepAlive: { every: '30s', misses: 2 },
+    },
     cdr: {
       postgres: { secretName: 'billing-app', caSecretName: 'billing-ca', table: 'billing.cdrs' },
       buffer: '32Mi',

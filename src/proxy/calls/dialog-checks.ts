@@ -39,6 +39,11 @@ export interface Question {
   readonly isKeepAlive?: boolean;
   /** No re-INVITE may confirm a 481. */
   readonly avoidsOffers?: boolean;
+  /**
+   * Nothing suggests that the call is over. So a doubtful 481 ends it only if the re-INVITE gets 481, too. An endpoint
+   * whose test has found no method gets an OPTIONS.
+   */
+  readonly isRoutine?: boolean;
   /** How the call ends if it is gone. */
   readonly ending?: Ending;
   /** Called when the request has its turn at the pacer. If it returns false, the question is dropped. */
@@ -123,7 +128,7 @@ export class DialogChecks {
     const { call, index, leg } = check;
     if (check.isWanted?.() === false) return skip(check);
     if (index === 0 && owedAnswers.awaitsFirstAck(call)) return 'later';
-    const method = this.#choose(check);
+    const method = this.#choose(check) ?? (check.isRoutine === true ? 'OPTIONS' : undefined);
     if (method === 'testing') return 'sent';
     if (method === undefined || this.deniesAll(leg)) return skip(check, 'cannotTell');
     if (!writer.prepareCSeq(call, index)) return 'later';
@@ -159,7 +164,10 @@ export class DialogChecks {
       this.#denied(check, method);
     } else if (isTelling && (isAccepted(method, status) || provesAlive(status))) {
       if (isAccepted(method, status)) this.#accepted.set(leg, method);
+      const { isUnconfirmed } = leg;
       noteInCall(call[EDIT].legs[index], this.#parts.runtime.wallMs());
+      // The next owner would otherwise bill the call only until the failure that has left this leg unconfirmed.
+      if (isUnconfirmed) this.#parts.writer.save(call);
       check.done?.('known');
     } else {
       check.done?.(status === 408 ? 'silent' : 'cannotTell');
@@ -175,15 +183,16 @@ export class DialogChecks {
   }
 
   /**
-   * Confirms a 481 with a re-INVITE. The 481 stands if the endpoint ignores the re-INVITE, as PJSIP does in a dialog
-   * that has just ended.
+   * Confirms a 481 with a re-INVITE. As a rule, the 481 stands if the endpoint ignores the re-INVITE, as PJSIP does in
+   * a dialog that has just ended.
    */
   #confirm(check: Check): Turn {
     const { call, ending, index, leg } = check;
     if (!call.isFreeFor('confirmation')) return 'later';
     const confirmed = (answer: Answer): void => {
       if (answer === 'known') this.#accepted.set(leg, 'none');
-      if (answer === 'silent') this.#parts.lateByes.wait(call, index, this.#end.bind(this, check));
+      if (answer === 'silent' && check.isRoutine !== true)
+        this.#parts.lateByes.wait(call, index, this.#end.bind(this, check));
       else check.done?.(answer);
     };
     this.#confirmer?.(call, index, confirmed, ending);

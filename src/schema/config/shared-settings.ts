@@ -207,6 +207,11 @@ export const sharedSettings = {
         doc: 'Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never.',
         optional: true,
       },
+      checkLongCalls: {
+        schema: flag,
+        doc: 'Whether the endpoints of a call are asked about every five minutes if they still know it. Only a 481 ends the call, and silence never does. `keepAlive` takes the place of these checks. Default: true.',
+        optional: true,
+      },
       keepAlive: {
         schema: object({
           everyMs: {
@@ -220,7 +225,7 @@ export const sharedSettings = {
             default: 3,
           },
         }),
-        doc: 'Checks with OPTIONS whether the endpoints of each call are still there. Without it, only session timers and `maxDuration` end a call whose endpoints have vanished.',
+        doc: 'Checks with OPTIONS whether the endpoints of each call are still there. Unlike the checks of `checkLongCalls`, it also ends a call whose endpoint stays silent.',
         optional: true,
       },
     }),

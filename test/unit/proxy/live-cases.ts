@@ -56,6 +56,7 @@ function relayedRegister(pod: PhonePod): string {
 
 /** What the caller of a silent call gets in ten minutes. */
 function silentCall(pod: PhonePod): string[] {
+  pod.clock.advance(1_000);
   pod.addCall({ answeredMs: pod.runtime.wallMs() });
   pod.clock.advance(600_000);
   return pod.sentTo(ALICE).map(({ method }) => method);
@@ -182,6 +183,7 @@ function timerCases(): LiveCase[] {
     { setting: 'sip.t2', change: { sip: { t2: '2s' } }, observe: timers },
     { setting: 'sip.t4', change: { sip: { t4: '2s' } }, observe: timers },
     { setting: 'calls.maxDuration', change: { calls: { maxDuration: '1m' } }, observe: silentCall },
+    { setting: 'calls.checkLongCalls', change: { calls: { checkLongCalls: false } }, observe: silentCall },
     {
       setting: 'calls.keepAlive',
       change: { calls: { keepAlive: { every: '10s', misses: 2 } } },

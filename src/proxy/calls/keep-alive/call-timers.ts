@@ -30,7 +30,7 @@ import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
 import type { PhoneLegs } from './phone-legs.ts';
-import type { RehomeChecks } from './rehome-checks.ts';
+import type { CallChecks } from './call-checks.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
@@ -63,7 +63,7 @@ export interface CallTimerParts {
   readonly phoneLegs: PhoneLegs;
   readonly siteReach: SiteReach;
   readonly reconnections: Reconnections;
-  readonly rehomeChecks: RehomeChecks;
+  readonly callChecks: CallChecks;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
   readonly silentEndpoints: SilentEndpoints;
@@ -102,7 +102,7 @@ export class CallTimers {
       begin: this.#newRound.bind(this),
       visit: (call, nowMs) => {
         this.#check(call, nowMs);
-        if (call.rehomed) parts.rehomeChecks.visit(call, nowMs);
+        parts.callChecks.visit(call, nowMs);
       },
     });
     const lost = (call: Call, ending: Ending): void => {

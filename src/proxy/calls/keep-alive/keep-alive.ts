@@ -21,7 +21,8 @@ const ACK_LIMIT_MS = 32_000;
 /** How often to check whether the other pods have tried to reach a call's silent endpoint, in ms. */
 const OPINION_POLL_MS = 1_000;
 
-const KEEP_ALIVE: Ending = {
+/** The end of a call whose endpoint is silent, or no longer knows it. */
+export const KEEP_ALIVE: Ending = {
   cause: 'keep_alive',
   reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Endpoint gone' }),
 };

@@ -4,7 +4,7 @@ import { CallTimers } from './call-timers.ts';
 import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
-import { RehomeChecks } from './rehome-checks.ts';
+import { CallChecks } from './call-checks.ts';
 
 /** Refreshes sessions, and ends the calls that are over. */
 export interface KeepAliveServices {
@@ -17,8 +17,8 @@ export function buildKeepAlive(given: Given): KeepAliveServices {
   const phoneLegs = new PhoneLegs(given);
   const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
   const lostConnections = new LostConnections(given);
-  const rehomeChecks = new RehomeChecks(given);
+  const callChecks = new CallChecks(given);
   return {
-    timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs, rehomeChecks }),
+    timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs, callChecks }),
   };
 }
