@@ -153,7 +153,7 @@ for (const engine of ['rtpengine', 'RTPProxy'] as const) {
       }
       expect([...sizes]).toEqual([RTP.length]);
       expect((await sessions.end(call))?.calleePackets).toBeGreaterThan(0);
-      expect(await sessions.isThere(call)).toBe(false);
+      await until(async () => !(await sessions.isThere(call)), WITHIN_MS, 'the end of the session');
     });
 
     if (engine === 'rtpengine')
@@ -334,7 +334,7 @@ for (const engine of ['rtpengine', 'RTPProxy'] as const) {
         const quality = await sessions.end(call);
         expect(quality?.callerPackets).toBeGreaterThan(0);
         expect(quality?.calleePackets).toBe(0);
-        expect(await sessions.isThere(call)).toBe(false);
+        await until(async () => !(await sessions.isThere(call)), WITHIN_MS, 'the end of the session');
       },
     );
 

@@ -158,7 +158,7 @@ export class RelaySessions {
 
   end(call: DialogRecord): Promise<MediaQuality | undefined> {
     return new Promise((resolve) => {
-      this.#commands.end(call, this.relay.at, resolve);
+      this.#commands.end(call, this.relay.at, resolve, true);
     });
   }
 }

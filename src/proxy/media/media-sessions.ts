@@ -312,16 +312,17 @@ export class MediaSessions {
   }
 
   /** Ends the session of a call. `settled` gets what the relay has measured, at once if there is no relay. */
-  end(record: DialogRecord, settled: Measured = () => undefined): void {
+  end(record: DialogRecord, settled?: Measured): void {
     const relay = record.media && relayOf(record.media);
     if (!relay) {
-      settled(undefined);
+      settled?.(undefined);
       return;
     }
-    this.commands.end(record, relay, (quality) => {
+    const ended = (quality: RelayedMedia['quality']): void => {
       if (quality && quality.mos > 0) this.#runtime.metrics.mediaMos.observe(quality.mos);
-      settled({ relay: nameOfRelay(relay), quality });
-    });
+      settled?.({ relay: nameOfRelay(relay), quality });
+    };
+    this.commands.end(record, relay, ended, settled !== undefined);
   }
 
   /** Has the relay of a call send a key in the place of its sender; later messages of the call wait. */

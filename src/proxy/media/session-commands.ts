@@ -208,25 +208,30 @@ export class SessionCommands {
     return sides.some(({ needsEvents }) => needsEvents) || all.some((flag) => REWRITING.test(flag));
   }
 
-  /** Ends the session that a relay has for a call. A relay behind a network partition gets the command again afterwards. */
+  /**
+   * Ends the session that a relay has for a call. A relay behind a network partition gets the command again afterwards.
+   * With `needsCounts`, the session may stay for a moment, so it must not be begun anew.
+   */
   end(
     record: DialogRecord,
     relay: RelayAddress,
     settled: (quality: MediaQuality | undefined) => void = () => undefined,
+    needsCounts = false,
   ): void {
     const { relays } = this.#parts;
     const engine = this.#engineOf(record, relay);
     const session = this.#sessionOf(record, relay);
     const isThere = (): boolean => relays.isSame(relay, record.media && relayOf(record.media));
     const wasThere = isThere();
-    engine.end(session, (quality) => {
+    const ended = (quality: MediaQuality | undefined): void => {
       settled(quality && record.mediaName?.isTurned ? turned(quality) : quality);
       if (quality) return;
       relays.afterSilence(relay, () => {
         // The call may have come to this relay since.
         if (wasThere || !isThere()) engine.end(session, () => undefined);
       });
-    });
+    };
+    engine.end(session, ended, needsCounts);
   }
 
   #noteFailure(record: DialogRecord, relay: RelayAddress, given: Description, failure: RelayFailure): void {

@@ -165,9 +165,9 @@ it.each([
 );
 
 it.each([
-  ['is a guess if a pod has just restarted, which may have challenged the INVITE', 1_000, true],
-  ['is certain at other times', 20_000, false],
-])('Trace 105: the bill of an answer that its caller ignores %s', async (_what, sinceMs, isGuess) => {
+  ['is a guess if a pod has just restarted, which may have challenged the INVITE', 1_000],
+  ['is a guess at other times, too, since no ACK has confirmed it', 20_000],
+])('Trace 105: the bill of an answer that its caller ignores %s', async (_what, sinceMs) => {
   const run = new CallWorld(1);
   await run.run(4_000);
   run.world.node('B').crash();
@@ -178,7 +178,7 @@ it.each([
   await run.run(500);
   run.sip.connect(PHONES, { receive: () => undefined });
   await run.settle(() => run.cdrs.length > 0);
-  expect(run.cdrs.map(({ status, endGuessed }) => [status, endGuessed])).toEqual([[200, isGuess]]);
+  expect(run.cdrs.map(({ status, endGuessed }) => [status, endGuessed])).toEqual([[200, true]]);
 });
 
 it('Trace 107: the repeat of an INVITE was forwarded to a pod that dies, and the refused call does not ring again', async () => {

@@ -84,6 +84,13 @@ export interface RelayEngine {
   find(session: RelaySession, settled: (lacking: string | undefined) => void): void;
   /** `settled` gets undefined if the relay does not answer, or lacks the session. */
   measure(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void;
-  /** `settled` gets undefined if the relay does not answer. */
-  end(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void;
+  /**
+   * `settled` gets undefined if the relay does not answer, or reports no counts. With `needsCounts`, the relay may keep
+   * the session for a moment longer.
+   */
+  end(
+    session: RelaySession,
+    settled: (quality: MediaQuality | undefined) => void,
+    needsCounts?: boolean,
+  ): void;
 }

@@ -1,4 +1,4 @@
-import { otherLeg, type PeerAddress } from '../../../dialog/record.ts';
+import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
 import { flat } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
@@ -38,6 +38,11 @@ const INJECTING = 'inject-DTMF';
 const LOAD_LIMIT = 'load limit';
 /** Stands for the interface without a name, or else for the first one. */
 const DEFAULT_INTERFACE = 'default';
+/**
+ * The delay of a deletion whose reply must have the counts, in seconds. Without a delay, version 12.5 removes the
+ * endpoints before it reports on them. Naming no endpoint is no remedy, since versions 10 and 11 then report nothing.
+ */
+const COUNTING_DELAY_S = 1;
 
 const NEEDED_LINES = [/^v=/m, /^c=/m, /^m=/m];
 
@@ -98,9 +103,12 @@ export class Rtpengine implements RelayEngine {
     });
   }
 
-  end({ id, relay }: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
-    // The command names no endpoint, since version 12.5 would remove that one and its partner before it reports their counts.
-    this.#channel.ask(relay, NG, deletionOf(id), (reply) => {
+  end(
+    { id, relay }: RelaySession,
+    settled: (quality: MediaQuality | undefined) => void,
+    needsCounts = false,
+  ): void {
+    this.#channel.ask(relay, NG, deletionOf(id, 0, needsCounts ? COUNTING_DELAY_S : 0), (reply) => {
       settled(reply?.quality);
     });
   }
@@ -134,16 +142,16 @@ function reopeningSteps(session: RelaySession, offer: Description, branch: strin
   );
   const commands = [
     { ...translating, 'to-tag': branch, 'via-branch': branch },
-    { ...deletionOf(session.id), 'from-tag': TAGS[to] },
+    deletionOf(session.id, to),
     { ...answer, 'via-branch': branch, sdp: withoutAddresses(forRelay(media, sdp)) },
     translating,
   ];
   return { commands, translating };
 }
 
-/** Deletes a session at once. By default, the relay would keep the ports for another 30 s. */
-function deletionOf(id: string): NgCommand {
-  return { command: 'delete', 'call-id': id, 'delete-delay': 0 };
+/** Deletes an endpoint, and any other that is left alone. By default, the relay would keep the ports for another 30 s. */
+function deletionOf(id: string, leg: LegIndex, delaySeconds = 0): NgCommand {
+  return { command: 'delete', 'call-id': id, 'from-tag': TAGS[leg], 'delete-delay': delaySeconds };
 }
 
 /** The flags for DTMF. An endpoint that sends DTMF by INFO may not offer telephone-event, so the relay adds it. */

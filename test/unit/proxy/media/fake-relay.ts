@@ -18,8 +18,7 @@ export class FakeRelay {
   offerer: Tag | undefined;
   /** Answers without an offer. rtpengine accepts them, and mixes up the capabilities of the two endpoints. */
   strayAnswers = 0;
-  /** The endpoints that were deleted, or `all` for the whole session. */
-  readonly deleted: (Tag | 'all')[] = [];
+  readonly deleted: Tag[] = [];
   /** To whom it has played tones, and in whose place keys. */
   readonly played: string[] = [];
   playsKeys = true;
@@ -42,7 +41,7 @@ export class FakeRelay {
       this.known[tags['to-tag'] as Tag] = String(sdp);
       this.offerer = undefined;
     } else if (command === 'delete') {
-      this.deleted.push(offerer ?? 'all');
+      this.deleted.push(offerer);
     } else if (command === 'play media') {
       this.played.push(`${offerer} tone`);
     } else if (command === 'play DTMF') {

@@ -155,8 +155,8 @@ describe('a call with a media relay', () => {
     pod.answer(pod.sentTo(PBX, 'BYE')[0], 200);
     const end = onlyCommand();
     expect(end.command.command).toBe('delete');
-    // With a tag, rtpengine 12.5 reports no counts.
-    expect(end.command).not.toHaveProperty('from-tag');
+    // rtpengine 10.5 reports no counts without the tag, and 12.5 none without the delay.
+    expect(end.command).toMatchObject({ 'from-tag': 'caller', 'delete-delay': 1 });
     expect(pod.cdrs).toEqual([]);
     const quality = { callerPackets: 3000, calleePackets: 2990, mos: 4.3 };
     end.settled({ ...reply('ok'), quality });
