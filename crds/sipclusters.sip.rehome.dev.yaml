@@ -709,7 +709,7 @@ spec:
                             nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           assertedIdentity:
-                            description: The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at an untrusted listener.
+                            description: The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It needs a trusted listener.
                             nullable: true
                             x-kubernetes-preserve-unknown-fields: true
                           account:
@@ -901,7 +901,7 @@ spec:
                                       maximum: 256
                                       x-kubernetes-int-or-string: true
                                     ignore:
-                                      description: Columns that are not read, and get no warning.
+                                      description: Columns that are not read, whatever their names and cells say.
                                       maxItems: 64
                                       nullable: true
                                       type: array
@@ -1027,7 +1027,7 @@ spec:
                                 maximum: 256
                                 x-kubernetes-int-or-string: true
                               ignore:
-                                description: Columns that are not read, and get no warning.
+                                description: Columns that are not read, whatever their names and cells say.
                                 maxItems: 64
                                 nullable: true
                                 type: array
@@ -1038,7 +1038,7 @@ spec:
                                   maximum: 256
                                   x-kubernetes-int-or-string: true
                           order:
-                            description: "Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without those columns. Values: Longest, Priority, Rate."
+                            description: "Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Default: as Longest, but rows for the same numbers need a `priority`. Values: Longest, Priority, Rate."
                             nullable: true
                             type: string
                             maxLength: 32
@@ -1054,7 +1054,7 @@ spec:
                               - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
                                 message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
                           international:
-                            description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and for rows that reject."
+                            description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. If false, a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and in a table whose rows all reject. Any other table with such a short prefix without `+` needs this setting."
                             nullable: true
                             type: boolean
                         x-kubernetes-validations:
@@ -1144,7 +1144,7 @@ spec:
                         maximum: 2592000
                         x-kubernetes-preserve-unknown-fields: true
                       via:
-                        description: Name of the listener that sends the request. This leg of the call stays on it. Only a route with `reject` or `redirect` needs none.
+                        description: Name of the listener that sends the request. This leg of the call stays on it. A route needs none if it has `reject`, `redirect`, or a table whose rows all reject.
                         x-kubernetes-validations:
                           - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be the name of a listener
@@ -1902,8 +1902,8 @@ spec:
                         message: a route with overflow takes either INVITE or REGISTER, so that no carrier gets the registrations of phones
                       - rule: "(has(self.to) ? 1 : 0) + (has(self.numbers) ? 1 : 0) + (has(self.reject) ? 1 : 0) + (has(self.redirect) ? 1 : 0) == 1"
                         message: a route needs exactly one of to, numbers, reject, redirect
-                      - rule: has(self.via) || has(self.reject) || has(self.redirect)
-                        message: via is required, unless the route rejects or redirects
+                      - rule: has(self.via) || has(self.numbers) || has(self.reject) || has(self.redirect)
+                        message: via is required, unless the route rejects or redirects, or has a table that only rejects
                 targets:
                   description: Groups of addresses that new calls are sent to, such as media servers, PBXs and trunks.
                   maxItems: 2048

@@ -54,6 +54,11 @@ export function isLongNumber(text: string): boolean {
   return dialledNumber(text).length >= MIN_PUBLIC_DIGITS && !DOTTED_ADDRESS.test(text);
 }
 
+/** Whether digits are an emergency number or a similar service. */
+export function isServiceNumber(digits: string): boolean {
+  return SERVICE_NUMBER.test(digits);
+}
+
 /** The global number of a local one that is dialled where numbers have this prefix, such as `+49`; undefined if it has none. */
 export function inContext(local: string, prefix: string): string | undefined {
   if (!/^\+\d*$/.test(prefix) || !/^\d/.test(local)) return undefined;

@@ -33,3 +33,8 @@ export function parseRequestUriPattern(text: string): RequestUriPattern {
 export function withoutSeparators(user: string): string {
   return /^\(?\+[-\d.() *]*$/.test(user) ? dialledNumber(user) : user;
 }
+
+/** The user in a pattern, up to its first wildcard. */
+export function beginningOf(pattern: string): string {
+  return withoutSeparators(parseRequestUriPattern(pattern).user).split('*', 1)[0] ?? '';
+}

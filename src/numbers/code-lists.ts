@@ -33,6 +33,7 @@ export function listSignOf(cell: string, use: CellUse): ListSign {
   // A cell that begins with `+` is taken for one prefix: a country code, followed by an area code.
   if (use.isInPrefixColumn && /^\d/.test(cell) && listsCodes(cell, groups, use.hasGroupedDigits))
     return 'list';
+  if (use.hasGroupedDigits && /^\d\d?(?:,\d{3})+$/.test(cell)) return undefined;
   return mayListCodes(cell, groups) ? 'doubt' : undefined;
 }
 

@@ -67,6 +67,8 @@ export interface CsvSink {
 
 /** A file whose header has been found. */
 export interface CsvFile<Columns> extends CsvHeader<Columns> {
+  /** The lines above the header. */
+  readonly title: string;
   /** Passes the rows to `sink`, piece by piece. It can be called only once. */
   read(sink: CsvSink): Promise<void>;
 }
@@ -89,7 +91,8 @@ export async function openCsv<Columns>(
       yield decoder.decode(piece, { stream: true });
     yield decoder.decode();
   }
-  return { ...header, read: (sink) => parseRows(pieces(header.offset), header, sink) };
+  const title = head.toString('utf8', 0, header.offset);
+  return { ...header, title, read: (sink) => parseRows(pieces(header.offset), header, sink) };
 }
 
 async function parseRows(

@@ -9,10 +9,7 @@ const INNER_WILDCARDS = /^(\+?\d{1,15})(X{1,3})(\d{1,15})$/i;
 /** The prefixes in a plain cell. With `isList`, it has several, and their separator leaves no doubt. */
 export type Prefixes = Patterns & { isList?: true };
 
-/**
- * Reads a cell in a column of prefixes. Line breaks separate prefixes only with `takesLines`, since release 0.4 skipped
- * such rows.
- */
+/** Reads a cell in a column of prefixes. Line breaks separate prefixes only with `takesLines`, as in a rate deck. */
 export function readPrefixes(cell: string, takesLines: boolean): Prefixes {
   const one = readPrefix(cell);
   const isList = 'problem' in one && /[,;|]/.test(cell) && !isDamaged(cell);
@@ -21,10 +18,7 @@ export function readPrefixes(cell: string, takesLines: boolean): Prefixes {
     .split(/[,;|\r\n]/)
     .map(plainCell)
     .filter((item) => item !== '');
-  const list = items.length === 0 ? one : readList(items);
-  // A cell that is no valid list but reads as one prefix is not refused, since release 0.5 loaded it as an ambiguous
-  // list.
-  return 'problem' in list && !('problem' in one) ? one : list;
+  return items.length === 0 ? one : readList(items);
 }
 
 function readList(items: readonly string[]): Prefixes {

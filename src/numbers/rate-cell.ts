@@ -1,11 +1,8 @@
+import { isCurrency } from './currencies.ts';
+
 /** An amount, with a currency or a unit on either side. */
 const AMOUNT = /^([^\d.,-]{0,4}) ?((?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[+-]?\d\d?)?) ?([^\d.,%]{0,12})$/i;
 const PER_MINUTE = /(?:\/|per|pro)? ?min(?:ute)?$/i;
-/**
- * The symbols and words for currencies. Some versions of Node decode the euro sign of Windows-1252 as a control
- * character.
- */
-const CURRENCY = /^(?:[a-z]{0,2}(?!¢)\p{Sc}|\u{80}|euros?|dollars?|kr|zł|kč|fr|ft|rs?)?$/iu;
 /**
  * Words in a header that say that the column has something other than the current price of a minute in whole units of a
  * currency.
@@ -13,22 +10,14 @@ const CURRENCY = /^(?:[a-z]{0,2}(?!¢)\p{Sc}|\u{80}|euros?|dollars?|kr|zł|kč|f
 const OTHER_UNIT =
   /¢|(?<!\p{L})(?:(?:euro|us)?cents?|cts?|pence|ppm|[cp] ?\/ ?min|se[ck]\p{L}+|sec|hour)(?!\p{L})|(?:\/|per)[ _]?(?:s$|s\)|sec|call|(?!60|1 ?min)\d)|^(?:old|previous)/u;
 
-let currencyCodes: ReadonlySet<string> | undefined;
-
 /** The price of a minute in a plain cell, or why it has none. A comma is a decimal comma, since no rate has thousands. */
 export function readRate(cell: string): number | 'noRate' | 'unit' {
   const [, before = '', amount, after = ''] = AMOUNT.exec(cell) ?? [];
   if (amount === undefined) return 'noRate';
-  return isCurrency(before.trim()) && isCurrency(after.replace(PER_MINUTE, '').trim())
-    ? Number(amount.replace(',', '.'))
-    : 'unit';
-}
-
-function isCurrency(text: string): boolean {
-  return (
-    CURRENCY.test(text) ||
-    (currencyCodes ??= new Set(Intl.supportedValuesOf('currency'))).has(text.toUpperCase())
+  const isPlain = [before, after.replace(PER_MINUTE, '')].every(
+    (text) => text.trim() === '' || isCurrency(text.trim()),
   );
+  return isPlain ? Number(amount.replace(',', '.')) : 'unit';
 }
 
 /** Whether the name of a column of rates has a unit such as cents or seconds. */

@@ -9,10 +9,16 @@ const NO = /^(?:no|n|false|f|off|0(?:[.,]0+)?|nein|falsch)$/i;
 /** Words that are dropped from a state, as in "Code blocked" and "Rate increase". */
 const SUBJECT = /\b(?:code|prefix|destination|route|rate|price)\b/g;
 const WORDS: readonly (readonly [CellState, RegExp])[] = [
-  ['blocked', /^(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt)$/],
-  ['removed', /^(?:deleted?|removed?|expired)$/],
+  [
+    'blocked',
+    /^(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt|(?:un|not)(?:available|supported))$/,
+  ],
+  ['removed', /^(?:deleted?|removed?|expired|cancell?ed|terminated|disconnected)$/],
   ['new', /^(?:new|neu|add(?:ed)?)$/],
-  ['open', /^(?:open|active?|aktiv|enabled|available|valid|ok|current|existing|(?:un|not)blocked)?$/],
+  [
+    'open',
+    /^(?:open|active?|aktiv|enabled|available|valid|ok|current|existing|live|assigned|inuse|inservice|(?:un|not)blocked)?$/,
+  ],
   [
     'open',
     /^(?:(?:pending)?(?:in|de)c(?:reased?)?|up|down|(?:un|not?)?change[ds]?|nc|same|none|updated?|modified)$/,

@@ -7,23 +7,17 @@ import { checkFamilies } from '../schema/config/proxy-config-checks.ts';
 import { openTrunkCauses } from '../schema/routing/access-checks.ts';
 import { isTrunk } from '../schema/routing/default-callers.ts';
 import { plainMediaCauses } from '../schema/routing/encrypted-media.ts';
-import type { DraftRoute, DraftRouting } from '../schema/routing/routing-draft.ts';
+import type { DraftRoute } from '../schema/routing/routing-draft.ts';
 import { plainTextCauses } from '../schema/routing/secured-target.ts';
 import { checkTransports } from '../schema/routing/transport-checks.ts';
+import { checkLaterBlocks } from './later-blocks.ts';
 import type { NumberTable } from './number-table.ts';
 import { quoted, TableProblems } from './table-problems.ts';
+import type { TableRouting } from './table-routing.ts';
+import { refuseOddities } from './table-warnings.ts';
 
 /** With more targets than this, no "did you mean" is offered, since the search would hold up calls. */
 const MAX_SUGGESTED = 256;
-
-/** A config or a spec whose routes may have tables. */
-export interface TableRouting extends DraftRouting {
-  readonly routes: readonly {
-    readonly from?: string;
-    readonly numbers?: NumbersConfig;
-    readonly via?: string;
-  }[];
-}
 
 /** The tables that routes name, by `sourceOf`. */
 export function tablesIn({ routes }: Pick<TableRouting, 'routes'>): Map<string, NumbersConfig> {
@@ -32,7 +26,7 @@ export function tablesIn({ routes }: Pick<TableRouting, 'routes'>): Map<string, 
 
 /**
  * The problems of a table, followed by one for each of its targets that does not exist, or that its routes cannot send
- * to.
+ * to, and by those that it has only with the settings and the order of these routes.
  */
 export function checkTable(
   source: string,
@@ -48,6 +42,10 @@ export function checkTable(
     if (why === undefined) continue;
     problems.add(table.rowAt(firstRow), rows === 1 ? why : `${why} (the first of ${rows} rows)`);
   }
+  refuseOddities(source, table, routing, problems);
+  for (const [position, { numbers }] of routing.routes.entries())
+    if (numbers && sourceOf(numbers) === source)
+      checkLaterBlocks(routing.routes, { numbers, position, table }, problems);
   return problems;
 }
 
@@ -83,6 +81,10 @@ function conflictsOf(
   routing: TableRouting,
 ): Map<string | undefined, string> {
   const own = routing.routes.filter(({ numbers }) => numbers && sourceOf(numbers) === source);
+  if (own.some(({ via }) => via === undefined))
+    return new Map(
+      table.targets.map(({ name }) => [name, `the route has no via, which it needs to call target ${name}`]),
+    );
   const routes = [...new Set(own.map(({ via = '' }) => via))].flatMap((via) =>
     table.targets.map(({ name }) => ({ to: name, via })),
   );

@@ -1,5 +1,6 @@
 import { BoundedMap } from '../common/bounded-map.ts';
 import type { RowOrder } from '../schema/routing/number-settings.ts';
+import { currenciesIn } from './currencies.ts';
 import { endOfDay, type ReadDay } from './day-cell.ts';
 import type { FileHabits } from './file-habits.ts';
 import { plainCell } from './number-cell.ts';
@@ -38,6 +39,7 @@ export class TermColumns {
   /** Whether some row has had an amount as its rate. */
   hasAmounts = false;
   readonly #file: TermFile;
+  #lastCurrency = '';
   /** A cache of parsed lists of callers. A deck repeats a few long lists in many rows. */
   readonly #callers = new BoundedMap<string, string | undefined>({ count: MAX_KNOWN_CALLERS });
 
@@ -67,6 +69,19 @@ export class TermColumns {
     return readFlag(this.#cell(cells, 'exact')) === true;
   }
 
+  /** The header of the rates; '' if there are none. */
+  get rateName(): string {
+    return this.#file.names[this.positions.rate[0] ?? -1] ?? '';
+  }
+
+  /** What the cells of a row say about its currency. */
+  currencyIn(cells: readonly string[]): string {
+    const rate = this.#cell(cells, 'rate');
+    const unit =
+      /[^\d.,]/.test(rate) && typeof readRate(rate) === 'number' ? rate.replace(/[\d.,]/g, '') : '';
+    return `${this.#cell(cells, 'currency')} ${unit}`;
+  }
+
   /** The terms of a row, or why it has none. */
   read(cells: readonly string[], note: NoteCell): RowTerms | string {
     if (cells.slice(this.#file.names.length).some((cell) => cell.trim() !== ''))
@@ -77,7 +92,7 @@ export class TermColumns {
       const [from, until] = [minuteOf(first?.atMs ?? 0), last ? minuteOf(endOfDay(last)) : LAST_MINUTE];
       const reject = statusIn(this.#cell(cells, 'reject'));
       if (reject === 0) return this.#offerIn(cells, { from, until }, note);
-      this.#noteContradiction(cells, note);
+      this.#checkContradiction(cells);
       return { ...PLAIN_TERMS, from, until, reject };
     } catch (error) {
       if (error instanceof CellError) return error.message;
@@ -94,7 +109,7 @@ export class TermColumns {
     const states = this.#statesIn(cells);
     const state = (['blocked', 'removed'] as const).find((each) => states.has(each)) ?? 'open';
     const unknown = state === 'open' ? states.get('unknown') : undefined;
-    if (unknown !== undefined) note('state', unknown);
+    if (unknown !== undefined) this.#doubtState(cells, unknown, note);
     const callers = this.#callersIn(cells, note);
     const rate = this.#rateIn(cells, state === 'open' ? note : undefined);
     return {
@@ -109,17 +124,33 @@ export class TermColumns {
     };
   }
 
-  /** Reports a cell whose author may expect it to switch off a row that rejects. */
-  #noteContradiction(cells: readonly string[], note: NoteCell): void {
+  /** Where rates decide, a row whose state is unknown is tried last. In any other table it would simply take its calls. */
+  #doubtState(cells: readonly string[], cell: string, note: NoteCell): void {
+    if (this.#file.order !== 'Rate' && this.#statesIn(cells, false).has('unknown'))
+      throw new CellError(
+        `${quoted(cell)} is not understood as a state: write active or blocked, or list the column in columns.ignore`,
+      );
+    note('state', cell);
+  }
+
+  /** Refuses a row that rejects if another cell says that it is switched off, or only for some callers. */
+  #checkContradiction(cells: readonly string[]): void {
     const enabled = this.#cell(cells, 'enabled');
-    const states = this.#statesIn(cells);
+    const states = this.#statesIn(cells, false);
     const off = /^(?:inactive|disabled)$/i.exec(states.get('blocked') ?? '')?.[0] ?? states.get('removed');
-    const cell = readFlag(enabled) === false ? enabled : (off ?? this.#cell(cells, 'callers'));
-    if (cell !== '') note('stillRejects', cell);
+    const callers = this.#cell(cells, 'callers');
+    const isDisabled = this.positions.blocked.some(
+      (at) => this.#file.names[at] === 'disabled' && readFlag(plainCell(cells[at] ?? '')),
+    );
+    const cell = readFlag(enabled) === false ? enabled : (off ?? (isDisabled ? 'disabled' : callers));
+    if (cell !== '' && (cell !== callers || readCallers(callers) !== ''))
+      throw new CellError(
+        `${quoted(cell)} cannot switch off or limit a row that rejects: to lift the block, delete the row or give it a last day`,
+      );
   }
 
   /** The states that the cells of a row name, each with a cell that names it. */
-  #statesIn(cells: readonly string[]): Map<CellState, string> {
+  #statesIn(cells: readonly string[], withComments = true): Map<CellState, string> {
     const states = new Map<CellState, string>();
     const take = (term: Term, read: (cell: string, name: string) => CellState): void => {
       for (const at of this.positions[term]) {
@@ -128,7 +159,7 @@ export class TermColumns {
       }
     };
     take('state', readStatus);
-    take('comment', readComment);
+    if (withComments) take('comment', readComment);
     take('blocked', (cell) => readSwitch(cell, true));
     take('enabled', (cell) => readSwitch(cell, false));
     take('exact', (cell) => (readFlag(cell) === undefined ? 'unknown' : 'open'));
@@ -141,10 +172,20 @@ export class TermColumns {
     const cell = this.#cell(cells, 'rate');
     const rate = readRate(cell);
     this.hasAmounts ||= rate !== 'noRate';
+    if (typeof rate === 'number') this.#checkCurrency(this.#cell(cells, 'currency'));
     if (typeof rate === 'number')
       return this.otherUnit === undefined || this.#file.isRateNamed ? rate : Infinity;
     if (cell !== '' || this.#file.order === 'Rate') note?.(rate, cell);
     return Infinity;
+  }
+
+  #checkCurrency(cell: string): void {
+    if (cell === '' || cell === this.#lastCurrency) return;
+    if (currenciesIn(cell).length === 0 || namesOtherUnit(cell.toLowerCase()))
+      throw new CellError(
+        `${quoted(cell)} is no currency: write a code such as EUR, or list the column in columns.ignore`,
+      );
+    this.#lastCurrency = cell;
   }
 
   #callersIn(cells: readonly string[], note: NoteCell): string | undefined {
@@ -176,7 +217,7 @@ function weightIn(cell: string): number {
 }
 
 /** The status with which a plain cell in the column `reject` refuses calls; undefined if it names none. */
-export function rejectionIn(cell: string): number | undefined {
+function rejectionIn(cell: string): number | undefined {
   if (readFlag(cell) === true) return FORBIDDEN;
   return /^(?!40[17])[4-6]\d\d(?:[.,]0+)?$/.test(cell) ? parseInt(cell, 10) : undefined;
 }

@@ -14,7 +14,8 @@ const NAMES = {
   enabled: /^(?:enabled|active)$/,
   callers: /^originationprefix(?:es)?$/,
   exact: /^exactmatch$/,
-  rate: /^(?:new|current|old|previous|peak|offpeak)?(?:rate|price|cost|tariff?|preis)(?!stat|chan|date|id$|cent|type|name|plan|code|indic)|^(?:usd|eur|gbp)(?:per)?min/,
+  currency: /^(?:(?:rate|price|cost|billing)?(?:currency|ccy)(?:code|name|iso)?|curr?|w[äa]e?hrung)$/,
+  rate: /^(?:new|current|old|previous|peak|offpeak)?(?:rate|price|cost|tariff?|preis)(?!stat|chan|date|id$|cent|type|name|plan|code|indic|currency|ccy)|^(?:usd|eur|gbp)(?:per)?min/,
 } as const;
 
 /** A column that says when and how a row applies. */
@@ -45,6 +46,7 @@ export function termPositions(
     enabled: find('enabled'),
     callers: find('callers').slice(0, 1),
     exact: find('exact').slice(0, 1),
+    currency: find('currency').slice(0, 1),
     rate: find('rate', (at) => /^(?:new)?(?:rate|price)$/.test(bare[at] ?? '')),
   };
 }

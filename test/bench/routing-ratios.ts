@@ -34,12 +34,12 @@ export async function benchRouting(load: PairedLoad): Promise<Figure[]> {
 
 function manyRoutes(): ConfigDocument[] {
   const matches = Array.from({ length: 167 }, (_, index) => {
-    const id = String(index);
+    const id = String(index).padStart(3, '0');
     return [
       { requestUri: `498920${id}` },
       { requestUri: `49893${id}*` },
       { requestUri: `49*@tenant${id}.example` },
-      { source: [`10.0.${id}.0/24`] },
+      { source: [`10.0.${String(index)}.0/24`] },
       { from: `+4930${id}*` },
       { headers: { 'X-Tenant': `tenant${id}` } },
     ];

@@ -92,7 +92,11 @@ export const ACCEPTED: readonly { what: string; change: Record<string, unknown> 
   ].map(([routes = 0, targets = 0]) => ({
     what: `${String(routes)} routes and ${String(targets)} targets`,
     change: {
-      routes: Array.from({ length: routes }, (_, at) => ({ ...ROUTE, to: `t${String(at % targets)}` })),
+      routes: Array.from({ length: routes }, (_, at) => ({
+        ...ROUTE,
+        match: { requestUri: `n${String(at)}` },
+        to: `t${String(at % targets)}`,
+      })),
       targets: Array.from({ length: targets }, (_, at) => ({ name: `t${String(at)}`, addresses: ['pbx'] })),
     },
   })),

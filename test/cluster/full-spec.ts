@@ -112,7 +112,6 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           requestUris: ['0049*', '030*'],
           from: '*@carrier.example',
           to: ['+49*'],
-          assertedIdentity: ['+49*', 'tel:*'],
           headers: { 'X-Tenant': ['acme'] },
           source: ['192.0.2.0/24', '2001:db8::/32'],
         },
@@ -191,9 +190,15 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         via: 'internal',
         media: 'relays',
       },
-      { from: 'public', reject: { status: 403, reason: 'Blocked' } },
+      { from: 'public', match: { requestUri: '0900*' }, reject: { status: 403, reason: 'Blocked' } },
       { from: 'public', redirect: { contacts: ['sip:pbx.example'] } },
-      { from: 'internal', to: 'pbx', via: 'internal', rewrite: rewriteOf({ user: 'account' }) },
+      {
+        from: 'internal',
+        match: { assertedIdentity: ['+49*', 'tel:*'] },
+        to: 'pbx',
+        via: 'internal',
+        rewrite: rewriteOf({ user: 'account' }),
+      },
     ],
     targets: [
       {

@@ -1,7 +1,8 @@
 import { dirname } from 'node:path';
 import type { NumberTable } from '../../numbers/number-table.ts';
 import { readTable, type TableFile } from '../../numbers/read-table.ts';
-import { atRoutes, checkTable, tablesIn, type TableRouting } from '../../numbers/table-check.ts';
+import { atRoutes, checkTable, tablesIn } from '../../numbers/table-check.ts';
+import type { TableRouting } from '../../numbers/table-routing.ts';
 import { filesOf } from '../../numbers/table-files.ts';
 import { surveyOf } from '../../numbers/table-survey.ts';
 import { tableWarnings } from '../../numbers/table-warnings.ts';

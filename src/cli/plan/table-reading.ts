@@ -14,6 +14,7 @@ const MEANINGS: Readonly<Record<Meaning, string>> = {
   target: 'target',
   priority: 'priority',
   rate: 'rate',
+  currency: 'currency',
   callers: 'prefixes of the callers',
   exact: 'whether the prefix is a whole number',
   firstDay: 'first day',

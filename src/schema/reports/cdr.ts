@@ -192,7 +192,7 @@ export const cdrSchema = object({
   prefix: { schema: anyText, doc: 'The number or prefix in that row, such as `4915*`.' },
   rate: {
     schema: anyText,
-    doc: 'The rate in that row, as a decimal number; empty if the row has none, or if the route has neither `decks` nor `numbers.order`.',
+    doc: 'The rate in that row, as a decimal number; empty if the row has none, or if the rates of its table are not read.',
   },
   headers: {
     schema: record(anyText),

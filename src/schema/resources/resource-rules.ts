@@ -231,8 +231,8 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['routes'],
-    rule: ['via', ...ANSWERS].map((each) => `has(self.${each})`).join(' || '),
-    message: 'via is required, unless the route rejects or redirects',
+    rule: ['via', 'numbers', ...ANSWERS].map((each) => `has(self.${each})`).join(' || '),
+    message: 'via is required, unless the route rejects or redirects, or has a table that only rejects',
   },
   {
     path: ['routes', 'numbers'],

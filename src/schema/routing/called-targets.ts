@@ -70,9 +70,9 @@ export function facingListeners(routing: DraftRouting): ReadonlyMap<string | und
   );
   const calledBy = calledTargets(targets);
   for (const route of routes) {
-    if (route?.from === undefined) continue;
+    if (route?.from === undefined || route.via === undefined) continue;
     // A table that has not been read yet may name any target.
-    const isOpen = route.numbers !== undefined && tableTargets(route.numbers).length === 0;
+    const isOpen = route.numbers !== undefined && !route.numbers.table && !route.numbers.decks;
     for (const name of isOpen ? facing.keys() : calledBy(route)) facing.get(name)?.delete(route.from);
   }
   return facing;

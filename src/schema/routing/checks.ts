@@ -6,6 +6,8 @@ import { checkOutcomes } from './route-outcome-checks.ts';
 import type { DraftRoute, DraftRouting, DraftTarget } from './routing-draft.ts';
 import { checkAuthority } from './service-settings.ts';
 import { checkSources } from './source-settings.ts';
+import { checkTrustedConditions } from './trust-checks.ts';
+import { checkReachable } from './unreachable-routes.ts';
 
 /** The message for a route whose `overflow` would get calls as well as registrations. */
 export const OVERFLOW_METHODS =
@@ -14,8 +16,9 @@ export const OVERFLOW_METHODS =
 /** Only the first problems of a document get a "did you mean", since that compares a name with all others. */
 const MAX_SUGGESTIONS = 20;
 
-/** Reports routes and targets that refer to a missing listener or target, and rewriting rules that cannot work. */
-export function checkRouting({ listeners, routes, targets }: DraftRouting, document: DocumentPosition): void {
+/** Reports routes and targets that refer to a missing listener or target, and routes and rewriting rules that cannot work. */
+export function checkRouting(routing: DraftRouting, document: DocumentPosition): void {
+  const { listeners, routes, targets } = routing;
   const allRoutes = [...document.key('routes').each(routes)];
   const allTargets = [...document.key('targets').each(targets)];
   checkOutcomes(routes, document);
@@ -36,6 +39,8 @@ export function checkRouting({ listeners, routes, targets }: DraftRouting, docum
     checkReference(register?.via, listenerNames, 'listener', at.key('register.via'));
   if (targetNames)
     for (const [target, at] of allTargets) checkRedirects(target, targetNames, at.key('redirects'));
+  checkTrustedConditions(routing, document);
+  checkReachable(routes, document);
 }
 
 /** Reports settings for balancing that would have no effect. */

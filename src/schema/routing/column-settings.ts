@@ -51,7 +51,7 @@ const ofDeck = {
   reject: { schema: column, doc: 'Yes or a status for a row that rejects.', optional: true },
   ignore: {
     schema: list(column, { maxItems: MAX_ENTRIES }),
-    doc: 'Columns that are not read, and get no warning.',
+    doc: 'Columns that are not read, whatever their names and cells say.',
     optional: true,
   },
 } as const;

@@ -27,7 +27,9 @@ export function plainMediaCauses(routing: DraftRouting): (route: DraftRoute) => 
   );
   return (route) => {
     const { from, match, media, numbers, to, via } = route;
-    if ((to ?? numbers) === undefined || match?.methods?.includes('INVITE') === false) return undefined;
+    const isFraudList = numbers !== undefined && via === undefined;
+    if ((to ?? numbers) === undefined || isFraudList || match?.methods?.includes('INVITE') === false)
+      return undefined;
     if (media !== undefined && targets.get(media)?.mediaRelays?.whenUnavailable !== 'Bypass')
       return undefined;
     const callees = [...calledBy(withoutRedirectServer(route))].map((name) => sideOf('target', name));

@@ -14,6 +14,9 @@ import { choice, line, network, numberLike, withoutRule } from '../base/schema-v
 
 const MAX_HEADERS = 16;
 
+/** The methods of a route without `match.methods`. */
+export const DEFAULT_METHODS: readonly string[] = ['INVITE', 'MESSAGE'];
+
 const pattern = withoutRule(line);
 const patternList = list(pattern, { minItems: 1, maxItems: MAX_TABLE_ENTRIES });
 const EITHER: JsonSchema = { oneOf: [patternList.json, pattern.json] };
@@ -75,7 +78,7 @@ export const match = object({
   to: { schema: patterns, doc: 'The same for the URI in To.', optional: true },
   assertedIdentity: {
     schema: patterns,
-    doc: 'The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at an untrusted listener.',
+    doc: 'The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It needs a trusted listener.',
     optional: true,
   },
   account: {

@@ -124,7 +124,7 @@ const numbersSchema = object({
   },
   order: {
     schema: order,
-    doc: 'Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Only with this setting are the columns for days, states and weights obeyed. Default: as Longest, but without those columns.',
+    doc: 'Which rows are used, and in which order. Longest: the rows with the longest matching prefix, by `priority`. Priority: the longest matching prefix of each target, by `priority`. Rate: the same, the cheapest first. Default: as Longest, but rows for the same numbers need a `priority`.',
     optional: true,
   },
   lookUp: {
@@ -134,7 +134,7 @@ const numbersSchema = object({
   },
   international: {
     schema: flag,
-    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and for rows that reject.',
+    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. If false, a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and in a table whose rows all reject. Any other table with such a short prefix without `+` needs this setting.',
     optional: true,
   },
 });

@@ -39,7 +39,9 @@ function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
   const isAnswered = outcome !== undefined && ANSWERS.includes(outcome);
   for (const other of isAnswered ? [...others, ...FOR_TARGETS.filter(has)] : others)
     at.key(other).conflict(`cannot be combined with ${outcome}: remove one of them`);
-  if (!ANSWERS.some(has) && !has('via'))
+  // Whether a table only rejects is known when it has been read.
+  const mayOnlyReject = has('numbers') && route.numbers?.decks === undefined && !FOR_TARGETS.some(has);
+  if (!ANSWERS.some(has) && !has('via') && !mayOnlyReject)
     at.key('via').missing('Name of the listener that sends the request.');
   checkRejection(route.reject, at.key('reject'));
 }

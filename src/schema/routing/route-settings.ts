@@ -96,7 +96,7 @@ const routeFields = {
   },
   via: {
     schema: listenerName,
-    doc: 'Name of the listener that sends the request. This leg of the call stays on it. Only a route with `reject` or `redirect` needs none.',
+    doc: 'Name of the listener that sends the request. This leg of the call stays on it. A route needs none if it has `reject`, `redirect`, or a table whose rows all reject.',
     optional: true,
   },
   media: {

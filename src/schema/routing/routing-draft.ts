@@ -47,4 +47,5 @@ export interface DraftRouting {
   readonly listeners?: readonly (DraftListener | undefined)[] | undefined;
   readonly routes?: readonly (DraftRoute | undefined)[] | undefined;
   readonly targets?: readonly (DraftTarget | undefined)[] | undefined;
+  readonly topologyHiding?: Draft<{ untrustedHeaders: readonly string[] }> | undefined;
 }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { decksOf } from './decks.ts';
 import { linesOf, warningsOf } from './tables.ts';
 
 const LISTS = [
@@ -27,16 +28,11 @@ test.each([
     ['number', cell],
     ['pattern', cell],
   ]),
-])('in the column %s, the list %j takes no calls, and the table loads with a warning', async (name, cell) => {
-  const content = `${name},target\n+4*,a\n"${cell}",b`;
-  expect(await linesOf(content)).toEqual(['2 +4* a']);
-  expect(await warningsOf(content)).toEqual([
-    expect.stringMatching(/^n.csv:3: .* takes no calls, because it looks like a list/),
+])('in the column %s, the list %j is refused', async (name, cell) => {
+  expect(await linesOf(`${name},target\n+4*,a\n"${cell}",b`)).toEqual([
+    '2 +4* a',
+    expect.stringMatching(/^n.csv:3: .* may be one entry or a list/),
   ]);
-});
-
-test('a table whose only row is a list loads', async () => {
-  expect(await linesOf('codes,target\n"447,448",a')).toEqual([]);
 });
 
 test.each([
@@ -59,20 +55,24 @@ test.each([
 });
 
 test.each([
-  ['prefix', '353 871', '353871*'],
-  ['prefix', '39 393', '39393*'],
-  ['prefix', '212-200', '212200*'],
-  ['number', '+4930 4912*', '+49304912*'],
-  ['number', '110,112', '110112'],
-  ['number', '201 202', '201202'],
-])('in the column %s, %s stays %s with a warning', async (name, cell, pattern) => {
-  const content = `${name},target\n"${cell}",a`;
-  expect(await linesOf(content)).toEqual([`2 ${pattern} a`]);
-  expect(await warningsOf(content)).toEqual([expect.stringContaining('may be a list')]);
+  ['prefix', '353 871'],
+  ['prefix', '39 393'],
+  ['prefix', '212-200'],
+  ['number', '+4930 4912*'],
+  ['number', '110,112'],
+  ['number', '201 202'],
+])('in the column %s, %s is refused, since it may be a list', async (name, cell) => {
+  expect(await linesOf(`${name},target\n"${cell}",a`)).toEqual([expect.stringContaining('or a list')]);
+});
+
+test('in a deck, a cell that is more likely one prefix than a list counts as one, with a warning', async () => {
+  const { find, warnings } = await decksOf({ a: 'prefix,rate\n353 871,0.1' });
+  expect([find('+353871234567'), warnings]).toEqual(['a 0.1', [expect.stringContaining('may be a list')]]);
 });
 
 test('commas stand between thousands only if the whole column has them', async () => {
-  const rows = '"4,420",a\n"44,207",b\n"447,448",c';
+  const rows = '"4,420",a\n"44,207",b';
   expect(await linesOf(`code,target\n${rows}`)).toEqual(['2 4420* a', '3 44207* b']);
-  expect(await linesOf(`code,target\n${rows}\n4930,d`)).toEqual(['5 4930* d']);
+  const refused = expect.stringContaining('or a list');
+  expect(await linesOf(`code,target\n${rows}\n4930,d`)).toEqual(['4 4930* d', refused, refused]);
 });

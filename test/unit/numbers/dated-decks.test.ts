@@ -48,7 +48,7 @@ async function lookUp(
 test('the longest row of each deck counts, and the cheapest comes first', async () => {
   const find = await lookUp({
     a: 'Rates of A;;\n\nDestination;Code;Price (EUR/min);Carrier\nGermany;49;0,004;DT\nMobile;4915;0,019 €;DT\n;Prices exclude tax;\n',
-    b: 'prefix,rate\n49,$0.003\n49151,9.0E-02\n44,\n',
+    b: 'prefix,rate\n49,€0.003\n49151,9.0E-02\n44,\n',
   });
   expect(
     ['+4915123456', '+4915923456', '+4930123456', '+44207123456', '+33123456789'].map((each) => find(each)),
@@ -87,14 +87,6 @@ test('a blocked row keeps its target from the call, and a deleted one leaves it 
   expect([find('+49900123456'), find('+4915123456')]).toEqual(['b 0.3', 'a 0.1']);
 });
 
-test('without an order, dates, states and weights are ignored, as in 0.4', async () => {
-  const find = await lookUp(
-    { all: 'prefix,carrier,effective date,status,weight\n49,a,01/02/2099,Blocked,0\n' },
-    null,
-  );
-  expect(find('+4930123456')).toBe('a');
-});
-
 test('a row rejects, unless a longer one names a target', async () => {
   const find = await lookUp({ all: 'prefix,target,reject\n8,a,\n882,,yes\n88216,a,\n979,,603\n' }, null);
   expect(['+8821234567', '+8821634567', '+9791234567'].map((each) => find(each))).toEqual([
@@ -108,9 +100,7 @@ test.each([
   ['comment', 'blocked'],
   ['status', 'barred'],
   ['note', 'expired'],
-  ['action', 'delete'],
   ['blocked', 'yes'],
-  ['enabled', 'no'],
   ['rate', 'blocked'],
   ['reject (reason)', 'fraud'],
 ])('a row rejects although its column %s has %s', async (name, cell) => {
@@ -118,7 +108,7 @@ test.each([
   expect(find('+8821234567')).toBe('403');
 });
 
-test.each(['blocked', 'removed'] as const)('a rejecting row that 0.5 has saved as %s rejects', (state) => {
+test.each(['blocked', 'removed'] as const)('a rejecting row that is saved as %s rejects', (state) => {
   const row = {
     file: 'n',
     line: 2,

@@ -26,7 +26,7 @@ describe('rates that depend on the caller', () => {
     expect([problems, find(number, caller)]).toEqual([[], `a ${rate}`]);
   });
 
-  test('only they need a format that 0.5 cannot read', async () => {
+  test('only they need the format with callers', async () => {
     const plain = 'prefix,rate,status,origination prefixes\n"49, 43",0.1,New,\n44,n/a,odd,ALL';
     expect((await decksOf({ a: plain })).format).toBe(3);
     expect((await decksOf({ a: plain, b: sample('lists') })).format).toBe(4);
@@ -144,10 +144,10 @@ describe('a deck of North America', () => {
     expect([find('+12015550123'), find('+201555012345'), warnings]).toEqual(['a 0.002', '', []]);
   });
 
-  test('gets a warning if nothing says that it is one', async () => {
-    expect((await decksOf({ a: 'Prefix,Rate\n201555,0.002' })).warnings).toEqual([
-      expect.stringContaining('set countryCode'),
-    ]);
+  test('is refused if nothing says whether it is one', async () => {
+    const a = 'Prefix,Rate\n201555,0.002';
+    expect((await decksOf({ a })).problems).toEqual([expect.stringContaining('set countryCode')]);
+    expect((await decksOf({ a }, {}, true)).problems).toEqual([]);
   });
 
   test('has its dates read in the order that a later row shows, unless rows disagree', async () => {

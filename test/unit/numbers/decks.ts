@@ -1,4 +1,5 @@
 import { readTable } from '../../../src/numbers/read-table.ts';
+import { checkTable } from '../../../src/numbers/table-check.ts';
 import { surveyOf } from '../../../src/numbers/table-survey.ts';
 import { openTable } from '../../../src/numbers/table-version.ts';
 import { tableWarnings } from '../../../src/numbers/table-warnings.ts';
@@ -14,13 +15,19 @@ export interface ReadDecks {
 }
 
 /** Reads the deck of each target, all with the same settings. */
-export async function decksOf(texts: Record<string, string>, settings: object = {}): Promise<ReadDecks> {
+export async function decksOf(
+  texts: Record<string, string>,
+  settings: object = {},
+  international?: boolean,
+): Promise<ReadDecks> {
   const numbers = { decks: Object.keys(texts).map((target) => ({ target, file: target, ...settings })) };
   const read = await readTable(
     tableParts(numbers).map((part) => ({ ...part, bytes: Buffer.from(texts[part.name]) })),
     'Rate',
   );
   const { table } = await openTable(read.table.bytes, read.digest);
+  const targets = Object.keys(texts).map((name) => ({ name }));
+  const routing = { routes: [{ numbers: { ...numbers, international }, via: 'out' }], targets };
   const survey = await surveyOf(table, Date.now());
   return {
     find: (number, caller = '') => {
@@ -29,8 +36,8 @@ export async function decksOf(texts: Record<string, string>, settings: object = 
       return rows.map(({ rate = 'unrated', reject, target }) => reject ?? `${target} ${rate}`).join(', ');
     },
     format: table.bytes.readUInt32LE(0),
-    problems: read.problems.lines,
-    warnings: tableWarnings(sourceOf(numbers), table, { routes: [{ numbers }] }, survey).lines,
+    problems: checkTable(sourceOf(numbers), read, routing).lines,
+    warnings: tableWarnings(sourceOf(numbers), table, routing, survey).lines,
     idleDecks: survey.idleDecks,
   };
 }

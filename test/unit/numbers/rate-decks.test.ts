@@ -65,8 +65,8 @@ test.each([
     cell,
     'is no range',
   ]),
-])('the row %s %s, and is refused in a column that 0.3 did not read', async (cell, why) => {
-  expect(await patternsOf(`did,target\n${cell},a`)).toContain(`n.csv:2: "${cell}" ${why}`);
+])('the row %s %s, and is refused', async (cell, why) => {
+  expect(await patternsOf(`${HEADER}${cell},a`)).toContain(`n.csv:2: "${cell}" ${why}`);
 });
 
 test('a range takes its numbers and no others', async () => {
@@ -113,7 +113,7 @@ test.each([
 
 test.each([
   ['1,a,1\n1,b,', 'n.csv:3: 1 is a duplicate of line 2: to try both'],
-  ['1,a,0.5\n1,b,0.7', 'n.csv:3: 1 is a duplicate of line 2: to try both'],
+  ['1,a,0.5\n1,b,0.7', 'n.csv:2: "0.5" is no priority'],
   ['1,a,1\n1,a,2', 'n.csv:3: 1 is a duplicate of line 2'],
   [
     Array.from({ length: 17 }, (_, row) => `1,t${row},${row}`).join('\n'),
@@ -125,21 +125,11 @@ test.each([
 });
 
 test.each([
-  [
-    `${HEADER}49*,a\n4930*,a\n4930123*,a`,
-    undefined,
-    /^n.csv:2: "49\*" takes no call with \+.*first of 2 rows\)$/,
-  ],
+  [`${HEADER}+442079460100..199,a\n+49 30 7654500..549,a`, undefined, /^$/],
   [`${HEADER}49*,a`, true, /^$/],
   [`${HEADER}1*,a\n200,a\n030*,a`, false, /^$/],
-  [`${HEADER}49,a`, true, /^n.csv:2: "49" takes only that very number/],
   [`${HEADER}030*,a`, true, /^n.csv:2: "030\*" takes only calls/],
-  [
-    'number,target,Overflow,customer,rate\n1,a,b',
-    undefined,
-    /^n.csv:1: "overflow" is a column that is ignored[^;]*$/,
-  ],
-  ['number,target,priority\n1,a,high', undefined, /^n.csv:2: "high" is ignored/],
+  ['prefix,reject\n0900,yes\n882,yes', undefined, /^$/],
 ])('the table %j with international %s has the warning %s', async (content, international, warning) => {
   const { problems, table } = await tableOf(content);
   expect(problems.lines).toEqual([]);
@@ -159,16 +149,20 @@ test('a table that 0.3 has saved opens, and one without ranges and priorities is
   expect((await tableOf(`${HEADER}1XX,a`)).table.bytes.readUInt32LE(0)).toBe(2);
 });
 
-test('a pod keeps its saved table in force while its file is refused', async () => {
-  const { digest, table } = await tableOf(`${HEADER}+493012345078,a`);
+test.each([
+  ['did,target\n+49 30 123450-78,a', 'may be a range'],
+  [`${HEADER}49*,a`, 'may or may not begin with a country code'],
+])('a pod keeps its saved table in force while its file %j is refused', async (file, why) => {
+  // Today's rules would refuse the file of the saved table, too.
+  const { digest, table } = await tableOf(`${HEADER}49*,a\n+493012345078,a`);
   const pod = new PodTable('n', new TestPod().runtime);
-  const routing = { routes: [{ numbers: { file: 'n' } }], targets: [{ name: 'a', addresses: [] }] };
-  for (const content of [
-    await openTable(table.bytes, digest),
-    await tableOf('did,target\n+49 30 123450-78,a'),
-  ]) {
+  const routing = {
+    routes: [{ numbers: { file: 'n' }, via: 'out' }],
+    targets: [{ name: 'a', addresses: [] }],
+  };
+  for (const content of [await openTable(table.bytes, digest), await tableOf(file)]) {
     pod.offer(content);
     pod.settle(routing, Infinity, Infinity);
   }
-  expect(pod.status).toMatchObject({ digest, problem: expect.stringContaining('may be a range') });
+  expect(pod.status).toMatchObject({ digest, problem: expect.stringContaining(why) });
 });

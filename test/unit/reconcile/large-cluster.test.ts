@@ -78,8 +78,9 @@ describe('a cluster with 1,000 routes and 10,000 source networks', () => {
 });
 
 it('a pod reads every field of a state as the operator meant it', () => {
-  const { routes, targets, listeners, capture, limits, registrations, sip } = fullSpec('edge');
-  const state = stateFor({ routes, targets, listeners, capture, limits, registrations, sip });
+  const { routes, targets, listeners, capture, limits, registrations, sip, topologyHiding } =
+    fullSpec('edge');
+  const state = stateFor({ routes, targets, listeners, capture, limits, registrations, sip, topologyHiding });
   expect(state.capture).toBeDefined();
   expect(read(controlStateText(state))).toEqual(state);
 });

@@ -1,5 +1,5 @@
 import { EXTENSION, PUBLIC_NUMBER } from '../../../common/phone-number.ts';
-import { parseRequestUriPattern, withoutSeparators } from '../../../common/request-uri-pattern.ts';
+import { beginningOf } from '../../../common/request-uri-pattern.ts';
 import type { RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
 
 type Target = Pick<TargetConfig, 'name' | 'rewrite'>;
@@ -20,7 +20,7 @@ const MIN_REMOVED_DIGITS = 3;
 /** The beginning of an external number. Blocks of external numbers are meant to apply after a rewrite, too. */
 const OUTSIDE = /^(?:\+|0\d)/;
 
-/** One line for each route that turns public numbers into extensions which an earlier route rejects. Release 0.4 connected such calls. */
+/** One line for each route that turns public numbers into extensions which an earlier route rejects. */
 export function blockedRewrites(routes: readonly RouteConfig[], targets: readonly Target[]): string[] {
   const search = new BlockSearch(targets);
   return routes.flatMap((route, position) => {
@@ -104,10 +104,6 @@ function rejects({ beginning, pattern }: Block, user: string): boolean {
 
 function overlap(one: string, other: string): boolean {
   return one.startsWith(other) || other.startsWith(one);
-}
-
-function beginningOf(pattern: string): string {
-  return withoutSeparators(parseRequestUriPattern(pattern).user).split('*', 1)[0] ?? '';
 }
 
 /** The patterns of a route for the Request-URI. */

@@ -1,6 +1,7 @@
 import { defined } from '../../../common/defined.ts';
 import type { ReadTable } from '../../../numbers/read-table.ts';
-import { checkTable, type TableRouting } from '../../../numbers/table-check.ts';
+import { checkTable } from '../../../numbers/table-check.ts';
+import type { TableRouting } from '../../../numbers/table-routing.ts';
 import { surveyOf, type TableSurvey } from '../../../numbers/table-survey.ts';
 import type { TableVersion } from '../../../numbers/table-version.ts';
 import { tableWarnings } from '../../../numbers/table-warnings.ts';

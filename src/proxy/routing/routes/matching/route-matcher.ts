@@ -1,12 +1,10 @@
 import type { Steps } from '../../../../common/steps.ts';
 import type { RouteConfig } from '../../../../schema/config/proxy-config.ts';
+import { DEFAULT_METHODS } from '../../../../schema/routing/match-settings.ts';
 import { ClueIndex } from './clue-index.ts';
 import type { NamedCondition } from './clue.ts';
 import { conditionsOf } from './conditions.ts';
 import type { RoutedRequest } from './routed-request.ts';
-
-/** The methods of a route without `match.methods`. */
-const DEFAULT_METHODS: readonly string[] = ['INVITE', 'MESSAGE'];
 
 interface Entry {
   /** Its position among all routes. */

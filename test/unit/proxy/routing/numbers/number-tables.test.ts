@@ -201,7 +201,7 @@ describe('a call at a pod that waits for its first table', () => {
 test('a deck that expires while a pod runs is a problem until it is replaced', async () => {
   const { tables } = new TablePod();
   const write = async (lastDay: string): Promise<void> => {
-    const bytes = Buffer.from(`prefix,rate,end date\n49,0.1,${lastDay}`);
+    const bytes = Buffer.from(`prefix,rate,end date\n+49,0.1,${lastDay}`);
     tables.named('n.csv').offer(await readTable([{ name: 'n.csv', target: 'a', bytes }], 'Rate'));
     tables.settle();
   };
@@ -212,7 +212,7 @@ test('a deck that expires while a pod runs is a problem until it is replaced', a
   await write('2027-01-31');
   expect(await kindsAt('2027-01-31T23:59Z')).toEqual([]);
   expect(await kindsAt('2027-02-01T00:00Z')).toEqual(['DeckNotInForce']);
-  expect(tables.statuses[0].warning).toContain('"49*" has no row in force');
+  expect(tables.statuses[0].warning).toContain('"+49*" has no row in force');
   await write('2027-02-28');
   expect(await kindsAt('2027-02-01T00:01Z')).toEqual([]);
 });

@@ -147,7 +147,7 @@ describe('a fraud list without plus signs', () => {
   const NUMBERS = ['+88213456789', '005371234567', '+252612345678', '5301'];
 
   test('has country codes', async () => {
-    const config = await configWith([{ numbers: { file: 'n' }, via: 'trunk' }, TO_CARRIER], { csv });
+    const config = await configWith([{ numbers: { file: 'n' } }, TO_CARRIER], { csv });
     expect(passing(config, NUMBERS)).toEqual(['5301']);
   });
 

@@ -224,8 +224,7 @@ test('a new server gets the user that was judged, whatever the caller has said s
 });
 
 test('without blocks and lists of allowed numbers, nothing is judged', () => {
-  const { routes } = new TestPod(configOf({ blocked: [], hasCatchAll: true, ofTarget: prefix('+49', '0') }))
-    .pod;
+  const { routes } = new TestPod(configOf({ blocked: [], ofTarget: prefix('+49', '0') })).pod;
   const [one, other] = ['1', '2'].map((user) => routes.find(message(inviteTo(user)), CALLER));
   expect([one === other, one.origin.blocks]).toEqual([true, undefined]);
 });

@@ -7,7 +7,9 @@ import { BOB, CALLER, requestText, TestPod } from '../../test-pod.ts';
 const TO_PBX: RouteConfig = { from: 'public', to: 'pbx', via: 'trunk' };
 
 function podWith(route: Partial<RouteConfig>): TestPod {
-  return new TestPod(proxyConfig({ routes: [{ from: 'public', ...route }, TO_PBX] }));
+  return new TestPod(
+    proxyConfig({ routes: [{ from: 'public', ...route }, ...(route.match ? [TO_PBX] : [])] }),
+  );
 }
 
 describe('a route with reject', () => {

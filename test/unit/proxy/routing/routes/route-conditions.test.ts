@@ -68,16 +68,20 @@ describe('at a listener that is not trusted', () => {
     { name: 'trunk', bind: '10.0.0.1' },
   ];
 
+  /** The checks refuse such a route, but a SipCluster that was accepted before may still have one. */
+  function acceptedWith(match: RouteMatch, changes: object = {}): ProxyConfig {
+    const trusted = listeners.map((each) => ({ ...each, trusted: true }));
+    const { routes } = configWith(match, { listeners: trusted });
+    return { ...proxyConfig({ listeners, ...changes }), routes };
+  }
+
   test('an asserted identity does not match, even if its header is kept', () => {
-    const config = configWith(
-      { assertedIdentity: '*' },
-      { listeners, topologyHiding: { untrustedHeaders: [] } },
-    );
+    const config = acceptedWith({ assertedIdentity: '*' }, { topologyHiding: { untrustedHeaders: [] } });
     expect(statusOf(config, 'P-Asserted-Identity: <tel:+4930>')).toBe(100);
   });
 
   test('a header that is removed does not match, in a preview either', () => {
-    const config = configWith({ headers: { 'X-Tenant': '*' } }, { listeners });
+    const config = acceptedWith({ headers: { 'X-Tenant': '*' } });
     expect(statusOf(config, 'X-Tenant: acme')).toBe(100);
     expect(previewInvite(inviteWith('X-Tenant: acme'), config, CALLER)).toMatchObject({ target: 'pbx' });
   });

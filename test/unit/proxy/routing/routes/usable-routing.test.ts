@@ -42,7 +42,7 @@ describe('a pod without some listeners of the desired routes', () => {
   });
 
   test('keeps the former routes that send from a listener that was renamed', () => {
-    expect(used(routing('public>new>core', 'public>pbx>public', 'core>trunk>public'), former)).toEqual([
+    expect(used(routing('public>new>core', 'core>trunk>public'), former)).toEqual([
       'public>pbx>internal',
       'internal>trunk>public',
     ]);

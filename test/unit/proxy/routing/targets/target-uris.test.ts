@@ -191,11 +191,11 @@ describe('the Refer-To of a PBX in a call from a carrier', () => {
     ['the contact of the carrier', '<sip:200@sbc.example.com>'],
     ['a call that it replaces', '<sip:0301@10.0.0.1:5070?Replaces=a%3Bto-tag%3D1%3Bfrom-tag%3D2>'],
     ['a number that the routes send elsewhere', '<sip:77@10.0.0.1:5070>'],
-    ['a number that the routes refuse', '<sip:0900@10.0.0.1:5070>'],
+    ['a number that the routes redirect', '<sip:0900@10.0.0.1:5070>'],
   ])('stays if it names %s', (_what, referTo) => {
     const routes = [
       { from: 'trunk', match: { requestUri: '77*' }, to: 'pbx', via: 'trunk' },
-      { from: 'trunk', match: { requestUri: '0900*' }, reject: { status: 403 } },
+      { from: 'trunk', match: { requestUri: '0900*' }, redirect: { contacts: ['sip:a.example'] } },
     ];
     expect(passed(configWith({ routes, carrier: { rewrite, requestHost: 'Own' } }), referTo)).toBe(referTo);
   });
