@@ -146,6 +146,38 @@ describe.each(GATEWAYS)('Trace 180: a call rings through %s, and that pod is los
   });
 });
 
+it('Trace 180: the party of a transfer who picks up while the registered pod is lost is connected once', async () => {
+  const plan = { id: 1, habits: ['forbidsUnregistered'] };
+  const targets = [
+    { name: 'pbx', addresses: [PBX], transfers: 'Handle' },
+    { ...targetOf(plan), ...REGISTERS },
+  ];
+  const routes = [
+    { from: 'public', to: 'pbx', via: 'trunk' },
+    { from: 'trunk', to: 'peer1', via: 'public' },
+  ];
+  const run = await PeerWorld.with([plan], { settings: { routes, targets } });
+  const { calls: world, peers } = run;
+  await run.run(10_000);
+  const holder = world.pods.find((pod) => world.proxy(pod).pod.targetRegistrations.reports[0]);
+  const call = world.call(
+    world.pods.find((pod) => pod !== holder),
+    { ringMs: 2_000 },
+  );
+  await run.run(3_000);
+  const referrer = call.callee;
+  world.people.refer(referrer);
+  await run.run(500);
+  world.world.node(holder).crash(true);
+  await run.run(45_000);
+  expect([invitesOf(world, call).length, peers[0].liveDialogs, referrer.isOver]).toEqual([
+    2,
+    [call.callee],
+    true,
+  ]);
+  await expectDigits(world, [call]);
+});
+
 describe('Trace 180: no call is cancelled or asked', () => {
   const methodsOf = ({ sip }, { name }) =>
     sip.wire
