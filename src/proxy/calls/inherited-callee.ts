@@ -199,9 +199,8 @@ export class InheritedCallee {
   }
 
   #send(question: CalleeQuestion, count: number, extraHeaders: readonly HeaderLine[]): void {
-    const { gateways, listeners, wheel } = this.#parts;
-    const record = this.#record;
-    const [, callee] = record.legs;
+    const { gateways, wheel } = this.#parts;
+    const [, callee] = this.#record.legs;
     let state: 'silent' | 'heard' | 'denied' = 'silent';
     const failed = (): void => {
       if (state !== 'denied') question.failed(0);
@@ -212,34 +211,17 @@ export class InheritedCallee {
       state = 'denied';
       question.failed(481);
     };
-    const hop = listeners.newHop(callee.listener, callee.transport);
-    if (!hop) {
+    const invite = this.#write(question, extraHeaders);
+    if (!invite) {
       failed();
       return;
     }
-    const cseq = takeCSeq(callee, record.epoch);
-    const written = buildLegRequest(record, 1, {
-      method: 'INVITE',
-      hop,
-      cseq,
-      sdp: question.offer,
-      extraHeaders,
-    });
-    const { edit, whole } = question;
-    const text = whole ? wholeReinvite(written, whole.invite, this.#cancel?.requestUri ?? '') : written;
-    const invite = {
-      method: 'INVITE',
-      text: edit?.(text) ?? text,
-      branch: hop.branch,
-      isPrivate: this.#isPrivate,
-    };
     const response: OwnRequestUser['response'] = (message, flow, credentials) => {
       const { status } = message;
       if (state === 'denied' && status >= 300) return;
       if (state === 'silent') state = 'heard';
-      const mayPass = !this.#ringsFor && (credentials !== undefined || status === 491 || status === 500);
-      if (status >= 200) this.#ringsFor = undefined;
-      if (whole && status > 100 && status < 300) this.#noteDialog(message);
+      const mayPass = !this.#ringsFor && mayPassLater(status, credentials);
+      if (question.whole) this.#followNewCall(invite, message, question.whole.ringing);
       gateways.noteResponse(callee, flow, message);
       if (status === 481) this.#tags.delete(callee.remoteTag);
       if (mayPass && count < MAX_QUESTIONS) {
@@ -254,10 +236,6 @@ export class InheritedCallee {
         // pod.
         this.acknowledge();
         question.answered(message, extraHeaders);
-      } else if (whole && status > 100) {
-        if (this.isOpen) this.#ringsFor = invite;
-        else cancelReinvite(this.#parts.requests, record, invite);
-        whole.ringing();
       }
     };
     this.acknowledge();
@@ -267,11 +245,36 @@ export class InheritedCallee {
     });
   }
 
-  /** Follows a callee that has given the re-INVITE a tag of its own, as for a new call. */
-  #noteDialog({ toTag }: SipMessage): void {
-    if (!this.isOpen || toTag === '') return;
-    this.#record.legs[1].remoteTag = flat(toTag);
-    this.#tags.add(flat(toTag));
+  /** The re-INVITE; undefined if this pod lacks the callee's listener. */
+  #write(
+    { edit, offer, whole }: CalleeQuestion,
+    extraHeaders: readonly HeaderLine[],
+  ): OwnRequest | undefined {
+    const record = this.#record;
+    const [, callee] = record.legs;
+    const hop = this.#parts.listeners.newHop(callee.listener, callee.transport);
+    if (!hop) return undefined;
+    const cseq = takeCSeq(callee, record.epoch);
+    const written = buildLegRequest(record, 1, { method: 'INVITE', hop, cseq, sdp: offer, extraHeaders });
+    const text = whole ? wholeReinvite(written, whole.invite, this.#cancel?.requestUri ?? '') : written;
+    return { method: 'INVITE', text: edit?.(text) ?? text, branch: hop.branch, isPrivate: this.#isPrivate };
+  }
+
+  /** Follows a callee that takes the re-INVITE for a new call: it rings, and may choose another tag. */
+  #followNewCall(invite: OwnRequest, { status, toTag }: SipMessage, ringing: () => void): void {
+    const isRinging = status > 100 && status < 200;
+    if (status >= 200) this.#ringsFor = undefined;
+    if (!this.isOpen) {
+      if (isRinging) cancelReinvite(this.#parts.requests, this.#record, invite);
+      return;
+    }
+    if (status > 100 && status < 300 && toTag !== '') {
+      this.#record.legs[1].remoteTag = flat(toTag);
+      this.#tags.add(flat(toTag));
+    }
+    if (!isRinging) return;
+    this.#ringsFor = invite;
+    ringing();
   }
 
   /**
@@ -316,6 +319,11 @@ export class InheritedCallee {
     };
     requests.open(record, 1, request, { response, failed: () => undefined });
   }
+}
+
+/** Whether a re-INVITE is worth repeating: it has been challenged, or the callee is still busy with the first INVITE. */
+function mayPassLater(status: number, credentials: readonly HeaderLine[] | undefined): boolean {
+  return credentials !== undefined || status === 491 || status === 500;
 }
 
 /** The callee of another pod's INVITE, as if it had answered with this tag. Without its Contact, requests go the way of the INVITE. */

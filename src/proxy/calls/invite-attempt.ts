@@ -1,7 +1,9 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import { SIP_PORT } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { forkOf } from '../../dialog/early-dialogs.ts';
 import type { EditableRecord } from '../../dialog/record.ts';
-import type { SipMessage } from '../../sip/index.ts';
+import { parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
@@ -135,8 +137,10 @@ export class InviteAttempt {
   /** The CANCEL for another way than the INVITE has taken. It has the sent-by that the callee has seen, which may be a gateway's. */
   writeLateCancel(): string {
     const cancel = this.invite.writeCancel() ?? '';
-    const [seen] = this.#provisional?.vias[0]?.split(';') ?? [];
-    return seen === undefined ? cancel : cancel.replace(/(?<=\r\nVia: )[^;]+/, () => seen);
+    const own = parseMessage(cancel);
+    const seen = this.#provisional?.via;
+    if (!seen || !(own instanceof SipMessage) || !own.via) return cancel;
+    return cancel.replace(sentByOf(own.via), sentByOf(seen));
   }
 
   /** Calls `silent` if the target sends nothing for `limitMs`. Its response may still wait at a pod that has its connection. */
@@ -214,4 +218,9 @@ export class InviteAttempt {
     this.#silence?.stop();
     this.#silence = undefined;
   }
+}
+
+/** The sent-by of a Via as the pods write it, with its delimiters. */
+function sentByOf({ host, port = SIP_PORT }: Via): string {
+  return ` ${formatHostPort(host, port)};`;
 }

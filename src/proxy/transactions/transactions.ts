@@ -243,15 +243,17 @@ export class Transactions {
       if (flow.via === pod && tx.state === 'completed')
         this.#parts.send(this.#parts.withoutPod(flow), tx.response);
     }
-    for (const [running, sentMs] of [...this.#overOtherPods]) {
-      const handle = running.handle as ClientHandle;
-      if (sentMs > untilMs) continue;
-      const isThrough = (handle.heardAt ?? handle.flow.via) === pod;
-      // A request with further paths goes on.
-      if (isThrough && !(running.walk && isWithoutResponse(running.handle))) handle.hasLostGateway = true;
-      if (isWithoutResponse(running.handle)) this.#notSentBy(pod, running);
-      else if (isThrough && handle.tx.state === 'proceeding') this.giveUp(handle);
-    }
+    for (const [running, sentMs] of [...this.#overOtherPods])
+      if (sentMs <= untilMs) this.#lostWith(pod, running);
+  }
+
+  #lostWith(pod: string, running: Running): void {
+    const handle = running.handle as ClientHandle;
+    const isThrough = (handle.heardAt ?? handle.flow.via) === pod;
+    // A request with further paths goes on.
+    if (isThrough && !(running.walk && isWithoutResponse(running.handle))) handle.hasLostGateway = true;
+    if (isWithoutResponse(running.handle)) this.#notSentBy(pod, running);
+    else if (isThrough && handle.tx.state === 'proceeding') this.giveUp(handle);
   }
 
   /** Gives a response to its client transaction; false if there is none. A 2xx to an INVITE may be malformed. */

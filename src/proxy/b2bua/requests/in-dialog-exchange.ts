@@ -368,13 +368,20 @@ export class InDialogExchange implements WaitingRequest {
     if (server.tx.state === 'accepted' && this.#parts.owedAnswers.takeRepeat(call, from, server, response))
       return;
     if (response.status >= 200) call.waitingRequests?.delete(this);
-    const isShutOut = refusesBye(response.status) && this.#isByeShutOut();
-    if (response.status === 500 && !isShutOut && this.#mendOrder()) return;
+    if (this.#mend(response)) return;
     const step = this.#logIn.next(response, sent);
-    if (isShutOut && step !== 'repeat') this.#failed('unregistered');
-    else if (step !== 'relay') this.#answerChallenge(step);
+    if (step !== 'relay') this.#answerChallenge(step);
     else if (makesOffer(response) && response.status < 300 && !this.#mayOffer()) this.#acceptLate(response);
     else this.#settle(response, sent.flow);
+  }
+
+  /** Deals with a refusal that may be due to the cluster, and not to the sender's request; false if there is no sign of that. */
+  #mend({ status }: SipMessage): boolean {
+    const isChallenge = status === 401 || status === 407;
+    if (isChallenge || !refusesBye(status) || !this.#isByeShutOut())
+      return status === 500 && this.#mendOrder();
+    this.#failed('unregistered');
+    return true;
   }
 
   get #onwardTarget(): string {
