@@ -43,7 +43,8 @@ describe.each(RELEASES)('the definitions accept of release %s', (release) => {
 
 describe('a SipCluster with pods of the last release, whose spec in force is refused today,', () => {
   const TIMEOUT_MS = 300_000;
-  const { version } = recorded<{ version: string }>(LAST_RELEASE, 'version.json');
+  const WITHIN_MS = 150_000;
+  const version = recorded<string>(LAST_RELEASE, 'version.json');
   const optionsWith = (image: string) => ({
     replicas: 2,
     shards: 2,
@@ -84,12 +85,12 @@ describe('a SipCluster with pods of the last release, whose spec in force is ref
     'says what to correct, and replaces a deleted pod by one of the last release',
     async () => {
       const accepted = async () => conditionIn((await read()).status.conditions, 'Accepted');
-      await until(async () => (await accepted()).status === 'False', TIMEOUT_MS, 'the refusal');
+      await until(async () => (await accepted()).status === 'False', WITHIN_MS, 'the refusal');
       expect((await accepted()).message).toMatch(/^spec\.routes\[0\]\.rewrite.*X-Rehome-Foo/);
       const [deleted, kept] = await fleet.pods();
       await fleet.kubectl('delete', 'pod', deleted.metadata.name);
       await fleet.settled(2);
-      await until(async () => (await versions()) === `${version},${version}`, TIMEOUT_MS, 'two ready pods');
+      await until(async () => (await versions()) === `${version},${version}`, WITHIN_MS, 'two ready pods');
       const uids = (await fleet.pods()).map(({ metadata }) => metadata.uid);
       expect([deleted, kept].map(({ metadata }) => uids.includes(metadata.uid))).toEqual([false, true]);
       calls.push(...(await fleet.hold(2)));
@@ -102,7 +103,7 @@ describe('a SipCluster with pods of the last release, whose spec in force is ref
     'gets the new image once the spec is corrected',
     async () => {
       await patch({ spec: { routes: [{ ...(await read()).spec.routes[0], rewrite: undefined }] } });
-      await until(async () => (await versions()) === `${VERSION},${VERSION}`, TIMEOUT_MS, 'the rollout');
+      await until(async () => (await versions()) === `${VERSION},${VERSION}`, WITHIN_MS, 'the rollout');
       expect(await fleet.useAll(calls)).toEqual([]);
     },
     TIMEOUT_MS,
